@@ -15,6 +15,7 @@
 #include "types/oid/object_names.h"
 #include "types/text/text.h"
 #include "types/type_info.h"
+#include "types/type_modifier.h"
 
 namespace aerolith {
 namespace {
@@ -157,7 +158,7 @@ std::string shown_type_name(EvalContext& context, Type type) {
     ObjectNames* names = type.oid < kFirstCatalogType ? nullptr : ObjectNames::of(context.format());
     if (!names) return find_type(type.oid) ? format_type(type) : "???";
     const std::string name = names->name_of(type_oid::kRegtype, type.oid);
-    return name.empty() ? "???" : name;
+    return name.empty() ? "???" : with_type_modifier(name, type);
 }
 
 void names_of_types(EvalContext& context, std::string_view oids, std::string& out) {
@@ -212,29 +213,36 @@ Status domain_value(EvalContext& context, std::span<const Vector> arguments, std
 constexpr FunctionSpec kSessionFunctions[] = {
     stable(function(745, "current_user() -> name", vectorise<current_user>,
                     "Name of the role whose privileges currently apply.", {})),
-    stable(function(746, "session_user() -> name", vectorise<session_user>, "Name of the session user.",
-                    {})),
+    stable(function(746, "session_user() -> name", vectorise<session_user>,
+                    "Name of the session user.", {})),
     stable(function(710, "getpgusername() -> name", vectorise<current_user>,
                     "Name of the role whose privileges currently apply.", {})),
     stable(function(861, "current_database() -> name", vectorise<current_database>,
                     "Name of the current database.", {})),
-    stable(function(1402, "current_schema() -> name", vectorise<current_schema>,
-                    "Name of the first schema in the search path, in which new objects are created.", {})),
-    stable(function(1403, "current_schemas(boolean) -> name[]", vectorise<current_schemas>,
-                    "Names of the schemas in the search path, including implicit ones if the argument is true.", {})),
+    stable(function(
+        1402, "current_schema() -> name", vectorise<current_schema>,
+        "Name of the first schema in the search path, in which new objects are created.", {})),
+    stable(function(
+        1403, "current_schemas(boolean) -> name[]", vectorise<current_schemas>,
+        "Names of the schemas in the search path, including implicit ones if the argument is true.",
+        {})),
     stable(function(2026, "pg_backend_pid() -> integer", vectorise<backend_pid>,
                     "Process ID that identifies the current session.", {})),
     stable(function(89, "version() -> text", vectorise<version>, "Name and version of the server.",
                     {})),
     stable(function(810, "pg_client_encoding() -> name", vectorise<client_encoding>,
-                    "Name of the current client encoding.", {"SELECT pg_client_encoding()", "UTF8"})),
+                    "Name of the current client encoding.",
+                    {"SELECT pg_client_encoding()", "UTF8"})),
     stable(function(2077, "current_setting(text) -> text", vectorise<current_setting>,
                     "Current value of a setting.", {})),
-    stable(function(3294, "current_setting(text, boolean) -> text",
-                    vectorise<current_setting_if_set>,
-                    "Current value of a setting, or null if it does not exist and the second argument is true.", {})),
+    stable(function(
+        3294, "current_setting(text, boolean) -> text", vectorise<current_setting_if_set>,
+        "Current value of a setting, or null if it does not exist and the second argument is true.",
+        {})),
     in_turn(function(2078, "set_config(text, text, boolean) -> text", vectorise<set_config>,
-                     "Changes a setting for the session, or only for the transaction if the third argument is true.", {})),
+                     "Changes a setting for the session, or only for the transaction if the third "
+                     "argument is true.",
+                     {})),
     stable(function(1079, "regclass(text) -> regclass", vectorise<relation_of>,
                     "Looks up a relation by name and returns its OID.", {})),
     in_turn(internal(kNextIdentityFunction, "aerolith_next_identity(internal) -> bigint",
@@ -242,18 +250,23 @@ constexpr FunctionSpec kSessionFunctions[] = {
     in_turn(function(1574, "nextval(regclass) -> bigint", next_values<next_value>,
                      "Advances a sequence and returns its new value.", {})),
     in_turn(function(1575, "currval(regclass) -> bigint", vectorise<current_value>,
-                     "Value most recently returned by nextval for a sequence in this session.", {})),
+                     "Value most recently returned by nextval for a sequence in this session.",
+                     {})),
     in_turn(function(2559, "lastval() -> bigint", vectorise<last_value>,
-                     "Value most recently returned by nextval for any sequence in this session.", {})),
+                     "Value most recently returned by nextval for any sequence in this session.",
+                     {})),
     in_turn(function(1576, "setval(regclass, bigint) -> bigint", vectorise<set_value>,
                      "Sets the current value of a sequence.", {})),
     in_turn(function(1765, "setval(regclass, bigint, boolean) -> bigint",
                      vectorise<set_value_called>,
-                     "Sets the current value of a sequence; if the third argument is false, nextval returns that value next.", {})),
+                     "Sets the current value of a sequence; if the third argument is false, "
+                     "nextval returns that value next.",
+                     {})),
     volatile_(function(1598, "random() -> double precision", vectorise<random_number>,
                        "Random number that is at least 0 and less than 1.", {})),
-    volatile_(function(1599, "setseed(double precision) -> void", vectorise<set_seed>,
-                       "Sets the seed for subsequent random() calls; the seed must be between -1 and 1.", {})),
+    volatile_(function(
+        1599, "setseed(double precision) -> void", vectorise<set_seed>,
+        "Sets the seed for subsequent random() calls; the seed must be between -1 and 1.", {})),
     volatile_(function(3432, "gen_random_uuid() -> uuid", vectorise<random_uuid>,
                        "Generates a random (version 4) UUID.", {})),
     volatile_(function(2626, "pg_sleep(double precision) -> void", vectorise<sleep_for>,
@@ -263,7 +276,8 @@ constexpr FunctionSpec kSessionFunctions[] = {
     volatile_(function(3936, "pg_sleep_until(timestamp with time zone) -> void",
                        vectorise<sleep_until>, "Sleeps until the given time.", {})),
     stable(function(1349, "oidvectortypes(oidvector) -> text", vectorise<names_of_types>,
-                    "Converts a vector of type OIDs to a comma-separated list of type names.", {"SELECT oidvectortypes('23 25')", "integer, text"})),
+                    "Converts a vector of type OIDs to a comma-separated list of type names.",
+                    {"SELECT oidvectortypes('23 25')", "integer, text"})),
     on_null(stable(function(1619, "pg_typeof(\"any\") -> regtype", type_of_argument,
                             "Data type of the argument.", {"SELECT pg_typeof(33)", "integer"}))),
     on_null(function(438, "num_nulls(variadic \"any\") -> integer", count_nulls<true>,
@@ -272,7 +286,8 @@ constexpr FunctionSpec kSessionFunctions[] = {
                      "Number of arguments that are not NULL.",
                      {"SELECT num_nonnulls(1, NULL, 2)", "2"})),
     on_null(stable(internal(kDomainValueFunction, "aerolith.domain_value(\"any\", oid) -> text",
-                            domain_value, "Checks a value against the constraints of a domain and returns it."))),
+                            domain_value,
+                            "Checks a value against the constraints of a domain and returns it."))),
     on_null(stable(function(1081, "format_type(oid, integer) -> text", format_type_name,
                             "SQL name of a data type, given its OID and type modifier.",
                             {"SELECT format_type(23, NULL)", "integer"}))),

@@ -5,6 +5,7 @@
 #include "catalog/virtual_table.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
+#include "types/type_modifier.h"
 
 namespace aerolith {
 
@@ -75,7 +76,7 @@ std::string CatalogNames::type(Type type) const {
         is_found = first ? first->oid == oid : table->row_type == oid;
         break;
     }
-    return in_schema(head, is_found) + (is_array ? "[]" : "");
+    return with_type_modifier(in_schema(head, is_found) + (is_array ? "[]" : ""), type);
 }
 
 std::string CatalogNames::routine(const FunctionDescriptor& known) const {
