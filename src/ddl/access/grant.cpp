@@ -439,6 +439,13 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
             TRY(context.catalog_changed());
         }
     }
+    if (statement.inherit == false || statement.set == false)
+        context.notice(
+            Error(SqlState::kWarning,
+                  "pg_dumpall does not preserve the INHERIT and SET options of a role membership")
+                .hint("Repeat this statement after restoring roles from a dump.")
+                .severity(Severity::kWarning)
+                .diagnostic());
     return std::string(statement.is_grant ? "GRANT ROLE" : "REVOKE ROLE");
 }
 

@@ -70,7 +70,9 @@ Oid referenced_index(const RelationDescriptor& referenced, const ConstraintDescr
     for (const IndexDescriptor& index : referenced.indexes) {
         std::set<std::int16_t> has;
         for (const IndexColumn& column : index.columns) has.insert(column.number);
-        if (index.unique && !index.predicate && has == wanted) return index.oid;
+        const ConstraintDescriptor* key = referenced.constraint_of(index);
+        const bool is_key = constraint.has_period ? key && key->has_period : index.unique;
+        if (is_key && !index.predicate && has == wanted) return index.oid;
     }
     return kInvalidOid;
 }
@@ -82,9 +84,10 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
             row.set("oid", constraint.oid)
                 .set("conname", constraint.name)
                 .set("connamespace", relation->schema);
-            row.set("contype", constraint.kind)
-                .set("convalidated", constraint.validated)
-                .set("conrelid", oid);
+            // For a version 15 server, pg_dump rebuilds a key from its columns, which would lose WITHOUT OVERLAPS.
+            // It prints an exclusion constraint with pg_get_constraintdef().
+            const char kind = constraint.operators.empty() ? constraint.kind : 'x';
+            row.set("contype", kind).set("convalidated", constraint.validated).set("conrelid", oid);
             row.set("conindid", constraint.index).set("conislocal", constraint.is_local);
             row.set("coninhcount",
                     inherited_count(*relation, constraint, context.session.catalog()));
@@ -114,7 +117,7 @@ Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emi
             std::vector<std::string> columns;
             // An exclusion constraint may include expressions, which are listed as column 0.
             const IndexDescriptor* index =
-                constraint.kind == 'x' ? relation->find_index(constraint.index) : nullptr;
+                kind == 'x' ? relation->find_index(constraint.index) : nullptr;
             for (std::size_t i = 0; index && i < index->columns.size(); ++i)
                 columns.push_back(std::to_string(index->columns[i].number));
             for (std::size_t i = 0; !index && i < constraint.columns.size(); ++i)

@@ -28,11 +28,37 @@ session b
   b_update: UPDATE t SET note = 'mine' WHERE id = 1 RETURNING old.note
 
 permutation a_rekey b_merge a_commit
+----
+a_rekey: UPDATE 2
+b_merge: waits
+a_commit: COMMIT
+b_merge: (1, moved, orphan) (2, moved, orphan) (9, NULL, new)
 
 permutation a_edit b_merge a_commit
+----
+a_edit: UPDATE 2
+b_merge: waits
+a_commit: COMMIT
+b_merge: (1, edited, matched) (2, edited, orphan)
 
+# Not PostgreSQL's result: it inserts a second row (findings/postgresql-merge-inserts-absent-source-row.sh).
 permutation a_delete b_merge a_commit
+----
+a_delete: DELETE 2
+b_merge: waits
+a_commit: COMMIT
+b_merge: (9, NULL, new)
 
 permutation a_rekey_partition b_merge_partition a_commit
+----
+a_rekey_partition: UPDATE 2
+b_merge_partition: waits
+a_commit: COMMIT
+b_merge_partition: (1, DELETE) (2, DELETE) (9, INSERT)
 
 permutation a_edit b_update a_commit
+----
+a_edit: UPDATE 2
+b_update: waits
+a_commit: COMMIT
+b_update: (edited)

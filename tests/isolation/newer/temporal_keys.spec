@@ -19,7 +19,43 @@ session b
   b_commit: COMMIT
 
 permutation a_refer b_shorten a_commit b_commit
+---- read committed
+a_refer: INSERT 0 1
+b_shorten: waits
+a_commit: COMMIT
+b_shorten: ERROR 23503 update or delete on table "k" violates foreign key constraint "r_id_d_fkey" on table "r"
+b_commit: ROLLBACK
+---- repeatable read
+a_refer: INSERT 0 1
+b_shorten: waits
+a_commit: COMMIT
+b_shorten: ERROR 23503 update or delete on table "k" violates foreign key constraint "r_id_d_fkey" on table "r"
+b_commit: ROLLBACK
 
 permutation b_shorten a_refer b_commit a_commit
+---- read committed
+b_shorten: UPDATE 1
+a_refer: waits
+b_commit: COMMIT
+a_refer: ERROR 23503 insert or update on table "r" violates foreign key constraint "r_id_d_fkey"
+a_commit: ROLLBACK
+---- repeatable read
+b_shorten: UPDATE 1
+a_refer: waits
+b_commit: COMMIT
+a_refer: ERROR 40001 could not serialize access due to concurrent update
+a_commit: ROLLBACK
 
 permutation a_add b_add a_commit b_commit
+---- read committed
+a_add: INSERT 0 1
+b_add: waits
+a_commit: COMMIT
+b_add: ERROR 23P01 conflicting key value violates exclusion constraint "k_pkey"
+b_commit: ROLLBACK
+---- repeatable read
+a_add: INSERT 0 1
+b_add: waits
+a_commit: COMMIT
+b_add: ERROR 23P01 conflicting key value violates exclusion constraint "k_pkey"
+b_commit: ROLLBACK

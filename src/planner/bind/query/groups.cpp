@@ -69,7 +69,7 @@ bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
 /// dependent.
 bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
     const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
-    if (!key || !key->unique) return false;
+    if (!key || table.relation->constraint_of(*key)->deferrable) return false;
     for (const IndexColumn& part : key->columns) {
         bool found = false;
         for (const ScanColumn& column : table.stored_columns()) {
