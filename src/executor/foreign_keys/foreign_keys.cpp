@@ -224,7 +224,8 @@ struct Check {
 
     Status run(const std::string& sql, std::vector<Value> parameters) const {
         TRY(queries.run_as_owner(table, sql, std::move(parameters)));
-        return {};
+        // A rule may have replaced the action, and left the referencing rows unchanged.
+        return std::ranges::any_of(table.rules, &RuleDescriptor::replaces) ? no_action() : Status();
     }
 
     Status restrict() const {
