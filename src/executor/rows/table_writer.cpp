@@ -54,6 +54,24 @@ Status check_composite_columns(const TableFormat& format, const IndexedRow& row)
     return {};
 }
 
+/// Like Transaction::lock_ahead(), for `locks` that were chosen because the keys `absent` did not exist. The leader's
+/// reply can reveal that one of them does. Keeping its lock could deadlock with a writer of that row, so this then
+/// releases the locks and fails with 40001.
+Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> locks,
+                                      const auto& absent, Transaction& transaction) {
+    const SavepointId before = transaction.savepoint();
+    const std::size_t locked = transaction.lock_ahead(locks);
+    RowBuffer row;
+    const bool is_stale = locked > 0 && std::ranges::any_of(absent, [&](std::string_view key) {
+                              const Result<LatestVersion> latest = transaction.latest(key, row);
+                              return !latest.ok() || latest->exists();
+                          });
+    if (is_stale) transaction.rollback_to(before);
+    transaction.release(before);
+    if (is_stale) return Error(SqlState::kSerializationFailure, "a key was inserted concurrently");
+    return locked;
+}
+
 }  // namespace
 
 std::string failing_row(const Chunk& rows, std::size_t row, const FormatSettings& settings) {
@@ -209,7 +227,7 @@ Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescri
     std::vector<Transaction::RowToLock> locks;
     std::vector<std::pair<const Conflict*, std::size_t>>
         found;  // with the positions of their locks
-    std::vector<std::string_view> old_keys, new_keys;
+    std::vector<std::string_view> old_keys, new_keys, new_entries;
     auto fresh = std::make_shared<Selection>();
     for (std::uint32_t row = 0; row < rows.size; ++row) {
         const IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
@@ -225,7 +243,8 @@ Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescri
             others ? locks.push_back({keys.row_key, *others}) : old_keys.push_back(keys.row_key);
             continue;
         }
-        if (!keys.entry_key.empty()) locks.push_back({keys.entry_key, RowLockMode::kUpdate});
+        if (!keys.entry_key.empty())
+            locks.push_back({new_entries.emplace_back(keys.entry_key), RowLockMode::kUpdate});
         format_->encode_key(rows, row, 0, keys.row_key);
         if (!format_->has_hidden_key() && !TRY(transaction.latest(keys.row_key, buffer_)).exists())
             locks.push_back({keys.row_key, RowLockMode::kUpdate});
@@ -240,7 +259,7 @@ Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescri
         }
     };
     if (!others) while_shared(old_keys, note_taken);
-    const std::size_t locked = transaction.lock_ahead(locks);
+    const std::size_t locked = TRY(lock_while_absent(locks, new_entries, transaction));
     if (others) note_taken(locked);
     if (locked < locks.size()) return {};
     Chunk chosen = rows;
@@ -256,8 +275,10 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
     if (!locks_ahead(rows.size)) return;
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (indexes.size() != 1 || index.oid != indexes[0] || &index == key_index()) continue;
-        // find_conflict() raises the same error when it reaches the row.
-        std::ignore = prelock_entry_conflicts(rows, index, others);
+        // Retry once after a concurrent insert. find_conflict() raises any other error when it reaches the row.
+        const Status first = prelock_entry_conflicts(rows, index, others);
+        if (!first.ok() && first.error().state() == SqlState::kSerializationFailure)
+            std::ignore = prelock_entry_conflicts(rows, index, others);
         return;
     }
     if (format_->has_hidden_key()) return;
@@ -284,7 +305,8 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
         }
     }
     find_taken(old_ones);
-    if (context_.transaction.lock_ahead(locks) < locks.size()) return;
+    const Result<std::size_t> locked = lock_while_absent(locks, new_ones, context_.transaction);
+    if (!locked.ok() || *locked < locks.size()) return;
     Chunk chosen = rows;
     chosen.select(fresh);
     prelock_index_entries(chosen, new_ones);
@@ -314,7 +336,8 @@ void TableWriter::prelock_index_entries(const Chunk& rows,
         for (const std::string& entry : entries) locks.push_back({entry, RowLockMode::kUpdate});
         // Stop at the first lock that would block. Locking later ones first could deadlock with a transaction that
         // inserts the same rows in the same order.
-        if (context_.transaction.lock_ahead(locks) < locks.size()) return;
+        const Result<std::size_t> locked = lock_while_absent(locks, entries, context_.transaction);
+        if (!locked.ok() || *locked < locks.size()) return;
     }
 }
 
