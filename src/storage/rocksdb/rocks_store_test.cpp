@@ -4,8 +4,10 @@
 #include <fmt/format.h>
 
 #include <filesystem>
+#include <fstream>
 #include <set>
 
+#include "storage/local_corruption.h"
 #include "storage/mvcc/mvcc_format.h"
 
 namespace aerolith {
@@ -74,6 +76,29 @@ TEST_CASE("Compaction leaves files of rows alone that have no deletions") {
         std::string value;
         CHECK(!store->get(Family::kRows, "z", value).value());
     }
+    std::filesystem::remove_all(directory);
+}
+
+TEST_CASE("A compaction that finds a corrupt file reports it, and leaves the store writable") {
+    char name[] = "/tmp/aerolith-corrupt-XXXXXX";
+    const std::string directory = mkdtemp(name);
+    auto store = open_rocks_store(directory, {}).value();
+    const auto write_file = [&] {
+        const auto batch = store->new_batch();
+        for (int row = 0; row < 5000; ++row)
+            batch->put(Family::kState, std::to_string(row), "value");
+        return store->write(*batch).ok() && store->flush().ok();
+    };
+    REQUIRE(write_file());
+    for (const auto& file : std::filesystem::directory_iterator(directory))
+        if (file.path().extension() == ".sst") std::fstream(file.path()).seekp(100) << "changed";
+    REQUIRE(write_file());
+    CHECK_FALSE(store->compact(Family::kState, "", "", nullptr).ok());
+    CHECK(write_file());
+    REQUIRE_FALSE(store->health().ok());
+    CHECK(store->health().error().state() == SqlState::kDataCorrupted);
+    store.reset();
+    CHECK(LocalCorruption::take());
     std::filesystem::remove_all(directory);
 }
 

@@ -78,8 +78,16 @@ class RocksEventListener final : public rocksdb::EventListener {
         if (flushed.cf_name == kFamilyNames[number(Family::kRows)])
             sample.drop(flushed.largest_seqno);
     }
-    void OnBackgroundError(rocksdb::BackgroundErrorReason, rocksdb::Status* status) override {
+    void OnBackgroundError(rocksdb::BackgroundErrorReason reason,
+                           rocksdb::Status* status) override {
         std::lock_guard lock(mutex_);
+        if (reason == rocksdb::BackgroundErrorReason::kCompaction && status->IsCorruption()) {
+            // The failed compaction has changed nothing. RocksDB would reject all writes from now on, but a replica must
+            // keep applying the log to learn that a quorum can repair it.
+            corruption_ = std::exchange(*status, rocksdb::Status::OK());
+            is_corrupt_.store(true);
+            return;
+        }
         error_ = *status;
         failed_.store(true);
     }
@@ -89,9 +97,9 @@ class RocksEventListener final : public rocksdb::EventListener {
     }
     bool failed() const { return failed_.load(std::memory_order_relaxed); }
     Status health() {
-        if (!failed()) return {};
+        if (!failed() && !is_corrupt_.load(std::memory_order_relaxed)) return {};
         std::lock_guard lock(mutex_);
-        return from_rocks(error_);
+        return from_rocks(is_corrupt_ ? corruption_ : error_);
     }
     void recovered() { failed_.store(false); }
 
@@ -102,8 +110,8 @@ class RocksEventListener final : public rocksdb::EventListener {
 
   private:
     std::mutex mutex_;
-    rocksdb::Status error_;
-    std::atomic<bool> failed_{false};
+    rocksdb::Status error_, corruption_;
+    std::atomic<bool> failed_{false}, is_corrupt_{false};
 };
 
 }  // namespace aerolith
