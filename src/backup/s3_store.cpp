@@ -63,7 +63,8 @@ class S3Store final : public ObjectStore {
                 if (!key.ends_with('/')) names.emplace_back(key.substr(key.rfind('/') + 1));
             if (page.is_last_page) break;
             if (names.size() == before || (before > 0 && names.back() <= names[before - 1]))
-                return error(SqlState::kIoError, "could not list files in {}: the response is not a valid S3 listing",
+                return error(SqlState::kIoError,
+                             "could not list files in {}: the response is not a valid S3 listing",
                              bucket_url_);
         }
         std::ranges::sort(names);
@@ -182,7 +183,9 @@ Result<std::unique_ptr<ObjectStore>> open_s3_store(std::string_view place, Cance
     if (!store->has_credentials())
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "the server has no credentials for S3")
-            .hint("Start the server with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in its environment.");
+            .hint(
+                "Start the server with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY in its "
+                "environment.");
     return std::unique_ptr<ObjectStore>(std::move(store));
 }
 

@@ -36,12 +36,14 @@ Result<std::unique_ptr<SetSource>> open_set(const SetFunction& function, EvalCon
 }
 
 Status EvalContext::call_routine(const Routine&, std::span<const Vector>, std::size_t, Vector&) {
-    return Error(SqlState::kFeatureNotSupported, "user-defined functions cannot be called in this context");
+    return Error(SqlState::kFeatureNotSupported,
+                 "user-defined functions cannot be called in this context");
 }
 
 Result<std::unique_ptr<SetSource>> EvalContext::open_routine(const Routine&,
                                                              std::span<const Value>) {
-    return Error(SqlState::kFeatureNotSupported, "user-defined functions cannot be called in this context");
+    return Error(SqlState::kFeatureNotSupported,
+                 "user-defined functions cannot be called in this context");
 }
 
 bool EvalContext::may_show(Oid, std::span<const std::int16_t>) {
@@ -53,7 +55,8 @@ Result<bool> EvalContext::read_query(std::string_view, std::span<const Oid>,
 }
 
 Status EvalContext::check_domain(Oid, const Vector&, std::size_t) {
-    return Error(SqlState::kFeatureNotSupported, "domain constraints cannot be checked in this context");
+    return Error(SqlState::kFeatureNotSupported,
+                 "domain constraints cannot be checked in this context");
 }
 
 }  // namespace aerolith

@@ -28,7 +28,7 @@ struct TermOperator {
 /// supports.
 struct OperatorClass {
     std::string_view name;
-    Oid oid = kInvalidOid;  ///< the OID in pg_opclass
+    Oid oid = kInvalidOid;   ///< the OID in pg_opclass
     Oid type = kInvalidOid;  ///< the indexed type; anyarray accepts all arrays
     bool is_default = true;
     /// Appends the terms of a value, given its bytes, to `out`. Null for an extension's class of an ordered index.

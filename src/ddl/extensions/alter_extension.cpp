@@ -59,7 +59,8 @@ Status change_membership(const ast::AlterExtensionStatement& statement, Statemen
     TRY(lock_for_dependency(object, false, context));
     TRY(context.refresh_catalog());
     if (object < kFirstUserOid || !can_be_member(object, context.catalog()))
-        return not_supported("a built-in, temporary or table-level object as a member of an extension");
+        return not_supported(
+            "a built-in, temporary or table-level object as a member of an extension");
     ExtensionDescriptor extension = TRY(owned_extension(statement.name, context));
     const std::string described = describe_member(object, context);
     if (statement.action == ast::AlterExtensionStatement::Action::kDrop) {

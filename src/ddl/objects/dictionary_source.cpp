@@ -29,7 +29,9 @@ Result<fts::DictionaryFile> read_dictionary_file(const std::string& base,
         return error(SqlState::kConfigFileError,
                      "could not open {} file \"{}\": No such file or directory", option.file_kind,
                      path)
-            .hint("Copy the file to that path, or to the tsearch_data subdirectory of the node's data directory.");
+            .hint(
+                "Copy the file to that path, or to the tsearch_data subdirectory of the node's "
+                "data directory.");
     file.content = TRY(system_disk().read_file(path));
     TRY(check_utf8(file.content));
     return file;

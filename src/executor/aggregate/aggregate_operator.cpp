@@ -117,7 +117,9 @@ class AggregateOperator final : public Operator {
                 TRY(partial.take(*worker, part));
                 if (!partial.overflows(*worker)) return {};
                 overflow.store(true, std::memory_order_relaxed);
-                return Error(SqlState::kInternalError, "hash table of a parallel aggregation worker exceeded its memory limit");
+                return Error(
+                    SqlState::kInternalError,
+                    "hash table of a parallel aggregation worker exceeded its memory limit");
             };
         }
         Status status =

@@ -62,7 +62,9 @@ Result<std::vector<RowRun>> ExchangeRows::take(std::size_t partition,
     for (const std::uint32_t part : parts) {
         const auto found = parts_.find(part);
         if (found == parts_.end() || partition >= found->second.size())
-            return Error(SqlState::kConnectionFailure, "could not fetch join partition: the node does not have the requested rows");
+            return Error(
+                SqlState::kConnectionFailure,
+                "could not fetch join partition: the node does not have the requested rows");
         if (found->second[partition].rows > 0) runs.push_back(found->second[partition]);
     }
     return runs;

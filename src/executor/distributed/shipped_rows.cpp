@@ -6,7 +6,8 @@ namespace aerolith {
 
 Status ShippedRows::run(PushTarget& target) {
     if (!context_.statement.shipped || node_.number >= context_.statement.shipped->size())
-        return Error(SqlState::kProtocolViolation, "plan fragment from another node is missing its input rows");
+        return Error(SqlState::kProtocolViolation,
+                     "plan fragment from another node is missing its input rows");
     return push_chunks((*context_.statement.shipped)[node_.number], node_.types, target);
 }
 

@@ -34,7 +34,9 @@ class StateReader : public BasicFieldReader<StateReader> {
     /// Fails with 08P01 if the input was truncated or has trailing bytes.
     Status finish() const {
         if (is_complete()) return {};
-        return Error(SqlState::kProtocolViolation, "could not decode aggregate state received from another node: data is corrupt");
+        return Error(
+            SqlState::kProtocolViolation,
+            "could not decode aggregate state received from another node: data is corrupt");
     }
 
   private:

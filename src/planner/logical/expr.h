@@ -27,11 +27,11 @@ using ExprPtr = std::unique_ptr<Expr>;
 using LogicalPtr = std::unique_ptr<LogicalOp>;
 
 enum class ExprKind : std::uint8_t {
-    kConstant,  // a constant; the payload is its Value
-    kColumn,  // a column reference; the payload is its ColumnId
-    kSlot,  // in physical plans: a column reference by position in the input chunk
+    kConstant,   // a constant; the payload is its Value
+    kColumn,     // a column reference; the payload is its ColumnId
+    kSlot,       // in physical plans: a column reference by position in the input chunk
     kParameter,  // $n of the statement, or of a correlated subquery (see ParameterRef)
-    kFunction,  // a scalar function call on the children, including operators and function casts
+    kFunction,   // a scalar function call on the children, including operators and function casts
     kAnd,
     kOr,
     kNot,
@@ -39,30 +39,30 @@ enum class ExprKind : std::uint8_t {
     kIsNotNull,
     kBooleanTest,  // IS [NOT] TRUE / FALSE / UNKNOWN
     kDistinct,     // IS DISTINCT FROM: the child is the equality of its two arguments
-    kCase,  // CASE; children: when, then, when, then, ..., else
+    kCase,         // CASE; children: when, then, when, then, ..., else
     kCoalesce,
-    kMinMax,     // GREATEST, LEAST
-    kNullIf,  // NULLIF(a, b); children: the comparison a = b, then a
-    kAnyAll,  // scalar op ANY / ALL (array); children: the scalar, the array
-    kInOut,      // cast through the text form
-    kRelabel,    // binary-coercible cast: the same bytes under another type
-    kCollate,  // COLLATE, only for deparsing; the payload is the collation's name
+    kMinMax,    // GREATEST, LEAST
+    kNullIf,    // NULLIF(a, b); children: the comparison a = b, then a
+    kAnyAll,    // scalar op ANY / ALL (array); children: the scalar, the array
+    kInOut,     // cast through the text form
+    kRelabel,   // binary-coercible cast: the same bytes under another type
+    kCollate,   // COLLATE, only for deparsing; the payload is the collation's name
     kVerbatim,  // only for deparsing: prints the payload's text instead of the child
-    kTypmod,  // applies a type modifier, such as the length of varchar(n)
-    kArray,      // ARRAY[...]
+    kTypmod,    // applies a type modifier, such as the length of varchar(n)
+    kArray,     // ARRAY[...]
     // Array[...]; children: the array, then the subscripts (pairs of bounds for slices)
     kSubscript,
-    kRow,  // ROW(...) or a whole-row reference
-    kField,      // field of a record, by position
+    kRow,       // ROW(...) or a whole-row reference
+    kField,     // field of a record, by position
     kSubquery,  // a scalar, EXISTS, ANY, ALL or ARRAY subquery
     kAggregate,
     kWindow,
     kGrouping,     // GROUPING(...): replaced when the grouping is planned
     kSetFunction,  // set-returning function in a select list
     kDefault,      // DEFAULT of an INSERT or UPDATE target, replaced before planning
-    kArrayCast,  // an array cast; children: the array, the conversion of one element
-    kElement,  // the current element, inside the second child of kArrayCast
-    kLet,  // evaluates all children but the last once; the last reads them through kLetValue
+    kArrayCast,    // an array cast; children: the array, the conversion of one element
+    kElement,      // the current element, inside the second child of kArrayCast
+    kLet,       // evaluates all children but the last once; the last reads them through kLetValue
     kLetValue,  // a value of the innermost enclosing kLet; its FieldRef selects which
 };
 
@@ -96,7 +96,7 @@ inline constexpr std::uint32_t kFirstCorrelation = 1u << 20;
 struct FunctionCall {
     const ScalarFunction* function = nullptr;
     const OperatorSpec* op = nullptr;  // set if the call was written as an operator
-    bool is_cast = false;  // the call implements a cast and is printed as one
+    bool is_cast = false;              // the call implements a cast and is printed as one
     bool implicit = false;             // a cast the user did not write
     bool variadic_array = false;       // called with VARIADIC array
     bool sql_syntax = false;           // written as EXTRACT(... FROM ...) and the like
@@ -184,7 +184,7 @@ struct RowCall {
 
 struct FieldRef {
     std::size_t position = 0;
-    std::string name = {};                 // only for printing
+    std::string name = {};  // only for printing
     // Used only by the binder; null for the default collation
     const Collation* collation = nullptr;
     /// For SET (a, b) = (SELECT ...) with a query that must not run twice: the first assignment (kKeeps) saves the row

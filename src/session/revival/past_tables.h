@@ -18,8 +18,8 @@ class Client;
 struct PastTables {
     CatalogPtr catalog;
     Oid database = kInvalidOid;
-    bool is_of_this_cluster = false;   ///< match roles by OID if true, by name if false
-    std::vector<RelationPtr> tables;   ///< without duplicates
+    bool is_of_this_cluster = false;  ///< match roles by OID if true, by name if false
+    std::vector<RelationPtr> tables;  ///< without duplicates
     /// New names of the explicitly requested tables, by their OID in `catalog`.
     std::map<Oid, std::string> names;
 

@@ -27,7 +27,8 @@ std::string encode_failure(const Error& error, Timestamp visible) {
 Result<Reply> decode_reply(std::string_view bytes) {
     ByteReader head(bytes);
     if (TRY(head.get<std::uint8_t>()) != kReplyVersion)
-        return Error(SqlState::kProtocolViolation, "could not decode the leader's reply: unsupported protocol version");
+        return Error(SqlState::kProtocolViolation,
+                     "could not decode the leader's reply: unsupported protocol version");
     Reply reply;
     reply.verdict = TRY(head.get<Verdict>());
     reply.visible = {TRY(head.get<std::uint64_t>())};
