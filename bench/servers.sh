@@ -63,5 +63,5 @@ as_postgres "$pg_bin/initdb" -D "$work/pg/data" -A trust -U postgres > /dev/null
 as_postgres "$pg_bin/pg_ctl" -D "$work/pg/data" -w -l "$work/pg/log" -o "-p ${port[pg]} -k $work/pgsock -c listen_addresses= -c shared_buffers=1GB -c max_wal_size=4GB -c max_connections=200 ${pg_options:-}" start > /dev/null
 "$binary" start --data-dir "$work/ours/data" --port "${port[ours]}" --socket-dir "$work/oursock" "${our_options[@]}" > "$work/ours/log" 2>&1 &
 our_pid=$!
-trap 'kill $our_pid 2>/dev/null; as_postgres "$pg_bin/pg_ctl" -D "$work/pg/data" -m fast stop > /dev/null 2>&1; wait 2>/dev/null; rm -rf "$work"' EXIT
+trap 'kill $our_pid 2>/dev/null || true; as_postgres "$pg_bin/pg_ctl" -D "$work/pg/data" -m fast stop > /dev/null 2>&1; wait 2>/dev/null; rm -rf "$work"' EXIT
 for _ in $(seq 100); do sql ours -c 'SELECT 1' > /dev/null 2>&1 && break; sleep 0.1; done
