@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "parser/parser.h"
+#include "planner/bind/stored/embedded_expressions.h"
 #include "planner/custom_plans.h"
 #include "planner/planner.h"
 #include "portal/client.h"
@@ -21,6 +22,7 @@ struct GeneratedFor {
     std::vector<Oid> tables;  ///< empty for a user's statement
     /// True for a server-generated SELECT that the current role may run without privileges on `tables`.
     bool only_inspects = false;
+    EmbeddedExpressions embedded = {};
 };
 
 /// A parsed statement. For a query it also holds the result columns, the cached plan, and the catalog version and

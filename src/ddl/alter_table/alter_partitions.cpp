@@ -202,14 +202,10 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
     changed.parents = {table_->oid};
     changed.partition_bound =
         TRY(validate_partition_bound(*command.bound, table->name, *table_, context_));
-    if (const std::string within = TRY(print_partition_condition(changed, portable_sql(context_)));
-        !within.empty()) {
-        if (const RelationPtr holder =
-                TRY(find_row_where(*table, "NOT (" + within + ")", context_)))
-            return error(SqlState::kCheckViolation,
-                         "partition constraint of relation \"{}\" is violated by some row",
-                         holder->name);
-    }
+    if (const RelationPtr holder = TRY(find_row_outside_bound(changed, context_)))
+        return error(SqlState::kCheckViolation,
+                     "partition constraint of relation \"{}\" is violated by some row",
+                     holder->name);
     for (ColumnDescriptor& column : changed.columns) column.is_local = false;
     for (ConstraintDescriptor& check : changed.constraints)
         check.is_local &=

@@ -323,7 +323,7 @@ bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) 
 
 /// Checks the stored values for NULLs, or else against the validated constraints.
 Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementContext& context) {
-    const RelationDescriptor value = domain_row(domain.base);
+    const auto value = std::make_shared<RelationDescriptor>(domain_row(domain.base));
     for (const auto& [oid, relation] : context.catalog().relations()) {
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped || !relation->has_rows()) continue;
@@ -336,17 +336,17 @@ Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementCo
             const std::string table =
                 quoted_name(context.catalog().schema(relation->schema)->name) + "." +
                 quoted_name(relation->name);
-            const std::string name = quoted_name(column.name);
-            std::string broken = nulls ? name + " IS NOT DISTINCT FROM NULL" : "false";
+            EmbeddedExpressions embedded;
+            std::string broken = nulls ? "value IS NOT DISTINCT FROM NULL" : "false";
             for (const DomainCheck& check : domain.checks)
                 if (!nulls && check.validated)
-                    broken += fmt::format(
-                        " OR (SELECT NOT ({}) FROM (SELECT x.{}::{} AS value) v)",
-                        TRY(print_tree(*check.condition, &value, portable_sql(context))), name,
-                        portable_sql(context).names.type(domain.base));
+                    broken += " OR NOT " + embedded.embed(check.condition, value, "v");
             const std::string sql =
-                fmt::format("SELECT 1 FROM ONLY {} x WHERE {} LIMIT 1", table, broken);
-            if (TRY(context.internal_queries().inspect({relation->oid}, sql, {})) == 0) continue;
+                fmt::format("SELECT 1 FROM (SELECT {} AS value FROM ONLY {}) v WHERE {} LIMIT 1",
+                            quoted_name(column.name), table, broken);
+            if (TRY(context.internal_queries().inspect({relation->oid}, sql, {}, nullptr,
+                                                       embedded)) == 0)
+                continue;
             return error(nulls ? SqlState::kNotNullViolation : SqlState::kCheckViolation,
                          "column \"{}\" of table \"{}\" contains {}", column.name, relation->name,
                          nulls ? "null values" : "values that violate the new constraint");

@@ -176,18 +176,28 @@ class BoundReader {
     int location_ = -1;
 };
 
-}  // namespace
-
-Result<RelationPtr> find_row_where(const RelationDescriptor& table, const std::string& condition,
-                                   StatementContext& context) {
-    const std::string sql =
-        fmt::format("SELECT tableoid FROM {} WHERE {} LIMIT 1",
-                    CatalogNames{context.catalog(), {}}.relation(table.oid), condition);
+/// Returns `table` or one of its partitions that has a row for which the constraint of `partition` is `is_within`.
+Result<RelationPtr> find_row_by_constraint(const RelationDescriptor& table,
+                                           RelationDescriptor partition, bool is_within,
+                                           StatementContext& context) {
+    EmbeddedExpressions embedded;
+    const std::string sql = fmt::format(
+        "SELECT tableoid FROM {} t WHERE {}{} LIMIT 1",
+        CatalogNames{context.catalog(), {}}.relation(table.oid), is_within ? "" : "NOT ",
+        embedded.embed_partition_constraint(
+            std::make_shared<RelationDescriptor>(std::move(partition)), "t"));
     const ScopedRoleSwitch owner(table.owner, context);
     std::vector<Value> row;
-    if (TRY(context.internal_queries().inspect({table.oid}, sql, {}, &row)) == 0)
+    if (TRY(context.internal_queries().inspect({table.oid}, sql, {}, &row, embedded)) == 0)
         return RelationPtr();
     return context.catalog().relation(static_cast<Oid>(row[0].as<std::int32_t>()));
+}
+
+}  // namespace
+
+Result<RelationPtr> find_row_outside_bound(const RelationDescriptor& partition,
+                                           StatementContext& context) {
+    return find_row_by_constraint(partition, partition, false, context);
 }
 
 Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& syntax,
@@ -201,8 +211,9 @@ Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& synta
     const RelationPtr rest = default_partition(parent, context.catalog());
     if (!rest) return bound;
     TRY(lock_with_descendants(rest->oid, RelationLockMode::kAccessExclusive, context));
-    const RelationPtr holder = TRY(find_row_where(
-        *rest, TRY(print_bound_condition(bound, parent, portable_sql(context))), context));
+    RelationDescriptor added = *rest;
+    added.partition_bound = bound;
+    const RelationPtr holder = TRY(find_row_by_constraint(*rest, std::move(added), true, context));
     if (!holder) return bound;
     return error(SqlState::kCheckViolation,
                  "updated partition constraint for default partition \"{}\" would be violated by "

@@ -13,9 +13,9 @@ Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& synta
                                                 const RelationDescriptor& parent,
                                                 StatementContext& context);
 
-/// Returns `table` or one of its partitions that has a row satisfying the SQL `condition`, or nullptr if there is no
-/// such row.
-Result<RelationPtr> find_row_where(const RelationDescriptor& table, const std::string& condition,
-                                   StatementContext& context);
+/// Returns `partition` or one of its own partitions that has a row which violates its partition constraint, or nullptr
+/// if there is no such row. The catalog need not list `partition` under its parent yet.
+Result<RelationPtr> find_row_outside_bound(const RelationDescriptor& partition,
+                                           StatementContext& context);
 
 }  // namespace aerolith

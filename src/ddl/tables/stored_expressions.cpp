@@ -9,6 +9,7 @@
 namespace aerolith {
 namespace {
 
+/// Resolves the printed form of `tree` for the new column types, as PostgreSQL does for checks and indexes.
 Result<StoredTree> defined_again(const BoundTree& tree, const RelationDescriptor& before,
                                  const RelationDescriptor& table, Oid target,
                                  CatalogView& session) {
@@ -22,6 +23,17 @@ Result<StoredTree> defined_again(const BoundTree& tree, const RelationDescriptor
     // The position would refer to the printed text.
     if (!again.ok()) again.error().diagnostic().position = -1;
     return again;
+}
+
+/// The value of a default does not depend on the column's type, so its names keep their meaning.
+Result<StoredTree> default_for_new_type(const ColumnDescriptor& column,
+                                        const RelationDescriptor& before,
+                                        const RelationDescriptor& table, CatalogView& session) {
+    const BoundTree& tree = *column.default_value;
+    StoredTree value = TRY(with_new_target(tree, column.generated ? &before : nullptr,
+                                           session.bind_environment(), column.type.oid));
+    if (value) return value;
+    return defined_again(tree, before, table, column.type.oid, session);
 }
 
 Error type_is_fixed(std::string_view reason, std::string_view user, std::string_view column) {
@@ -102,8 +114,7 @@ Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor
     for (const std::int16_t column : columns) {
         ColumnDescriptor& changed = table.columns[static_cast<std::size_t>(column) - 1];
         if (!changed.default_value || changed.identity) continue;
-        Result<StoredTree> value =
-            defined_again(*changed.default_value, before, table, changed.type.oid, session);
+        Result<StoredTree> value = default_for_new_type(changed, before, table, session);
         if (!value.ok() && value.error().state() == SqlState::kCannotCoerce)
             return error(SqlState::kDatatypeMismatch,
                          "{} for column \"{}\" cannot be cast automatically to type {}",

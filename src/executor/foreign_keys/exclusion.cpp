@@ -14,19 +14,23 @@ namespace {
 class Exclusion {
   public:
     Exclusion(const ForeignKeyUse& use, InternalQueries& queries, const FormatSettings& settings)
-        : use_(use), queries_(queries), settings_(settings) {}
+        : use_(use), queries_(queries), settings_(settings) {
+        for (const IndexColumn& column : index_.columns)
+            keys_.push_back(column.expression ? embedded_.embed(column.expression, use.table, "t")
+                                              : quoted_name(table_.column(column.number).name));
+        if (index_.predicate) predicate_ = embedded_.embed(index_.predicate, use.table, "t");
+    }
 
     Status check(const std::vector<Value>& row) {
-        TRY(print_index());
         std::vector<std::string> columns;
         columns.reserve(constraint_.columns.size());
         for (std::int16_t number : constraint_.columns)
             columns.push_back(fmt::format("${} AS {}", columns.size() + 1,
                                           quoted_name(table_.column(number).name)));
         std::vector<Value> key;
-        if (TRY(queries_.inspect(
-                {table_.oid}, keys_of("", fmt::format("(SELECT {}) t", fmt::join(columns, ", "))),
-                row, &key)) == 0 ||
+        if (TRY(queries_.inspect({table_.oid},
+                                 keys_of("", fmt::format("(SELECT {})", fmt::join(columns, ", "))),
+                                 row, &key, embedded_)) == 0 ||
             std::ranges::any_of(key, &Value::is_null))
             return {};
         std::string claimed = index_prefix(index_.storage), same;
@@ -43,7 +47,6 @@ class Exclusion {
     }
 
     Status verify() {
-        TRY(print_index());
         if (constraint_.has_period) {
             const std::string sql =
                 fmt::format("SELECT 1 FROM ONLY {}.{} WHERE pg_catalog.isempty({}) LIMIT 1",
@@ -58,14 +61,6 @@ class Exclusion {
     }
 
   private:
-    Status print_index() {
-        for (const IndexColumn& column : index_.columns)
-            keys_.push_back(column.expression ? TRY(queries_.sql_of(*column.expression, table_))
-                                              : quoted_name(table_.column(column.number).name));
-        if (index_.predicate) predicate_ = TRY(queries_.sql_of(*index_.predicate, table_));
-        return {};
-    }
-
     std::string operator_at(std::size_t column, std::string_view name) const {
         const Type type = index_.columns[column].type;
         return qualified_operator(name, type, type, queries_.catalog());
@@ -77,7 +72,7 @@ class Exclusion {
         keys.reserve(index_.columns.size());
         for (const std::string& key : keys_)
             keys.push_back(fmt::format("({}) AS k{}", key, keys.size() + 1));
-        return fmt::format("SELECT {}{} FROM {} WHERE {}", first, fmt::join(keys, ", "), from,
+        return fmt::format("SELECT {}{} FROM {} t WHERE {}", first, fmt::join(keys, ", "), from,
                            predicate_);
     }
 
@@ -90,24 +85,26 @@ class Exclusion {
             "SELECT * FROM ({0}) one, ({0}) other WHERE one.place <> other.place{1} LIMIT 1", rows,
             conditions);
         std::vector<Value> pair;
-        if (TRY(queries_.inspect({table_.oid}, sql, std::move(parameters), &pair)) == 0) return {};
+        if (TRY(queries_.inspect({table_.oid}, sql, std::move(parameters), &pair, embedded_)) == 0)
+            return {};
         const std::size_t width = pair.size() / 2;
+        const std::string first = TRY(shown(std::span(pair).first(width).subspan(1)));
+        const std::string second = TRY(shown(std::span(pair).last(width - 1)));
         return error(SqlState::kExclusionViolation, "{} exclusion constraint \"{}\"", failure,
                      constraint_.name)
-            .detail(fmt::format("Key{} conflicts with {}{}.",
-                                shown(std::span(pair).first(width).subspan(1)), other,
-                                shown(std::span(pair).last(width - 1))))
+            .detail(fmt::format("Key{} conflicts with {}{}.", first, other, second))
             .table(use_.table_schema, table_.name)
             .constraint(constraint_.name);
     }
 
-    std::string shown(std::span<const Value> key) const {
-        if (!queries_.may_show(table_.oid, constraint_.columns)) return {};
-        std::vector<std::string> texts(key.size());
+    Result<std::string> shown(std::span<const Value> key) const {
+        if (!queries_.may_show(table_.oid, constraint_.columns)) return std::string();
+        std::vector<std::string> names, texts(key.size());
         for (std::size_t i = 0; i < key.size(); ++i) {
+            names.push_back(TRY(queries_.describe_key(index_.columns[i], table_)));
             type_info(key[i].type().oid).print(key[i].datum(), settings_, texts[i]);
         }
-        return fmt::format(" ({})=({})", fmt::join(keys_, ", "), fmt::join(texts, ", "));
+        return fmt::format(" ({})=({})", fmt::join(names, ", "), fmt::join(texts, ", "));
     }
 
     const ForeignKeyUse& use_;
@@ -116,6 +113,7 @@ class Exclusion {
     const RelationDescriptor& table_ = *use_.table;
     const ConstraintDescriptor& constraint_ = use_.constraint();
     const IndexDescriptor& index_ = *table_.find_index(constraint_.index);
+    EmbeddedExpressions embedded_;
     std::vector<std::string> keys_;
     std::string predicate_ = "true";
 };

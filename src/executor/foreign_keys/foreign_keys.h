@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "executor/foreign_keys/event_queue.h"
+#include "planner/bind/stored/embedded_expressions.h"
 
 namespace aerolith {
 
@@ -28,8 +29,9 @@ class InternalQueries {
   public:
     virtual ~InternalQueries() = default;
     virtual const Catalog& catalog() = 0;
-    /// Returns `tree`, a stored expression of `table`, as SQL text for use in a generated statement.
-    virtual Result<std::string> sql_of(const BoundTree& tree, const RelationDescriptor& table) = 0;
+    /// Returns the name or expression of a column of an index of `table`, for an error message.
+    virtual Result<std::string> describe_key(const IndexColumn& key,
+                                             const RelationDescriptor& table) = 0;
     /// Locks the constraint's tables, waiting for concurrent DDL, and refreshes the descriptors in `use`. Returns false
     /// if the constraint has been dropped.
     virtual Result<bool> hold(ForeignKeyUse& use) = 0;
@@ -45,10 +47,12 @@ class InternalQueries {
                                          std::vector<Value> parameters) = 0;
     /// Runs a SELECT that validates a constraint, as the current role, and returns its number of rows. The query may
     /// read `tables` without privileges; any other object is checked as usual. `first_row`, if set, receives the first
-    /// row, which the caller must not show to a role that may not read it.
+    /// row, which the caller must not show to a role that may not read it. `embedded` has the stored expressions that
+    /// `sql` evaluates.
     virtual Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
                                           std::vector<Value> parameters,
-                                          std::vector<Value>* first_row = nullptr) = 0;
+                                          std::vector<Value>* first_row = nullptr,
+                                          const EmbeddedExpressions& embedded = {}) = 0;
     /// Runs an AS OF SYSTEM TIME subquery of the statement `outer` and pushes its rows to `target`. The subquery sees
     /// none of the transaction's writes.
     virtual Status run_past(const HistoricalQuery& query, const ExecContext& outer,

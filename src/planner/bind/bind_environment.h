@@ -11,6 +11,7 @@
 
 namespace aerolith {
 
+class EmbeddedExpressions;
 class EvalContext;
 class LiteralParameters;
 struct PartitionChoice;
@@ -57,6 +58,8 @@ struct BindEnvironment {
     /// Set for SQL that the server generated to enforce a constraint: the tables whose row-level security policies are
     /// bypassed because the constraint covers all their rows. Policies of other tables still apply.
     std::vector<Oid> constrained_tables = {};
+    /// Set for SQL that the server generated: the stored expressions that its placeholders stand for.
+    const EmbeddedExpressions* embedded = nullptr;
     /// True when binding the query of a cursor. See BoundStatement::positioned.
     bool is_for_cursor = false;
     /// Controls whether partitions that are being detached concurrently are included. Constraint checks must not rely

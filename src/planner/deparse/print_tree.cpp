@@ -71,16 +71,6 @@ class TreePrinter {
     const InsideTree inside_{context, tree_, is_routine_ ? &arguments_ : nullptr};
 };
 
-Result<std::string> print_row_condition(const RelationDescriptor& table,
-                                        const PrintOptions& options, const auto& bind) {
-    const BoundTree no_symbols;
-    TreePrinter printer(no_symbols, options);
-    printer.context.keep_written_form();
-    const ExprPtr condition = TRY(bind(printer.context, numbered_row(table)));
-    printer.deparser.name_row(table);
-    return condition ? printer.deparser.print(*condition, false) : std::string();
-}
-
 std::vector<std::string> names_of_columns(const auto& relation) {
     std::vector<std::string> names;
     names.reserve(relation.columns.size());
@@ -141,17 +131,13 @@ Result<std::string> print_key(const IndexColumn& key, const RelationDescriptor& 
 
 Result<std::string> print_partition_condition(const RelationDescriptor& table,
                                               const PrintOptions& options) {
-    return print_row_condition(table, options, [&](BindContext& context, const auto& row) {
-        return bind_partition_condition(context, table, row);
-    });
-}
-
-Result<std::string> print_bound_condition(const PartitionBound& bound,
-                                          const RelationDescriptor& parent,
-                                          const PrintOptions& options) {
-    return print_row_condition(parent, options, [&](BindContext& context, const auto& row) {
-        return bind_bound_condition(context, bound, parent, row);
-    });
+    const BoundTree no_symbols;
+    TreePrinter printer(no_symbols, options);
+    printer.context.keep_written_form();
+    const ExprPtr condition =
+        TRY(bind_partition_condition(printer.context, table, numbered_row(table)));
+    printer.deparser.name_row(table);
+    return condition ? printer.deparser.print(*condition, false) : std::string();
 }
 
 }  // namespace aerolith

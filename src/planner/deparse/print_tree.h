@@ -44,9 +44,5 @@ Result<std::string> print_key(const IndexColumn& key, const RelationDescriptor& 
 /// bind_partition_condition().
 Result<std::string> print_partition_condition(const RelationDescriptor& table,
                                               const PrintOptions& options);
-/// Returns the condition for `bound` as SQL, or an empty string if it covers all rows. See bind_bound_condition().
-Result<std::string> print_bound_condition(const PartitionBound& bound,
-                                          const RelationDescriptor& parent,
-                                          const PrintOptions& options);
 
 }  // namespace aerolith

@@ -105,7 +105,7 @@ Result<PreparedPtr> ConstraintQueries::cached_statement(std::string_view sql,
                                                         const std::vector<Value>& parameters,
                                                         GeneratedFor generated) {
     std::vector<Oid> types;
-    std::string key(sql);
+    std::string key = std::string(sql) + generated.embedded.cache_key();
     for (Oid table : generated.tables)
         key += fmt::format(" {}{}", generated.only_inspects ? 'i' : 'o', table);
     for (const Value& value : parameters) {
@@ -155,13 +155,14 @@ Result<std::uint64_t> ConstraintQueries::run_as_owner(const RelationDescriptor& 
 
 Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::string_view sql,
                                                  std::vector<Value> parameters,
-                                                 std::vector<Value>* first_row) {
+                                                 std::vector<Value>* first_row,
+                                                 const EmbeddedExpressions& embedded) {
     const RelationPtr table =
         backend_.routines().is_unattended() ? catalog().relation(tables.front()) : nullptr;
     std::uint64_t rows = 0;
     const auto query = [&]() -> Status {
-        rows = TRY(
-            run_at(std::nullopt, {std::move(tables), true}, sql, std::move(parameters), first_row));
+        rows = TRY(run_at(std::nullopt, {std::move(tables), true, embedded}, sql,
+                          std::move(parameters), first_row));
         return {};
     };
     if (!table) {
@@ -290,9 +291,9 @@ EventQueue ConstraintQueries::take_events() {
     return std::exchange(internal_events_, {});
 }
 
-Result<std::string> ConstraintQueries::sql_of(const BoundTree& tree,
-                                              const RelationDescriptor& table) {
-    return print_tree(tree, &table, portable_sql(backend_));
+Result<std::string> ConstraintQueries::describe_key(const IndexColumn& key,
+                                                    const RelationDescriptor& table) {
+    return print_key(key, table, portable_sql(backend_));
 }
 
 const Catalog& ConstraintQueries::catalog() {

@@ -21,14 +21,15 @@ class ConstraintQueries final : public InternalQueries {
     ConstraintQueries(Backend& backend, TempSpace& temp) : backend_(backend), deferred_(temp) {}
 
     const Catalog& catalog() override;
-    Result<std::string> sql_of(const BoundTree& tree, const RelationDescriptor& table) override;
+    Result<std::string> describe_key(const IndexColumn& key,
+                                     const RelationDescriptor& table) override;
     Result<std::uint64_t> run_as_owner(const RelationDescriptor& table, std::string_view sql,
                                        std::vector<Value> parameters) override;
     Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
                                  std::vector<Value> parameters) override;
     Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
-                                  std::vector<Value> parameters,
-                                  std::vector<Value>* first_row) override;
+                                  std::vector<Value> parameters, std::vector<Value>* first_row,
+                                  const EmbeddedExpressions& embedded) override;
     Status run_past(const HistoricalQuery& query, const ExecContext& outer,
                     PushTarget& target) override;
     bool is_deferred(const ConstraintDescriptor& constraint) override;
@@ -43,7 +44,7 @@ class ConstraintQueries final : public InternalQueries {
     Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
     bool is_deferred(const TriggerDescriptor& trigger) override;
 
-    /// Parses and plans server-generated SQL, and caches the result by text and parameter types.
+    /// Parses and plans server-generated SQL, and caches the result by text, `generated` and parameter types.
     Result<PreparedPtr> cached_statement(std::string_view sql, const std::vector<Value>& parameters,
                                          GeneratedFor generated = {});
     void clear_statement_cache() { internal_statements_.clear(); }

@@ -1,6 +1,5 @@
 #include "session/expiry/expired_rows.h"
 
-#include "ddl/tables/stored_expressions.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operator.h"
 #include "executor/overflow/overflow_reader.h"
@@ -88,7 +87,8 @@ struct ExpiredCtids final : RowSink {
 
 /// Runs a statement whose parameter is an array of ctids. Returns the number of rows changed.
 Result<std::uint64_t> run_on_ctids(const std::string& sql, std::span<const std::string> ctids,
-                                   Oid table, PushTarget& target, Backend& session) {
+                                   const GeneratedFor& generated, PushTarget& target,
+                                   Backend& session) {
     ArrayBuilder array(type_oid::kTid);
     for (const std::string& ctid : ctids) array.add(Datum::of<std::string_view>(ctid));
     std::string bytes;
@@ -96,7 +96,7 @@ Result<std::uint64_t> run_on_ctids(const std::string& sql, std::span<const std::
     std::vector<Value> parameters{
         Value::of<std::string_view>({type_info(type_oid::kTid).array}, bytes)};
     const PreparedPtr prepared =
-        TRY(session.constraints().cached_statement(sql, parameters, {{table}}));
+        TRY(session.constraints().cached_statement(sql, parameters, generated));
     StatementRun run = TRY(StatementRun::begin(*prepared, session));
     const ExecContext* context = TRY(run.open(std::move(parameters)));
     TRY(run.run(target));
@@ -138,23 +138,21 @@ Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, cons
 
 Result<std::uint64_t> delete_expired_rows(const RelationDescriptor& table, Oid leaf,
                                           std::span<const std::string> ctids, Backend& session) {
-    std::string rows = fmt::format("FROM {} WHERE tableoid = '{}'::oid AND ctid = ANY($1)",
+    std::string rows = fmt::format("FROM {} t WHERE tableoid = '{}'::oid AND ctid = ANY($1)",
                                    CatalogNames{session.catalog(), {}}.relation(table.oid), leaf);
+    GeneratedFor generated{{table.oid}};
     // The planner prunes partitions by their bounds, and not by tableoid.
     const RelationPtr partition = session.catalog().relation(leaf);
-    if (partition && partition->partition_bound && table.partition_key) {
-        const std::string bounds =
-            TRY(print_partition_condition(*partition, portable_sql(session)));
-        if (!bounds.empty()) rows += fmt::format(" AND ({})", bounds);
-    }
+    if (partition && partition->partition_bound && table.partition_key)
+        rows += " AND " + generated.embedded.embed_partition_constraint(partition, "t");
     // In the select list, the expression is evaluated only for the locked rows, whatever the plan.
-    const std::string recheck =
-        fmt::format("SELECT ctid, ({}) <= now() {} FOR UPDATE SKIP LOCKED",
-                    TRY(session.constraints().sql_of(*table.expiry, table)), rows);
+    const std::string recheck = fmt::format(
+        "SELECT ctid, {} <= now() {} FOR UPDATE SKIP LOCKED",
+        generated.embedded.embed(table.expiry, session.catalog().relation(table.oid), "t"), rows);
     ExpiredCtids expired, no_rows;
-    TRY(run_on_ctids(recheck, ctids, table.oid, expired, session));
+    TRY(run_on_ctids(recheck, ctids, generated, expired, session));
     if (expired.ctids.empty()) return 0;
-    return run_on_ctids("DELETE " + rows, expired.ctids, table.oid, no_rows, session);
+    return run_on_ctids("DELETE " + rows, expired.ctids, generated, no_rows, session);
 }
 
 }  // namespace aerolith

@@ -198,6 +198,7 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     environment.variables = prepared.variables;
     if (!prepared.generated.tables.empty()) {
         environment.constrained_tables = prepared.generated.tables;
+        environment.embedded = &prepared.generated.embedded;
         environment.search_path = {kPgCatalogSchema};
         environment.detaching = DetachPolicy::kLeftOut;
     }

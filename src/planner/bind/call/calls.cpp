@@ -13,6 +13,7 @@
 #include "planner/bind/expr/parts.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/resolve.h"
+#include "planner/bind/stored/embedded_expressions.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -176,6 +177,9 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
                               const Scope& scope, ExprPlace place) {
     if (call.name.parts.size() > 2)
         return not_supported("a database-qualified function name", call.location);
+    if (const EmbeddedExpressions* embedded = context.environment.embedded) {
+        if (ExprPtr stored = TRY(embedded->bind(context, call, scope))) return stored;
+    }
     std::string_view name = call.name.base();
     if (name == "merge_action" && call.arguments.empty() && !call.name.qualified() && !call.over &&
         !call.filter && !call.star) {

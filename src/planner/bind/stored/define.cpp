@@ -100,6 +100,23 @@ Result<StoredTree> define_expression(const ast::Expr& syntax, BoundTree::Kind ki
     return define_expression_tree(std::move(tree), syntax, table, environment);
 }
 
+Result<StoredTree> with_new_target(const BoundTree& tree, const RelationDescriptor* table,
+                                   BindEnvironment environment, Oid target) {
+    environment.purpose = BindPurpose::kDescribe;
+    ParameterTypes parameters({}, false);
+    BindContext context(environment, parameters);
+    BoundTree changed = tree;
+    changed.target = kInvalidOid;
+    ExprPtr value = TRY(bind_stored(context, changed, table,
+                                    table ? numbered_row(*table) : std::vector<ScanColumn>()));
+    if (value->type.oid == type_oid::kUnknown || value->type.oid == type_oid::kRecord)
+        return StoredTree();
+    changed.target = target;
+    const auto recording = context.symbols.record(changed);
+    TRY(context.coercer.coerce(std::move(value), {target}, CastContext::kAssignment));
+    return std::make_shared<const BoundTree>(changed);
+}
+
 Result<StoredTree> define_query(const ast::SelectStatement& syntax, BindEnvironment environment) {
     return define_statement_tree({.kind = BoundTree::Kind::kQuery}, syntax, environment);
 }

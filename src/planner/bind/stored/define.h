@@ -15,6 +15,12 @@ Result<StoredTree> define_expression(const ast::Expr& syntax, BoundTree::Kind ki
                                      const RelationDescriptor* table, BindEnvironment environment,
                                      Type target = {});
 
+/// Returns `tree`, a default or generation expression of `table`, with its value assigned to `target` instead. Returns
+/// null if the expression takes its type from its target, as a string literal does. Fails with 42846 if there is no
+/// assignment cast.
+Result<StoredTree> with_new_target(const BoundTree& tree, const RelationDescriptor* table,
+                                   BindEnvironment environment, Oid target);
+
 /// Returns the catalog's stored form of the query of a view or materialized view.
 Result<StoredTree> define_query(const ast::SelectStatement& syntax, BindEnvironment environment);
 
