@@ -9,6 +9,7 @@
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/stored_type.h"
 #include "executor/foreign_keys/foreign_keys.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
