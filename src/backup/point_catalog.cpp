@@ -52,6 +52,7 @@ Result<DatabaseDescriptor> PointCatalog::find_database(std::string_view name) co
 
 Result<CatalogPtr> PointCatalog::of_database(Oid database) const {
     auto catalog = std::make_shared<Catalog>();
+    catalog->set_database(database);
     for (const Oid scope : std::set{kInvalidOid, database}) {
         const KeySpan keys = keys_of_database(kDescriptorIndex, scope);
         for (auto row = rows_.lower_bound(keys.start); row != rows_.lower_bound(keys.end); ++row)

@@ -56,6 +56,12 @@ RelationPtr Catalog::relation(Oid oid) const {
     return found == relations_.end() ? nullptr : found->second;
 }
 
+const Collation* Catalog::default_collation() const {
+    const auto found = databases_.find(database_);
+    if (found == databases_.end() || !found->second->locale) return nullptr;
+    return find_collation(found->second->locale->collation);
+}
+
 RelationPtr Catalog::relation_of_type(Oid row_type) const {
     auto found = row_types_.find(row_type);
     return found == row_types_.end() ? nullptr : relation(found->second);

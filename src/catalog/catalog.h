@@ -93,6 +93,9 @@ class Catalog {
     const ScalarFunction* function(Oid oid) const;
     /// Returns the built-in or user-defined cast, or null if there is none.
     const CastSpec* cast(Oid source, Oid target) const;
+    /// Returns the default collation of the catalog's database, or null if it compares bytes and uses Unicode's simple
+    /// case mappings.
+    const Collation* default_collation() const;
     /// Returns the relation whose row type is `row_type`, or null if there is none.
     RelationPtr relation_of_type(Oid row_type) const;
 
@@ -123,6 +126,7 @@ class Catalog {
         statistics_.set(table, std::move(statistics));
     }
     void remove_statistics(Oid table) { statistics_.erase(table); }
+    void set_database(Oid database) { database_ = database; }
     void set_version(std::uint64_t version) { version_ = version; }
     /// Returns the catalog version, which plans record. 0 means that the catalog is private to one transaction.
     std::uint64_t version() const { return version_; }
@@ -149,6 +153,7 @@ class Catalog {
     ObjectTables objects_;
     CopyOnWriteMap<Oid, TableStatisticsPtr> statistics_;
     InstanceId number_;
+    Oid database_ = kInvalidOid;
     std::uint64_t version_ = 0;
     std::uint64_t read_at_ = 0;
 };

@@ -13,8 +13,9 @@ struct CollationDescriptor : ObjectHead {
     static constexpr Oid kCatalog = 3456;  // pg_collation
     static constexpr std::string_view kWords = "collation";
 
-    char provider = 'c';  // pg_collation.collprovider: c libc, i ICU
-    std::string locale;   // as the user wrote it
+    char provider = 'c';  // pg_collation.collprovider: c libc, i ICU, b builtin
+    std::string locale;   // as the user wrote it; see LocaleOptions
+    std::string ctype;    // LC_CTYPE, if it was given separately
     std::string rules;    // see collation_rules()
     std::string version;  // pg_collation.collversion; each index records its own
 
@@ -27,6 +28,7 @@ struct CollationDescriptor : ObjectHead {
     void visit_oids(auto&&) {}
     void map_fields(auto& mapper) {
         STORED_FIELD(provider), STORED_FIELD(locale), STORED_FIELD(rules), STORED_FIELD(version);
+        STORED_FIELD(ctype);
     }
 };
 

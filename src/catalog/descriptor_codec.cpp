@@ -14,7 +14,7 @@ constexpr bool is_enumerator(BoundValue::Kind kind) {
     return kind <= BoundValue::Kind::kNull;
 }
 constexpr bool is_enumerator(IndexColumn::Form form) {
-    return form <= IndexColumn::Form::kTerms;
+    return form <= IndexColumn::Form::kComparisonKey;
 }
 constexpr bool is_enumerator(BoundTree::Kind kind) {
     return kind <= BoundTree::Kind::kExpiry;
@@ -212,6 +212,12 @@ class DescriptorMapper {
         VALUE(oid), VALUE(name), VALUE(owner), VALUE(allow_connections), VALUE(is_template);
         VALUE(connection_limit), OPTIONAL_MESSAGE(acl), VALUE(comment), LIST(settings);
         OPTIONAL_VALUE(plpgsql), LIST(default_acls), LIST(extensions);
+        OPTIONAL_MESSAGE(locale);
+    }
+
+    void map(DatabaseLocale& d, catalog_proto::DatabaseLocale& m) {
+        VALUE(provider), VALUE(lc_collate), VALUE(lc_ctype), VALUE(locale), VALUE(version);
+        VALUE(collation);
     }
 
     void map(SchemaDescriptor& d, catalog_proto::SchemaDescriptor& m) {

@@ -38,8 +38,10 @@ MEMBERS(BuiltInAcl, d.kind, d.object, d.column, d.acl)
 MEMBERS(ExtensionConfiguration, d.table, d.condition)
 MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.members, d.version,
         d.relocatable, d.required, d.configuration)
+MEMBERS(DatabaseLocale, d.provider, d.lc_collate, d.lc_ctype, d.locale, d.version, d.collation)
 MEMBERS(DatabaseDescriptor, d.oid, d.name, d.owner, d.allow_connections, d.is_template,
-        d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.default_acls, d.extensions)
+        d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.default_acls, d.extensions,
+        d.locale)
 MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment, d.built_in_acls)
 MEMBERS(Membership, d.role, d.grantor, d.admin, d.inherit, d.no_set)
 MEMBERS(RoleSettings, d.database, d.settings)
@@ -98,7 +100,7 @@ MEMBERS(FunctionDescriptor, static_cast<ObjectHead&>(d), d.kind, d.language, d.p
 MEMBERS(EnumLabel, d.oid, d.name, d.place)
 MEMBERS(DomainCheck, d.oid, d.name, d.condition, d.validated, d.comment)
 MEMBERS(TypeDescriptor, static_cast<ObjectHead&>(d), d.kind, d.array, d.labels, d.relation,
-        d.attributes, d.base, d.not_null, d.default_value, d.checks, d.implementation)
+        d.attributes, d.base, d.not_null, d.default_value, d.checks, d.implementation, d.collation)
 MEMBERS(OperatorName, d.schema, d.name)
 MEMBERS(OperatorDescriptor, static_cast<ObjectHead&>(d), d.left, d.right, d.result, d.function,
         d.commutator, d.negator, d.restriction, d.join, d.hashes, d.merges)
@@ -116,7 +118,8 @@ MEMBERS(fts::Mapping, d.kind, d.dictionary)
 MEMBERS(ConfigurationDescriptor, static_cast<ObjectHead&>(d), d.mappings)
 MEMBERS(StatisticsDescriptor, static_cast<ObjectHead&>(d), d.table, d.columns, d.expressions,
         d.kinds, d.target)
-MEMBERS(CollationDescriptor, static_cast<ObjectHead&>(d), d.provider, d.locale, d.rules, d.version)
+MEMBERS(CollationDescriptor, static_cast<ObjectHead&>(d), d.provider, d.locale, d.rules, d.version,
+        d.ctype)
 #undef MEMBERS
 
 /// Sets every stored member to a random value. Strings are arbitrary bytes.
@@ -129,7 +132,7 @@ struct RandomFiller {
     void fill(RelationKind& value) { value = static_cast<RelationKind>("rvmSfi"[random() % 6]); }
     void fill(CastContext& value) { value = static_cast<CastContext>("iae"[random() % 3]); }
     void fill(CastMethod& value) { value = static_cast<CastMethod>("fbi"[random() % 3]); }
-    void fill(IndexColumn::Form& value) { value = static_cast<IndexColumn::Form>(random() % 4); }
+    void fill(IndexColumn::Form& value) { value = static_cast<IndexColumn::Form>(random() % 5); }
     void fill(BoundValue::Kind& value) { value = static_cast<BoundValue::Kind>(random() % 4); }
     void fill(fts::TokenKind& value) {
         value = static_cast<fts::TokenKind>(random() % (std::size(fts::kTokenTypes) + 1));

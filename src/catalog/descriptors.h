@@ -38,6 +38,15 @@ struct ExtensionDescriptor {
     std::vector<ExtensionConfiguration> configuration;
 };
 
+/// The locale of a database, which defines its default collation. Only `version` ever changes.
+struct DatabaseLocale {
+    char provider = 'c';  // pg_database.datlocprovider: c libc, i ICU, b builtin
+    std::string lc_collate = "C", lc_ctype = "C.UTF-8";
+    std::string locale;     // of the providers ICU and builtin; see LocaleOptions
+    std::string version;    // pg_database.datcollversion; each index records its own
+    std::string collation;  // Collation::name; empty for byte order with simple case mappings
+};
+
 /// The definition of a database. Like all descriptors, it is immutable once published and is shared by pointer.
 struct DatabaseDescriptor {
     Oid oid = kInvalidOid;
@@ -53,6 +62,7 @@ struct DatabaseDescriptor {
     std::optional<std::string> plpgsql = "PL/pgSQL procedural language";
     std::vector<DefaultAcl> default_acls;
     std::vector<ExtensionDescriptor> extensions;
+    std::optional<DatabaseLocale> locale;  // nullopt: the defaults of DatabaseLocale
 };
 
 /// The fields common to all objects in a schema.
@@ -151,6 +161,8 @@ struct IndexColumn {
         kCollated,  ///< the ICU sort key of `sort_collation`, and then the value
         kSpatial,   ///< the value's bounding interval or box, as a SpatialKey
         kTerms,     ///< the value's terms: a GiST index that is stored as an inverted index
+        /// The value's comparison key under a nondeterministic collation. `sort_collation` is a KeyRule.
+        kComparisonKey,
     };
     Form form = Form::kPlain;
     std::string sort_collation = {}, collation_version = {};

@@ -8,7 +8,7 @@ namespace {
 TEST_CASE("an index from another version of its collation is rejected until it is rebuilt") {
     IndexDescriptor index{.name = "by_name", .method = "btree"};
     index.columns.push_back({.number = 1, .type = {type_oid::kText}, .collation = "de-x-icu"});
-    choose_key_forms(index, RelationDescriptor());
+    use_key_rule(index.columns[0], {"de-x-icu", ""}, true);
     REQUIRE(index.columns[0].form == IndexColumn::Form::kCollated);
     CHECK(check_collation_versions(index).ok());
 

@@ -1,5 +1,6 @@
 #include "catalog/partition_index.h"
 
+#include "catalog/key_forms.h"
 #include "catalog/value_bytes.h"
 #include "functions/misc/hash_partition.h"
 #include "types/type_info.h"
@@ -38,7 +39,8 @@ Oid comparison_family(Oid type) {
 PartitionIndex::PartitionIndex(const RelationDescriptor& table, const Catalog& catalog)
     : type_(base_type(table.partition_key->columns[0].type).oid),
       strategy_(table.partition_key->strategy),
-      has_one_column_(table.partition_key->columns.size() == 1) {
+      has_one_column_(table.partition_key->columns.size() == 1),
+      is_collated_(has_collated_keys(table.partition_key->columns[0])) {
     for (const Oid oid : catalog.children(table.oid)) add(*catalog.relation(oid));
     std::ranges::sort(intervals_, [&](const Interval& a, const Interval& b) {
         if (a.low.has_value() != b.low.has_value()) return !a.low;
@@ -73,7 +75,7 @@ void PartitionIndex::add(const RelationDescriptor& partition) {
 }
 
 bool PartitionIndex::takes(Oid type) const {
-    return comparison_family(type) == comparison_family(type_);
+    return !is_collated_ && comparison_family(type) == comparison_family(type_);
 }
 
 int PartitionIndex::compare(const Value& left, const Value& right) const {
@@ -94,6 +96,7 @@ std::span<const PartitionIndex::Interval> PartitionIndex::overlapping(const Valu
 }
 
 void PartitionIndex::find_equal(const Value& value, std::vector<Oid>& out) const {
+    if (is_collated_) return find_between(nullptr, nullptr, out);
     if (strategy_ == 'h') {
         const Result<std::uint64_t> hash = partition_hash(value);
         if (!has_one_column_ || !hash.ok()) return find_between(nullptr, nullptr, out);

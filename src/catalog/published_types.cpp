@@ -77,7 +77,8 @@ class Publisher {
                          ? make_native_type(type.oid, type.name, type.array, type.implementation)
                      : type.kind == 'c'
                          ? make_row_type(type.oid, type.name, type.array, now.fields)
-                         : make_domain_type(type.oid, type.name, type.array, type.base));
+                         : make_domain_type(type.oid, type.name, type.array, type.base,
+                                            find_collation(type.collation)));
         publish_type(make_array_type(type.array, type_info(type.oid)));
     }
 

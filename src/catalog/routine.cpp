@@ -54,6 +54,16 @@ Routine::Routine(FunctionDescriptor made)
     set_spec.open = native->open;
 }
 
+const Routine& Routine::with_collation(const Collation& of_arguments) const {
+    const std::lock_guard lock(mutex_);
+    std::shared_ptr<Routine>& copy = collated_[&of_arguments];
+    if (!copy) {
+        copy = std::make_shared<Routine>(descriptor);
+        copy->collation = &of_arguments;
+    }
+    return *copy;
+}
+
 bool is_session_routine(const ScalarFunction& function) {
     const Routine* routine = function.routine;
     return routine && !(routine->native && routine->native->is_pure());

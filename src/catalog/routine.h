@@ -1,6 +1,8 @@
 #pragma once
 
+#include <map>
 #include <memory>
+#include <mutex>
 #include <string_view>
 #include <utility>
 #include <vector>
@@ -10,6 +12,7 @@
 
 namespace aerolith {
 
+struct Collation;
 struct NativeFunction;  // catalog/native_code.h
 
 /// A user-defined function, procedure or aggregate, with the same spec structs as a built-in one, so that resolving,
@@ -21,9 +24,12 @@ struct Routine : std::enable_shared_from_this<Routine> {
     Routine& operator=(const Routine&) = delete;
 
     bool is_procedure() const { return descriptor.kind == 'p'; }
+    /// Returns the routine to call with arguments of a non-default collation. It lives as long as this one. Thread-safe.
+    const Routine& with_collation(const Collation& of_arguments) const;
 
     const FunctionDescriptor descriptor;
     const NativeFunction* native = nullptr;  ///< set for a C++ function of an extension
+    const Collation* collation = nullptr;    ///< of the parameters; null for the default collation
     FunctionSpec spec;
     ScalarFunction scalar;
     std::vector<std::pair<std::string_view, Oid>> columns;
@@ -36,6 +42,8 @@ struct Routine : std::enable_shared_from_this<Routine> {
   private:
     // The output parameters; unnamed ones are named "columnN"
     std::vector<FunctionParameter> outputs_;
+    mutable std::mutex mutex_;
+    mutable std::map<const Collation*, std::shared_ptr<Routine>> collated_;
 };
 
 using RoutinePtr = std::shared_ptr<const Routine>;

@@ -2,6 +2,7 @@
 
 #include "catalog/descriptors.h"
 #include "catalog/stored_field.h"
+#include "types/text/collation.h"
 
 namespace aerolith {
 
@@ -40,8 +41,13 @@ struct TypeDescriptor : ObjectHead {
     std::vector<DomainCheck> checks;
     /// For an extension's base type, the name of its NativeType. Renaming the type does not change it.
     std::string implementation;
+    std::string
+        collation;  // a domain's Collation::name; empty means that of its built-in base type
 
-    std::vector<Oid> needs() const { return {}; }
+    std::vector<Oid> needs() const {
+        const Oid own = user_collation_oid(collation);
+        return own == kInvalidOid ? std::vector<Oid>() : std::vector{own};
+    }
     /// Returns a domain's default, which may be null, and its checks.
     std::vector<StoredTree> trees() const {
         std::vector<StoredTree> all{default_value};
@@ -55,7 +61,7 @@ struct TypeDescriptor : ObjectHead {
         STORED_FIELD(kind), STORED_FIELD(array), STORED_FIELD(labels);
         STORED_FIELD(relation), STORED_FIELD(attributes), STORED_FIELD(base);
         STORED_FIELD(not_null), STORED_FIELD(default_value), STORED_FIELD(checks);
-        STORED_FIELD(implementation);
+        STORED_FIELD(implementation), STORED_FIELD(collation);
     }
 };
 

@@ -59,6 +59,7 @@ class EmbeddedSql::Names final : public Variables {
         return std::optional<Variable>();
     }
     std::vector<Oid> parameter_types() const override { return function_.program.argument_types; }
+    const Collation* call_collation() const override { return function_.program.collation; }
     Conflict conflict() const override { return function_.program.conflict; }
     std::optional<Rows> find_rows(std::string_view name) override {
         for (std::size_t i = 0; i < function_.table_names.size(); ++i) {

@@ -59,6 +59,7 @@ struct Program {
     std::vector<std::unique_ptr<Scope>> scopes;
     std::deque<Variable> variables;         // a deque, for stable addresses
     std::uint32_t slots = 0;                // number of value slots; arguments come first
+    const Collation* collation = nullptr;   // of the arguments; null is the default
     std::vector<Oid> argument_types;        // of $1, $2, ...
     std::vector<std::uint32_t> parameters;  // the variables of $1, $2, ...
     std::vector<std::uint32_t> arguments;   // the variables of the input parameters

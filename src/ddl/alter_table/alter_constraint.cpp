@@ -22,7 +22,8 @@ Status drop_readers_of_key(const RelationDescriptor& table, Oid key,
     return plan.is_empty() ? Status() : plan.execute();
 }
 
-Status check_may_be_key(const IndexDescriptor& index, int location) {
+Status check_may_be_key(const IndexDescriptor& index, const RelationDescriptor& table,
+                        int location) {
     auto refuse = [&](std::string message) {
         return Error(SqlState::kWrongObjectType, std::move(message))
             .detail("Cannot create a primary key or unique constraint using such an index.")
@@ -38,7 +39,9 @@ Status check_may_be_key(const IndexDescriptor& index, int location) {
         return refuse(fmt::format("index \"{}\" contains expressions", index.name));
     if (index.predicate) return refuse(fmt::format("\"{}\" is a partial index", index.name));
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
-        if (index.columns[i].descending || index.columns[i].nulls_first)
+        if (index.columns[i].descending || index.columns[i].nulls_first ||
+            (!index.columns[i].collation.empty() &&
+             index.columns[i].collation != table.column(index.columns[i].number).collation))
             return refuse(
                 fmt::format("index \"{}\" column number {} does not have default sorting behavior",
                             index.name, i + 1));
@@ -122,7 +125,7 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
     if (index == changed.indexes.end())
         return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", syntax.index_name)
             .at(syntax.location);
-    TRY(check_may_be_key(*index, syntax.location));
+    TRY(check_may_be_key(*index, *table_, syntax.location));
     const std::string name(syntax.name.empty() ? syntax.index_name : syntax.name);
     if (name != index->name)
         context_.notice(
@@ -177,8 +180,7 @@ Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
     TableBuilder builder(changed, context_);
     TRY(builder.add_constraint(*command.constraint));
     if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey &&
-        !command.constraint->deferrable && !command.constraint->has_period &&
-        changed.key_columns.empty())
+        can_key_rows(*changed.primary_key()) && changed.key_columns.empty())
         rekey_by_primary_key(changed);
     return save(changed);
 }

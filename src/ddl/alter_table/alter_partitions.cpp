@@ -8,6 +8,7 @@
 #include "ddl/tables/partition_bound.h"
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/table_builder.h"
 
 namespace aerolith {
 namespace {
@@ -154,7 +155,7 @@ Status TableAlteration::sync_with_parent() {
     std::erase_if(changed.triggers, is_orphan_of(parent->triggers));
     const bool had_key = changed.primary_key();
     TRY(inherit_partition_objects(changed, context_));
-    if (!had_key && changed.primary_key() && changed.primary_key()->unique)
+    if (!had_key && changed.primary_key() && can_key_rows(*changed.primary_key()))
         rekey_by_primary_key(changed);
     return save(changed);
 }

@@ -205,6 +205,7 @@ Status CatalogStore::load_scope(const Snapshot& snapshot, Oid scope, Catalog& ca
 
 Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
     auto catalog = std::make_shared<Catalog>();
+    catalog->set_database(database_);
     catalog->set_read_at(now.value);
     for (const TypeDescriptor& domain : system_domains()) catalog->add(domain);
     publish_types(*catalog, false);

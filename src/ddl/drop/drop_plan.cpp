@@ -183,6 +183,8 @@ void DropPlan::find_collated(const RelationPtr& relation, const SchemaObject& co
     for (const IndexDescriptor& index : relation->indexes)
         if (!index.parent && std::ranges::any_of(index.columns, has_it))
             found.push_back(index_item(relation, index, collation.text()));
+    if (relation->partition_key && std::ranges::any_of(relation->partition_key->columns, has_it))
+        found.push_back({relation, 0, relation->oid, false, describe(*relation), collation.text()});
 }
 
 DropPlan::Item DropPlan::column_item(const RelationPtr& relation, const ColumnDescriptor& column,
@@ -216,7 +218,7 @@ void DropPlan::find_needing(Oid needed, const std::string& on, std::vector<Item>
     });
 }
 
-/// Finds the columns, functions and types that use a type or its array type.
+/// Finds the columns, functions and types that use a type or its array type. Also serves collations.
 void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
                                   std::vector<Item>& found) const {
     const Catalog& catalog = context_.catalog();
@@ -242,7 +244,8 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
         const std::string of_type =
             CatalogNames{catalog, context_.search_path()}.type({other->oid});
         for (const ColumnDescriptor& attribute : other->attributes) {
-            if (!is_used(attribute.type.oid)) continue;
+            if (!is_used(attribute.type.oid) && user_collation_oid(attribute.collation) != type)
+                continue;
             const std::string name = quoted_name(attribute.name);
             found.push_back({nullptr, 0, other->relation, false,
                              fmt::format("column {} of composite type {}", name, of_type), on,
@@ -270,6 +273,8 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     }
     if (const TypePtr type = catalog.types().find(oid))
         find_users_of_type(oid, type->array, on, found);
+    else if (object.object_class == ObjectClass::kCollation)
+        find_users_of_type(oid, kInvalidOid, on, found);
     else
         find_needing(oid, on, found);
     // A dropped column takes its default with it, so do not list the default separately.

@@ -1,8 +1,11 @@
 #include "catalog/column_type.h"
+#include "catalog/index_methods.h"
 #include "catalog/key_forms.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
+#include "functions/text/collation_key.h"
 #include "planner/bind/expr/column_names.h"
+#include "planner/bind/stored/key_rules.h"
 #include "types/type_info.h"
 
 /// Expressions of indexes and generated columns.
@@ -18,6 +21,12 @@ Status check_immutable(const Expr& expr, std::string_view part) {
 }  // namespace
 
 Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& element) {
+    // As in PostgreSQL, (a COLLATE c) means a COLLATE c.
+    if (const auto* collate = element.expr->try_as<ast::CollateExpr>()) {
+        IndexColumn key = TRY(index_expression({.expr = collate->operand}));
+        key.collation = TRY(key_collation(collate->collation, key.type, context_));
+        return key;
+    }
     BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
     Binder binder(environment, parameters);
@@ -32,6 +41,29 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
     return IndexColumn{
         0, TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
         bound->type};
+}
+
+Result<KeyRules> TableBuilder::key_rules(const IndexColumn& column) {
+    BindEnvironment environment = expression_environment();
+    return bind_key_rules(column, table_, environment);
+}
+
+Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::string> excluding) {
+    choose_key_forms(index, excluding);
+    if (kind_of(index) != IndexKind::kOrdered) return {};
+    for (IndexColumn& column : index.columns) {
+        if (column.form != IndexColumn::Form::kPlain) continue;
+        const KeyRules rules = TRY(key_rules(column));
+        if (!rules.equality.empty() && column.operator_class.ends_with("_pattern_ops"))
+            return error(SqlState::kFeatureNotSupported,
+                         "nondeterministic collations are not supported for operator class \"{}\"",
+                         column.operator_class);
+        // A primary key stays in byte order if it can, so that it is also the row key.
+        use_key_rule(column, rules,
+                     index.method == "btree" && !index.primary && column.operator_class.empty() &&
+                         is_collatable_string(column.type.oid));
+    }
+    return {};
 }
 
 Result<bool> TableBuilder::is_constant(const ast::Expr& syntax) {
@@ -83,7 +115,17 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
         for (const ExprPtr& condition : bound.predicate)
             TRY(check_immutable(*condition, "predicate"));
         TRY(check_exclusion_operators(index));
-        if (rewrites_rows) choose_key_forms(index, table_, exclusion_operators(index));
+        if (!rewrites_rows) continue;
+        const bool keyed_rows = can_key_rows(index);
+        TRY(choose_forms(index, exclusion_operators(index)));
+        if (keyed_rows == can_key_rows(index)) continue;
+        if (keyed_rows) {
+            index.storage = TRY(context_.new_oid());
+            table_.key_columns.clear();
+        } else {
+            context_.transaction().drop_index_on_commit(index.storage);
+            place_rows();
+        }
     }
     return {};
 }

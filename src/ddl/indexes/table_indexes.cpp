@@ -182,7 +182,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     if (syntax.has_period) TRY(make_key_temporal(constraint, index, table_, context_));
     if (is_new() && syntax.name.empty() && !primary && find_same_key(index, syntax)) return {};
     if (is_new() && primary) TRY(remove_same_key(index, syntax));
-    choose_key_forms(index, table_, constraint.operators);
+    TRY(choose_forms(index, constraint.operators));
     if (syntax.name.empty()) unnamed_keys_.push_back(index.oid);
     index.attribute_names = index_attribute_names(index, table_);
     index.name = !syntax.name.empty() ? std::string(syntax.name)
@@ -263,7 +263,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     }
     TRY(check_method(index));
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
-    choose_key_forms(index, table_, constraint.operators);
+    TRY(choose_forms(index, constraint.operators));
     index.unique =
         !constraint.deferrable &&
         std::ranges::count(constraint.operators, "=") == std::ssize(index.columns) &&
@@ -291,7 +291,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
 
 void TableBuilder::place_rows() {
     for (IndexDescriptor& index : table_.indexes) {
-        if (!index.primary || !index.unique) continue;
+        if (!can_key_rows(index)) continue;
         index.storage = table_.storage;
         table_.key_columns.clear();
         for (const IndexColumn& column : index.columns) table_.key_columns.push_back(column.number);
@@ -309,7 +309,8 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
         return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
             .at(element.location);
     }
-    part.collation = TRY(stored_collation(element.collation, part.type, context_));
+    if (!element.collation.empty())
+        part.collation = TRY(key_collation(element.collation, part.type, context_));
     part.descending = element.direction == ast::SortDirection::kDescending;
     part.nulls_first = element.nulls == ast::NullsOrder::kDefault
                            ? part.descending
@@ -403,7 +404,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         add_attribute_name(index, element.column);
     }
     TRY(check_method(index, index.unique));
-    choose_key_forms(index, table_);
+    TRY(choose_forms(index));
     index.stores_included = can_store_included(index);
     if (kind_of(index) == IndexKind::kInverted) {
         constexpr std::size_t kMaxColumns = 32;

@@ -2,8 +2,8 @@
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/locales.h"
 #include "ddl/objects/object_kind.h"
-#include "functions/text/text_functions.h"
 
 // CREATE and ALTER COLLATION.
 namespace aerolith {
@@ -28,46 +28,30 @@ Status drop_missing_collation(const ObjectLookup& lookup, bool if_exists) {
     return {};
 }
 
-/// Returns the version of an ICU collation as PostgreSQL prints it, or an empty string for the provider libc.
-std::string provider_version(const CollationDescriptor& collation) {
-    if (collation.provider != 'i') return {};
-    std::string version =
-        collation_version({kInvalidOid, "", collation.rules.substr(collation.rules.find(':') + 1)});
-    while (version.ends_with(".0")) version.resize(version.size() - 2);
-    return version;
-}
-
-Status copy_collation(const ast::ObjectReference& source, CollationDescriptor& copy,
-                      StatementContext& context) {
+Result<LocaleOptions> copy_collation(const ast::ObjectReference& source,
+                                     StatementContext& context) {
     if (const auto found = TRY(find_object(ast::ObjectType::kCollation, source, context))) {
         const auto model = context.catalog().objects<CollationDescriptor>().find(found->head.oid);
-        copy.provider = model->provider;
-        copy.locale = model->locale;
-        return {};
+        return LocaleOptions{model->provider, model->locale, model->ctype,
+                             find_collation(model->key())->is_deterministic};
     }
     const Collation* model = built_in_collation_named(source.name);
     if (!model) return no_such_collation(written_name(source.name));
     if (model->provider == 'd')
         return Error(SqlState::kInvalidObjectDefinition, "collation \"default\" cannot be copied");
-    copy.provider = model->provider;
-    copy.locale = model->provider == 'i'       ? model->locale
-                  : model->name == "ucs_basic" ? "C"
-                                               : model->name;
-    return {};
+    return LocaleOptions{model->provider, built_in_locale(*model)};
 }
 
 using CollationOptions = std::map<std::string_view, const ast::Option*>;
 
 Result<CollationOptions> index_collation_options(ast::List<ast::Option> options) {
     constexpr std::string_view kKnown[] = {"from",     "locale",        "lc_collate", "lc_ctype",
-                                           "provider", "deterministic", "version"};
+                                           "provider", "deterministic", "version",    "rules"};
     const auto conflict = [] {
         return Error(SqlState::kSyntaxError, "conflicting or redundant options");
     };
     CollationOptions given;
     for (const ast::Option& option : options) {
-        if (option.name == "rules")
-            return not_supported("a collation with custom rules", option.location);
         if (std::ranges::count(kKnown, option.name) == 0)
             return error(SqlState::kSyntaxError, "collation attribute \"{}\" not recognized",
                          option.name)
@@ -82,8 +66,8 @@ Result<CollationOptions> index_collation_options(ast::List<ast::Option> options)
     return given;
 }
 
-Status read_collation_options(ast::List<ast::Option> options, CollationDescriptor& collation,
-                              StatementContext& context) {
+Result<LocaleOptions> read_collation_options(ast::List<ast::Option> options, std::string& version,
+                                             StatementContext& context) {
     const CollationOptions given = TRY(index_collation_options(options));
     const auto value = [&](std::string_view name) -> Result<std::string> {
         if (given.contains(name)) return option_value(*given.at(name));
@@ -95,34 +79,35 @@ Status read_collation_options(ast::List<ast::Option> options, CollationDescripto
         const std::string_view parts[] = {name.schema, name.name};
         ast::ObjectReference source;
         source.name.parts = std::span(parts).subspan(name.schema.empty() ? 1 : 0);
-        return copy_collation(source, collation, context);
+        return copy_collation(source, context);
     }
+    LocaleOptions collation;
     if (given.contains("provider")) {
         const std::string written = TRY(value("provider"));
-        std::string provider;
-        upper_text(written, provider);
-        if (provider != "ICU" && provider != "LIBC")
+        const std::optional<char> provider = locale_provider_named(written);
+        if (!provider)
             return error(SqlState::kInvalidObjectDefinition, "unrecognized collation provider: {}",
                          written);
-        collation.provider = provider == "ICU" ? 'i' : 'c';
+        collation.provider = *provider;
     }
-    if (collation.provider == 'i' || given.contains("locale")) {
+    if (collation.provider != 'c' || given.contains("locale")) {
         collation.locale = TRY(value("locale"));
     } else {
         collation.locale = TRY(value("lc_collate"));
-        const std::string ctype = TRY(value("lc_ctype")),
-                          rules = TRY(collation_rules('c', collation.locale));
-        if (rules != TRY(collation_rules('c', ctype)))
-            return not_supported("a collation whose LC_COLLATE and LC_CTYPE differ");
+        collation.ctype = TRY(value("lc_ctype"));
     }
-    if (given.contains("version")) collation.version = TRY(value("version"));
-    if (!given.contains("deterministic") || TRY(option_boolean(*given.at("deterministic"))))
-        return {};
-    if (collation.provider != 'i')
+    if (given.contains("version")) version = TRY(value("version"));
+    if (given.contains("deterministic"))
+        collation.is_deterministic = TRY(option_boolean(*given.at("deterministic")));
+    if (!collation.is_deterministic && collation.provider != 'i')
         return Error(SqlState::kFeatureNotSupported,
                      "nondeterministic collations not supported with this provider");
-    return not_supported("a nondeterministic collation")
-        .hint("For case-insensitive comparisons, use the type citext or an index on lower().");
+    if (!given.contains("rules")) return collation;
+    if (collation.provider != 'i')
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "ICU rules cannot be specified unless locale provider is ICU");
+    (collation.locale += kTailoringPrefix) += TRY(value("rules"));
+    return collation;
 }
 
 }  // namespace
@@ -139,10 +124,16 @@ Result<std::string> execute_create_collation(const ast::Statement& syntax,
     collation.schema = TRY(creation_schema(relation_name(statement.name), context));
     collation.name = statement.name.base();
     collation.owner = context.current_role();
-    TRY(statement.options.empty() ? copy_collation(statement.source, collation, context)
-                                  : read_collation_options(statement.options, collation, context));
-    collation.rules = TRY(collation_rules(collation.provider, collation.locale));
-    if (collation.version.empty()) collation.version = provider_version(collation);
+    const LocaleOptions options =
+        TRY(statement.options.empty()
+                ? copy_collation(statement.source, context)
+                : read_collation_options(statement.options, collation.version, context));
+    collation.provider = options.provider;
+    collation.locale = options.locale;
+    collation.ctype = options.ctype;
+    collation.rules = TRY(collation_rules(options));
+    if (collation.version.empty())
+        collation.version = provider_version(*find_collation(":" + collation.rules));
     if (!TRY(put_new_object(collation, context)))
         TRY(report_existing(collation.kWords, collation.name, statement.if_not_exists, context));
     return std::string("CREATE COLLATION");
@@ -155,11 +146,7 @@ Result<std::string> execute_alter_collation(const ast::Statement& syntax,
     TRY(require_owner(object, context));
     CollationDescriptor changed =
         *context.catalog().objects<CollationDescriptor>().find(object.head.oid);
-    const std::string old = std::exchange(changed.version, provider_version(changed));
-    context.notice(Severity::kNotice,
-                   old == changed.version
-                       ? "version has not changed"
-                       : fmt::format("changing version from {} to {}", old, changed.version));
+    refresh_version(changed.version, find_collation(changed.key()), context);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     return alter_tag(ast::ObjectType::kCollation);

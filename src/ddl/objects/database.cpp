@@ -5,6 +5,7 @@
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
+#include "ddl/objects/locales.h"
 #include "ddl/objects/objects.h"
 #include "ddl/objects/stored_settings.h"
 #include "ddl/tables/expiry_options.h"
@@ -111,7 +112,8 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
     database.owner = context.current_role();
     std::string source = "template1";
     for (const ast::Option& option : statement.options) {
-        if (option.type == ast::Option::Type::kNone || apply_database_option(option, database))
+        if (option.type == ast::Option::Type::kNone || is_locale_option(option) ||
+            apply_database_option(option, database))
             continue;
         if (option.name == "owner") {
             const RoleDescriptor* owner = context.catalog().find_role(option.text);
@@ -128,13 +130,6 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
         } else if (option.name == "encoding") {
             if (!is_utf8_name(option.text) && option.integer != 6)
                 return not_supported("an encoding other than UTF8", option.location);
-        } else if (option.name == "lc_collate" || option.name == "lc_ctype" ||
-                   option.name == "locale") {
-            if (option.text != "C" && option.text != "POSIX" && option.text != "C.UTF-8")
-                return not_supported("a locale other than C", option.location);
-        } else if (option.name == "locale_provider") {
-            if (option.text != "libc")
-                return not_supported("a locale provider other than libc", option.location);
         } else if (option.name == "tablespace") {
             TRY(check_tablespace(option_text(option)));
         } else {
@@ -143,6 +138,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
         }
     }
     DatabasePtr model = TRY(find_template(source, context));
+    database.locale = TRY(choose_database_locale(statement.options, *model));
     if (context.catalog().find_database(database.name)) return database_exists(database.name);
     return NewDatabase{std::move(database), std::move(model)};
 }
@@ -155,10 +151,15 @@ Result<std::string> execute_alter_database(const ast::Statement& syntax,
     if (!database)
         return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
                      statement.name);
-    if (!statement.set && statement.options.empty())
+    if (!statement.set && statement.options.empty() && !statement.refresh_collation_version)
         return not_supported("this form of ALTER DATABASE");
     TRY(require_owner(*database, context));
     DatabaseDescriptor changed = *database;
+    if (statement.refresh_collation_version) {
+        if (!changed.locale) changed.locale.emplace();
+        refresh_version(changed.locale->version, find_collation(changed.locale->collation),
+                        context);
+    }
     for (const ast::Option& option : statement.options) {
         if (option.name == "tablespace")
             TRY(check_tablespace(option_text(option)));

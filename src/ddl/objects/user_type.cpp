@@ -8,6 +8,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/stored_type.h"
+#include "ddl/tables/table_builder.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
@@ -59,6 +60,7 @@ Result<ColumnDescriptor> attribute_of(const ast::ColumnDefinition& definition, s
     attribute.number = static_cast<std::int16_t>(position);
     attribute.name = definition.name;
     attribute.type = TRY(type_named(*definition.type, context));
+    attribute.collation = TRY(stored_collation(definition.collation, attribute.type, context));
     return attribute;
 }
 
@@ -108,7 +110,7 @@ class DomainChange {
         if (constraint.enforced)
             return Error(SqlState::kInvalidObjectDefinition,
                          "specifying constraint enforceability not supported for domains");
-        const RelationDescriptor row = domain_row(domain_.base);
+        const RelationDescriptor row = domain_row(domain_);
         DomainCheck check;
         check.name = constraint.name.empty() ? free_name() : std::string(constraint.name);
         for (const DomainCheck& other : domain_.checks) {
@@ -268,6 +270,8 @@ class TypeChange {
         }
         TRY(check_type_may_change({type_.relation, found->number}, found->name, context_));
         found->type = TRY(type_named(*action.definition.type, context_));
+        found->collation =
+            TRY(stored_collation(action.definition.collation, found->type, context_));
         return {};
     }
 
@@ -324,7 +328,7 @@ bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) 
 
 /// Checks the stored values for NULLs, or else against the validated constraints.
 Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementContext& context) {
-    const auto value = std::make_shared<RelationDescriptor>(domain_row(domain.base));
+    const auto value = std::make_shared<RelationDescriptor>(domain_row(domain));
     for (const auto& [oid, relation] : context.catalog().relations()) {
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped || !relation->has_rows()) continue;
@@ -395,6 +399,7 @@ Result<std::string> execute_create_domain(const ast::Statement& syntax, Statemen
     if (base.kind == 'p')
         return error(SqlState::kDatatypeMismatch, "\"{}\" is not a valid base type for a domain",
                      base.name);
+    domain.collation = TRY(stored_collation(statement.definition.collation, domain.base, context));
     if (const TypePtr inner = context.catalog().types().find(domain.base.oid))
         domain.default_value = inner->default_value;
     DomainChange change(domain, context);

@@ -1,5 +1,6 @@
 #include "ddl/tables/partition_bound.h"
 
+#include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/value_bytes.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -146,7 +147,11 @@ class BoundReader {
             key += static_cast<char>(values[i].kind);
             if (values[i].kind != Kind::kValue) continue;
             const Type type = key_.columns[i].type;
-            type_info(type.oid).encode_key(value_from_bytes(type, values[i].bytes).datum(), key);
+            const Value value = value_from_bytes(type, values[i].bytes);
+            if (has_collated_keys(key_.columns[i]))
+                append_formed_key(key_.columns[i], value.datum(), key);
+            else
+                type_info(type.oid).encode_key(value.datum(), key);
         }
         return key;
     }

@@ -1,11 +1,11 @@
 #include "ddl/tables/partition_parts.h"
 
+#include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/system_columns.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/table_like.h"
-#include "types/text/collation.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -22,8 +22,8 @@ Numbers renumbered(Numbers numbers, const RelationDescriptor& from, const Relati
 
 Result<IndexColumn> key_column(const ast::PartitionElement& element, RelationDescriptor& table,
                                StatementContext& context) {
-    if (!element.collation.empty() || !element.operator_class.empty())
-        return not_supported("a collation or operator class in a partition key", element.location);
+    if (!element.operator_class.empty())
+        return not_supported("an operator class in a partition key", element.location);
     if (element.expr) {
         TableBuilder builder(table, context);
         if (TRY(builder.is_constant(*element.expr)))
@@ -51,7 +51,12 @@ Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor
                 .detail(fmt::format(
                     "{} constraints cannot be used when partition keys include expressions.",
                     word));
-        if (std::ranges::count(index.columns, column.number, &IndexColumn::number) == 0)
+        // Keys that the index considers equal must belong to the same partition.
+        if (std::ranges::none_of(index.columns, [&](const IndexColumn& own) {
+                return own.number == column.number &&
+                       (own.form != IndexColumn::Form::kComparisonKey ||
+                        own.sort_collation == column.sort_collation);
+            }))
             return Error(SqlState::kFeatureNotSupported,
                          "unique constraint on partitioned table must include all partitioning "
                          "columns")
@@ -148,20 +153,18 @@ Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& synt
                      "cannot use \"list\" partition strategy with more than one column");
     PartitionKey& key = table.partition_key.emplace(PartitionKey{syntax.strategy[0]});
     for (const ast::PartitionElement& element : syntax.elements) {
-        key.columns.push_back(TRY(key_column(element, table, context)));
+        IndexColumn& added = key.columns.emplace_back(TRY(key_column(element, table, context)));
+        if (!element.collation.empty())
+            added.collation = TRY(key_collation(element.collation, added.type, context));
+        use_key_rule(added, TRY(TableBuilder(table, context).key_rules(added)),
+                     key.strategy == 'r');
         if (const Oid type = key.columns.back().type.oid; !type_info(type).encode_key)
             return error(SqlState::kUndefinedObject,
                          "data type {} has no default operator class for access method \"{}\"",
                          format_type({type}), key.strategy == 'h' ? "hash" : "btree");
     }
     for (const ColumnDescriptor& column : table.columns) {
-        const bool has_language = key.strategy == 'r' && !column.collation.empty() &&
-                                  !find_collation(column.collation)->locale.empty();
-        if (!(column.generated || has_language) ||
-            !TRY(is_in_partition_key(table, column.number, context)))
-            continue;
-        if (has_language)
-            return not_supported("range partitioning with a locale-specific collation");
+        if (!column.generated || !TRY(is_in_partition_key(table, column.number, context))) continue;
         return Error(SqlState::kInvalidObjectDefinition,
                      "cannot use generated column in partition key")
             .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
@@ -229,6 +232,7 @@ Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor&
     for (std::size_t i = 0; i < own.columns.size(); ++i) {
         const std::string own_sql = TRY(print_key(own.columns[i], partition, options));
         if (own_sql != TRY(print_key(index.columns[i], parent, options)) ||
+            own.columns[i].sort_collation != index.columns[i].sort_collation ||
             own.columns[i].operator_class != index.columns[i].operator_class)
             return false;
     }

@@ -10,6 +10,7 @@
 #include "ddl/tables/stored_expressions.h"
 #include "executor/overflow/compression.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 
@@ -74,13 +75,19 @@ std::vector<std::string> TableBuilder::own_names() const {
     return names;
 }
 
-Result<std::string> stored_collation(const ast::ObjectName& name, Type type, CatalogView& session) {
+Result<std::string> key_collation(const ast::ObjectName& name, Type type, CatalogView& session) {
     if (name.empty()) return std::string();
     BindEnvironment environment = session.bind_environment();
     ParameterTypes parameters;
-    const Collation& collation = *TRY(Binder(environment, parameters).bind_collation(name, type));
-    if (collation.provider == 'd') return std::string();
-    return collation.name;
+    return TRY(Binder(environment, parameters).bind_collation(name, type))->name;
+}
+
+Result<std::string> stored_collation(const ast::ObjectName& name, Type type, CatalogView& session) {
+    const Collation* of_domain = domain_collation(type.oid);
+    if (name.empty()) return of_domain ? of_domain->name : std::string();
+    std::string key = TRY(key_collation(name, type, session));
+    if (key == "default" && !of_domain && base_type(type).oid != type_oid::kName) key.clear();
+    return key;
 }
 
 Error too_many_columns() {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/key_forms.h"
 #include "ddl/names.h"
 #include "parser/ast/create_index.h"
 #include "parser/ast/create_table.h"
@@ -9,9 +10,17 @@ namespace aerolith {
 
 inline constexpr std::size_t kMaxColumns = 1600;
 Error too_many_columns();
-/// Resolves a COLLATE clause to the name that the column stores. Returns an empty string if `name` is empty or is the
-/// default collation.
+/// Resolves the COLLATE clause of a column or domain to the name that it stores. Without a clause, that is the collation
+/// of `type` if it is a domain. An empty string means the collation of the built-in base type.
 Result<std::string> stored_collation(const ast::ObjectName& name, Type type, CatalogView& session);
+/// Resolves the COLLATE clause of an index or partition key. Returns an empty string only if `name` is empty.
+Result<std::string> key_collation(const ast::ObjectName& name, Type type, CatalogView& session);
+
+/// Returns whether a table can store its rows under the index. A row key must be unique at all times, and its encoding
+/// must not depend on the ICU version.
+inline bool can_key_rows(const IndexDescriptor& index) {
+    return index.primary && index.unique && std::ranges::none_of(index.columns, has_collated_keys);
+}
 
 /// Adds columns, constraints and indexes to a table's descriptor, for CREATE TABLE, ALTER TABLE and CREATE INDEX.
 /// Reserves the names that it uses. The caller stores the descriptor.
@@ -43,6 +52,10 @@ class TableBuilder {
     Status set_generation(ColumnDescriptor& column, const ast::Constraint& syntax);
     Result<IndexDescriptor> make_index(const ast::CreateIndexStatement& syntax);
     Result<IndexColumn> index_expression(const ast::IndexElement& element);
+    /// Returns the rules by which queries compare a column of an index or a partition key.
+    Result<KeyRules> key_rules(const IndexColumn& column);
+    /// Sets IndexColumn::form for each column of an index that is about to be built; see choose_key_forms().
+    Status choose_forms(IndexDescriptor& index, std::span<const std::string> excluding = {});
     /// Returns whether a key expression has the same value for every row, after functions are inlined.
     Result<bool> is_constant(const ast::Expr& syntax);
     /// Returns the numbers of the columns that the index's keys, expressions and predicate read, in ascending order.
@@ -54,7 +67,7 @@ class TableBuilder {
     Result<RelationPtr> add_owned_sequence(ColumnDescriptor& column,
                                            const SequenceDescriptor& options,
                                            std::string_view given_name = {});
-    /// Makes the table store its rows under the primary key, if it has one that is not deferrable.
+    /// Makes the table store its rows under the primary key, if it has one that can_key_rows().
     void place_rows();
     /// Returns the numbers of the columns that were written with DEFAULT NULL.
     const std::vector<std::int16_t>& null_defaults() const { return null_defaults_; }

@@ -120,7 +120,7 @@ Status AggregateFeed::sort_later(const Input& input, const Selection& rows) {
     std::vector<Vector> order;
     order.reserve(step_.order.size());
     for (const EvaluatorPtr& key : step_.order) order.push_back(TRY(key->evaluate(input.rows)));
-    if (step_.call->distinct)
+    if (step_.call->distinct && !step_.call->is_distinct_by_order)
         order.insert(order.end(), input.arguments.begin(), input.arguments.end());
     sort_keys_.clear();
     std::string key;

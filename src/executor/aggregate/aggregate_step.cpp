@@ -21,7 +21,8 @@ AggregateSteps::AggregateSteps(const std::vector<ExprPtr>& aggregates, ExecConte
             order.push_back({key.expr->type.oid, key.descending, key.nulls_first});
         }
         step.argument_encoder = KeyEncoder(arguments);
-        if (step.call->distinct) order.insert(order.end(), arguments.begin(), arguments.end());
+        if (step.call->distinct && !step.call->is_distinct_by_order)
+            order.insert(order.end(), arguments.begin(), arguments.end());
         step.order_encoder = KeyEncoder(order);
         step.state_offset = state_bytes_;
         state_bytes_ += (std::size_t{step.spec->state_size} + 15) / 16 * 16;

@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/spatial/extent.h"
 #include "executor/rows/table_format.h"
@@ -25,7 +26,8 @@ class Exclusion {
         std::vector<std::string> columns;
         columns.reserve(constraint_.columns.size());
         for (std::int16_t number : constraint_.columns)
-            columns.push_back(fmt::format("${} AS {}", columns.size() + 1,
+            columns.push_back(fmt::format("${}{} AS {}", columns.size() + 1,
+                                          collate(table_.column(number).collation),
                                           quoted_name(table_.column(number).name)));
         std::vector<Value> key;
         if (TRY(queries_.inspect({table_.oid},
@@ -37,7 +39,7 @@ class Exclusion {
         for (std::size_t i = 0; i < key.size(); ++i) {
             const bool is_shape = spatial_family(key[i].type().oid) == SpatialFamily::kShape;
             if (constraint_.operators[i] == "=" && !is_shape)
-                append_key_value(key[i].type().oid, key[i].datum(), claimed);
+                append_claimed_value(index_.columns[i], key[i], claimed);
             same += fmt::format(" AND one.k{0} {1} ${0} AND other.k{0} {2} ${0}", i + 1,
                                 operator_at(i, is_shape ? "~=" : "="),
                                 operator_at(i, constraint_.operators[i]));
@@ -61,6 +63,10 @@ class Exclusion {
     }
 
   private:
+    std::string collate(const std::string& collation) const {
+        return collation.empty() ? "" : collate_clause(collation, queries_.catalog());
+    }
+
     std::string operator_at(std::size_t column, std::string_view name) const {
         const Type type = index_.columns[column].type;
         return qualified_operator(name, type, type, queries_.catalog());
@@ -71,7 +77,9 @@ class Exclusion {
         std::vector<std::string> keys;
         keys.reserve(index_.columns.size());
         for (const std::string& key : keys_)
-            keys.push_back(fmt::format("({}) AS k{}", key, keys.size() + 1));
+            keys.push_back(fmt::format("({}){} AS k{}", key,
+                                       collate(index_.columns[keys.size()].collation),
+                                       keys.size() + 1));
         return fmt::format("SELECT {}{} FROM {} t WHERE {}", first, fmt::join(keys, ", "), from,
                            predicate_);
     }
@@ -119,6 +127,13 @@ class Exclusion {
 };
 
 }  // namespace
+
+void append_claimed_value(const IndexColumn& column, const Value& value, std::string& key) {
+    if (column.form == IndexColumn::Form::kComparisonKey)
+        append_formed_key(column, value.datum(), key);
+    else
+        append_key_value(value.type().oid, value.datum(), key);
+}
 
 bool is_empty_period(const Value& period) {
     if (period.is_null()) return false;

@@ -20,4 +20,7 @@ bool is_empty_period(const Value& period);
 /// Returns the error (23514) for an empty period in a temporal key.
 Error empty_period(const ForeignKeyUse& use);
 
+/// Appends a non-NULL value of an index column to the lock key that serializes the checks of equal keys.
+void append_claimed_value(const IndexColumn& column, const Value& value, std::string& key);
+
 }  // namespace aerolith

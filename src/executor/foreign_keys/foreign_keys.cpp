@@ -1,5 +1,6 @@
 #include "executor/foreign_keys/foreign_keys.h"
 
+#include "catalog/object_lookup.h"
 #include "catalog/partitions.h"
 #include "common/scoped_value.h"
 #include "executor/context.h"
@@ -45,6 +46,22 @@ std::string_view referencing_cast(const ForeignKeyUse& use, std::size_t i) {
     return "";
 }
 
+/// Returns the COLLATE clause for comparing column `i`, or an empty string if it needs none. A foreign key compares
+/// by the collation of the referenced column, unless only that of the referencing column is nondeterministic and
+/// `is_referencing`, as in PostgreSQL.
+std::string key_collate(const ForeignKeyUse& use, std::size_t i, bool is_referencing,
+                        const Catalog& catalog) {
+    const ConstraintDescriptor& constraint = use.constraint();
+    const std::string& own = use.table->column(constraint.columns[i]).collation;
+    const std::string& other =
+        constraint.kind == 'f' ? use.referenced->column(constraint.referenced_columns[i]).collation
+                               : own;
+    if (own.empty() && other.empty()) return {};
+    const bool prevails =
+        !is_referencing || (!other.empty() && !find_collation(other)->is_deterministic);
+    return collate_clause(prevails ? other : own, catalog);
+}
+
 /// Returns false if the owner may have revoked a privilege that SELECT ... FOR KEY SHARE needs.
 bool owner_can_lock_rows(const RelationDescriptor& table) {
     return !table.acl || std::ranges::any_of(*table.acl, [&](const AclItem& item) {
@@ -75,9 +92,10 @@ std::string unmatched_key_query(const ForeignKeyUse& use, std::string_view filte
         column = "c." + quoted_name(use.table->column(constraint.columns[i]).name);
         key += (i ? ", " : "") + column;
         join +=
-            fmt::format("{}p.{} {} {}{}", i ? " AND " : "",
+            fmt::format("{}p.{} {} {}{}{}", i ? " AND " : "",
                         quoted_name(use.referenced->column(constraint.referenced_columns[i]).name),
-                        key_relation(use, i, catalog), column, referencing_cast(use, i));
+                        key_relation(use, i, catalog), column, referencing_cast(use, i),
+                        key_collate(use, i, false, catalog));
         filled += fmt::format("{}{} IS NOT NULL",
                               i ? constraint.match_type == 'f' ? " OR " : " AND " : "", column);
     }
@@ -130,8 +148,9 @@ struct Check {
             if (event.key[i].is_null())
                 text += fmt::format("{0} IS NULL AND pg_catalog.num_nulls({0}) = 1", column);
             else
-                text += fmt::format("{}{} {} ${}{}", column, is_referencing ? cast : "",
-                                    compare(use, i, queries.catalog()), first + i, cast);
+                text += fmt::format("{}{} {} ${}{}{}", column, is_referencing ? cast : "",
+                                    compare(use, i, queries.catalog()), first + i, cast,
+                                    key_collate(use, i, is_referencing, queries.catalog()));
         }
         return text;
     }
@@ -206,9 +225,10 @@ struct Check {
 
     /// The lock serializes checks of the same key, so the second transaction sees the row of the first.
     Status unique() const {
-        std::string key = index_prefix(table.find_index(constraint.index)->storage);
-        for (const Value& value : event.key)
-            if (!value.is_null()) append_key_value(value.type().oid, value.datum(), key);
+        const IndexDescriptor& index = *table.find_index(constraint.index);
+        std::string key = index_prefix(index.storage);
+        for (std::size_t i = 0; i < event.key.size(); ++i)
+            if (!event.key[i].is_null()) append_claimed_value(index.columns[i], event.key[i], key);
         TRY(queries.claim(key));
         const std::string sql =
             fmt::format("SELECT 1 FROM {} x WHERE {} LIMIT 2", table_name(use.table_schema, table),
@@ -326,6 +346,12 @@ std::string qualified_operator(std::string_view name, Type left, Type right,
                                    name);
         }
     return fmt::format("OPERATOR(pg_catalog.{})", name);
+}
+
+std::string collate_clause(std::string_view key, const Catalog& catalog) {
+    const ObjectHead head = collation_head(key.empty() ? "default" : key, catalog);
+    return fmt::format(" COLLATE {}.{}", quoted_name(catalog.schema(head.schema)->name),
+                       quoted_name(head.name));
 }
 
 Status process_deferred_event(const DeferredEvent& queued, InternalQueries& queries,

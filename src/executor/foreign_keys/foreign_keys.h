@@ -108,4 +108,7 @@ Status process_deferred_event(const DeferredEvent& event, InternalQueries& queri
 Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
                           const FormatSettings& settings);
 
+/// Returns " COLLATE schema.name" for the collation whose Collation::name is `key`. An empty key means the default.
+std::string collate_clause(std::string_view key, const Catalog& catalog);
+
 }  // namespace aerolith

@@ -18,8 +18,10 @@ struct KeyPart {
     const IndexColumn* column = nullptr;  // null for the table's own key
 
     void append(Datum value, std::string& key) const {
-        column ? append_index_column(*column, type.oid, false, value, key)
-               : append_key_column(format, type.oid, false, value, key);
+        // The query has already computed a comparison key.
+        column && column->form != IndexColumn::Form::kComparisonKey
+            ? append_index_column(*column, type.oid, false, value, key)
+            : append_key_column(format, type.oid, false, value, key);
     }
 };
 

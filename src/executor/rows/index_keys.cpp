@@ -79,7 +79,7 @@ Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const
                                              std::size_t row) {
     Values out;
     // Every writer of an entry passes here first.
-    if (std::ranges::count(index.columns, IndexColumn::Form::kCollated, &IndexColumn::form) > 0 &&
+    if (std::ranges::any_of(index.columns, has_collated_keys) &&
         std::ranges::count(checked_versions_, index.oid) == 0) {
         TRY(check_collation_versions(index));
         checked_versions_.push_back(index.oid);

@@ -25,7 +25,7 @@ void append_in_ascii_case(LetterCase wanted, std::string_view text, std::string&
 
 void append_in_case(LetterCase wanted, const Collation& collation, std::string_view text,
                     std::string& out) {
-    if (collation.locale.empty() ||
+    if (collation.case_mapping == CaseMapping::kAscii ||
         (wanted != LetterCase::kInitials && !has_special_letter_i(collation) && is_ascii(text)))
         return append_in_ascii_case(wanted, text, out);
     const icu::Locale locale(collation.locale.c_str());

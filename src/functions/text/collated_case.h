@@ -10,15 +10,14 @@ namespace aerolith {
 enum class LetterCase : std::uint8_t { kLower, kUpper, kInitials, kFolded };
 
 /// Appends the text with the case of its letters changed as the collation specifies: by the full
-/// mappings of its ICU locale, or for ASCII letters only if it has no locale. Thread-safe.
+/// mappings of its ICU locale, or for ASCII letters only. Thread-safe.
 void append_in_case(LetterCase wanted, const Collation& collation, std::string_view text,
                     std::string& out);
 
 /// Returns true if lower() and upper() must use append_in_case() under the collation. Other collations use Unicode's
 /// simple case mappings, as the default collation does.
 inline bool has_own_case_mapping(const Collation& collation) {
-    return collation.provider == 'i' || (collation.provider == 'c' && collation.locale.empty() &&
-                                         !collation.name.ends_with("C.utf8"));
+    return collation.case_mapping != CaseMapping::kSimple;
 }
 
 /// Returns whether the language has its own rules for the letter I: Azerbaijani, Lithuanian, Turkish.

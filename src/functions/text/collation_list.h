@@ -7,8 +7,13 @@ namespace aerolith::collation_function {
 
 // (value, collation): tags the value with a collation and returns it unchanged
 inline constexpr Oid kMark = 15950;
-inline constexpr Oid kKey = 15951;    // (text, collation): returns the text's sort key
-inline constexpr Oid kOfKey = 15952;  // (sort key): returns the text that kKey encoded
+// (value, rule): returns the value's reversible key; see collation_key.h
+inline constexpr Oid kKey = 15951;
+inline constexpr Oid kOfKey = 15952;  // (key): returns the value that kKey encoded
+// (value, rule): returns the value's comparison key, for a rule with a nondeterministic collation
+inline constexpr Oid kComparisonKey = 15953;
+// pg_collation_for(), which the binder replaces with its result
+inline constexpr Oid kCollationFor = 3162;
 // (text, collation): lower(), upper() and initcap() under the collation
 inline constexpr Oid kLower = 15954, kUpper = 15955, kInitcap = 15956, kCasefold = 15847;
 

@@ -17,23 +17,12 @@ namespace {
 
 using Kind = ast::AlterTypeKind;
 
-/// Rejects linguistic collations, because domains and composite types always compare strings bytewise.
-void reject_linguistic_collation(const ast::ObjectName& collation) {
-    for (std::string_view by_bytes : {"", "default", "C", "POSIX", "ucs_basic"})
-        if (collation.base() == by_bytes &&
-            (!collation.qualified() || collation.parts[0] == "pg_catalog"))
-            return;
-    refuse(
-        not_supported("a linguistic collation in a domain or composite type", collation.location));
-}
-
 ast::ColumnDefinition type_attribute(BuildContext& b, Cursor c) {
     ast::ColumnDefinition attribute;
     attribute.location = b.place(c.token());
     attribute.name = ident(b, c);
     attribute.type = type_name(b, c.enter());
     if (c.accept(sql::K_COLLATE)) attribute.collation = object_name(b, c.enter());
-    reject_linguistic_collation(attribute.collation);
     return attribute;
 }
 
@@ -163,7 +152,6 @@ const ast::Statement* create_domain(BuildContext& b, Cursor c) {
     std::vector<ast::Constraint> constraints;
     while (!c.done()) column_constraint(b, c.enter(), domain->definition, constraints);
     domain->definition.constraints = b.list(constraints);
-    reject_linguistic_collation(domain->definition.collation);
     return domain;
 }
 

@@ -1,311 +1,259 @@
 #include "planner/bind/collations.h"
 
 #include "catalog/object_lookup.h"
-#include "common/scoped_value.h"
-#include "functions/registry.h"
-#include "functions/text/collated_case.h"
+#include "functions/misc/hash_partition.h"
 #include "functions/text/collation_list.h"
-#include "types/type_info.h"
+#include "functions/text/text_functions.h"
+#include "planner/bind/collation/collated_calls.h"
+#include "planner/bind/context/bind_context.h"
+#include "runtime/stack_depth.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
 
-/// The call has the same type as `value`, so it can replace `value` in any context.
-ExprPtr call(Oid function, ExprPtr value, const Collation* collation) {
-    ExprPtr made = make_expr(ExprKind::kFunction, value->type, {}, value->location);
-    made->payload = FunctionCall{Registry::instance().scalar(function)};
-    made->children.push_back(std::move(value));
-    if (collation) made->children.push_back(make_constant(Value::text(collation->name)));
-    return made;
-}
+using Strength = DerivedCollation::Strength;
 
-bool calls(const Expr& expr, Oid function) {
+bool is_call_of(const Expr& expr, Oid function) {
     return expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function;
 }
 
-bool is_ordering_comparison(const Expr& expr) {
-    using enum OperatorSpec::Kind;
-    const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
-    return op && !op->name.starts_with('~') &&
-           std::ranges::count(std::array{kLess, kLessEqual, kGreater, kGreaterEqual}, op->kind) > 0;
+const Collation* collation_of_call(const BindContext& context) {
+    const Variables* variables = context.environment.variables;
+    return variables ? variables->call_collation() : nullptr;
 }
 
-/// Returns the collated form of lower(), upper() or initcap(); kInvalidOid for other expressions.
-Oid collated_case_function(const Expr& expr) {
-    constexpr Oid kPlainLower = 870, kPlainUpper = 871, kPlainInitcap = 872, kPlainCasefold = 15846;
-    if (calls(expr, kPlainCasefold)) return collation_function::kCasefold;
-    return calls(expr, kPlainLower)     ? collation_function::kLower
-           : calls(expr, kPlainUpper)   ? collation_function::kUpper
-           : calls(expr, kPlainInitcap) ? collation_function::kInitcap
-                                        : kInvalidOid;
-}
-
-/// Returns the LIKE operator that corresponds to a built-in ILIKE or NOT ILIKE, or null.
-const OperatorSpec* case_sensitive_like(const Expr& expr) {
-    const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
-    if (!op || !op->name.ends_with("~~*") || expr.call().function->routine) return nullptr;
-    return Registry::instance().find_operator(op->name.substr(0, op->name.size() - 1), op->left,
-                                              op->right);
-}
-
-/// Makes lower(), upper(), initcap() and ILIKE change the case of letters as the collation does.
-Status use_case_mapping(ExprPtr& expr, const Collation* collation, bool is_undecided) {
-    const Oid function = collated_case_function(*expr);
-    const OperatorSpec* like = case_sensitive_like(*expr);
-    if (function == kInvalidOid && !like) return {};
-    if (is_undecided)
-        return error(SqlState::kIndeterminateCollation,
-                     "could not determine which collation to use for {}",
-                     like ? "ILIKE"
-                          : fmt::format("{}() function", expr->call().function->signature.name))
-            .hint("Use the COLLATE clause to set the collation explicitly.");
-    if (!collation || !has_own_case_mapping(*collation)) return {};
-    if (like) {
-        for (ExprPtr& operand : expr->children)
-            operand = call(collation_function::kLower, std::move(operand), collation);
-        expr->payload = FunctionCall{Registry::instance().scalar(like->function), like};
-    } else {
-        expr->children.push_back(make_constant(Value::text(collation->name)));
-        expr->payload = FunctionCall{Registry::instance().scalar(function)};
-    }
-    return {};
-}
-
-bool is_min_or_max(const Expr& expr) {
-    const AggregateFunction* function =
-        expr.kind == ExprKind::kAggregate ? expr.get<AggregateCall>().function
-        : expr.kind == ExprKind::kWindow  ? expr.get<WindowCall>().aggregate
-                                          : nullptr;
-    return function && expr.children.size() == 1 &&
-           (function->signature.name == "min" || function->signature.name == "max");
-}
-
-template <class Op>
-Op& as(LogicalOp& op) {
-    return static_cast<Op&>(op);
+/// Returns the collation of the result of an operation whose operands together have the collation `operands`.
+DerivedCollation result_collation(const Expr& expr, DerivedCollation operands) {
+    const Oid type = expr.type.oid;
+    DerivedCollation own = DerivedCollation::of_type(type);
+    if (own.strength == Strength::kNone || !own.fields.empty()) return own;
+    const bool has_fields = !operands.fields.empty();
+    if (operands.strength == Strength::kNone || has_record_values(type) != has_fields) return own;
+    // A value that becomes a member of a domain gets the domain's collation.
+    const auto is_member = [](const ExprPtr& child) {
+        return child && domain_collation(child->type.oid);
+    };
+    if (domain_collation(type) && std::ranges::none_of(expr.children, is_member)) return own;
+    return operands;
 }
 
 }  // namespace
 
-bool supports_locales(Type type) {
-    const Oid oid = base_type(type).oid;
-    return oid == type_oid::kText || oid == type_oid::kVarchar || oid == type_oid::kBpchar ||
-           oid == type_oid::kName;
+ExprPtr with_collation(ExprPtr value, const Collation& collation) {
+    return call_collation_function(collation_function::kMark, std::move(value), collation.name);
 }
 
-ExprPtr with_collation(ExprPtr value, const Collation& collation) {
-    return call(collation_function::kMark, std::move(value), &collation);
+Collations::Collations(BindContext& context)
+    : context_(context), keys_(context.environment.catalog) {}
+
+bool Collations::are_needed(const BindContext& context) {
+    return !context.recorder.is_on() &&
+           (context.uses.has_collations() || collation_of_call(context) ||
+            context.environment.catalog.default_collation());
 }
 
 void Collations::learn(const RelationDescriptor& table, const std::vector<ScanColumn>& columns) {
     for (const ScanColumn& column : columns)
         if (const ColumnDescriptor* stored = table.find_column(column.name);
             stored && !stored->collation.empty())
-            columns_[column.id] = {find_collation(stored->collation)};
+            columns_[column.id] =
+                Derived::of_declaration(find_collation(stored->collation), column.type.oid);
 }
 
-std::string Collations::name_of(ColumnId column) const {
-    const auto found = columns_.find(column);
-    const Collation* collation = found == columns_.end() ? nullptr : found->second.collation;
-    return collation && collation->provider != 'd' ? collation->name : "";
-}
-
-Status Collations::combine(Derived& all, const Derived& more, int location) const {
-    const bool differ = all.collation && more.collation && all.collation != more.collation;
-    if (differ && all.is_explicit && more.is_explicit)
-        return error(SqlState::kCollationMismatch,
-                     "collation mismatch between explicit collations \"{}\" and \"{}\"",
-                     collation_head(all.collation->name, catalog_).name,
-                     collation_head(more.collation->name, catalog_).name)
-            .at(location);
-    if (all.is_explicit) return {};
-    if (more.is_explicit || !all.collation)
-        all = more;
-    else
-        all.is_undecided |= differ || more.is_undecided;
-    return {};
-}
-
-Result<bool> Collations::use_keys(std::span<ExprPtr> values, const Derived& derived) {
-    if (!std::ranges::all_of(values, supports_locales, &Expr::type)) return false;
-    if (derived.is_undecided)
-        return Error(SqlState::kIndeterminateCollation,
-                     "could not determine which collation to use for string comparison")
-            .hint("Use the COLLATE clause to set the collation explicitly.");
-    if (!derived.collation || derived.collation->locale.empty()) return false;
-    for (ExprPtr& value : values)
-        if (!calls(*value, collation_function::kKey))
-            value = call(collation_function::kKey, std::move(value), derived.collation);
-    return true;
-}
-
-Status Collations::order_by(std::vector<SortKey>& keys) {
-    for (SortKey& key : keys) TRY(use_keys({&key.expr, 1}, TRY(derive(key.expr))));
-    return {};
-}
-
-Result<Collations::Derived> Collations::derive_let(Expr& let) {
-    std::vector<Derived> values;
-    for (std::size_t i = 0; i + 1 < let.children.size(); ++i)
-        values.push_back(TRY(derive(let.children[i])));
-    const ScopedValue innermost(let_values_, std::move(values));
-    return derive(let.children.back());
-}
-
-Result<Collations::Derived> Collations::derive(ExprPtr& expr) {
-    if (expr->kind == ExprKind::kLet) return derive_let(*expr);
-    if (expr->kind == ExprKind::kLetValue) return let_values_[expr->get<FieldRef>().position];
-    if (expr->kind == ExprKind::kParameter) return Derived{expr->get<ParameterRef>().collation};
-    if (expr->kind == ExprKind::kField && expr->get<FieldRef>().collation) {
-        TRY(derive(expr->children[0]));
-        return Derived{expr->get<FieldRef>().collation};
-    }
-    if (expr->kind == ExprKind::kColumn) {
-        const ColumnId column = expr->column();
-        if (keyed_.contains(column))
-            expr = call(collation_function::kOfKey, std::move(expr), nullptr);
-        const auto found = columns_.find(column);
-        return found == columns_.end() ? Derived() : found->second;
-    }
-    if (calls(*expr, collation_function::kMark)) {
-        const Collation* collation =
-            find_collation(expr->children[1]->value().as<std::string_view>());
-        expr = ExprPtr(std::move(expr->children[0]));
-        TRY(derive(expr));
-        return Derived{collation, true};
-    }
-    Derived all;
-    for (ExprPtr& child : expr->children)
-        if (child) TRY(combine(all, TRY(derive(child)), expr->location));
-    if (auto* aggregate = std::get_if<AggregateCall>(&expr->payload)) {
-        if (aggregate->filter) TRY(derive(aggregate->filter));
-        if (!aggregate->distinct && !aggregate->function->spec->ordered_set)
-            TRY(order_by(aggregate->order));
-    } else if (auto* subquery = std::get_if<SubqueryCall>(&expr->payload)) {
-        subquery->plan = subquery->plan->clone();
-        TRY(apply(*subquery->plan));
-        if (subquery->comparison) TRY(derive(subquery->comparison));
-        if (subquery->kind == SubqueryKind::kScalar) all = columns_[subquery->columns[0]];
-    } else if (is_ordering_comparison(*expr)) {
-        TRY(use_keys(expr->children, all));
-    } else if (expr->kind == ExprKind::kMinMax && TRY(use_keys(expr->children, all))) {
-        expr = call(collation_function::kOfKey, std::move(expr), nullptr);
-    } else {
-        TRY(use_case_mapping(expr, all.collation, all.is_undecided));
-    }
-    const TypeInfo* type = find_type(expr->type.oid);
-    return type && type->collation != kInvalidOid ? all : Derived();
+Status Collations::apply(LogicalPtr& plan) {
+    return are_needed(context_) ? rewrite_plan(plan) : Status();
 }
 
 Status Collations::apply(ExprPtr& expr) {
-    TRY(derive(expr));
+    if (are_needed(context_)) TRY(derive(expr));
     return {};
 }
 
-Status Collations::name_column(ColumnId column, ExprPtr& value) {
-    Derived derived = TRY(derive(value));
-    derived.is_explicit = false;
-    columns_[column] = derived;
-    if (is_min_or_max(*value) && TRY(use_keys(value->children, derived))) keyed_.insert(column);
+Status Collations::apply(RoutinePtr& procedure, std::vector<ExprPtr>& arguments) {
+    if (!are_needed(context_)) return {};
+    const Derived all = TRY(combined(TRY(derive_each(arguments)), -1));
+    if (all.strength >= Strength::kImplicit && all.collation && !all.conflict)
+        procedure = procedure->with_collation(*all.collation).shared_from_this();
     return {};
 }
 
-Status Collations::apply(SetFunctionItem& item) {
+std::string Collations::name_of(ColumnId column, Type type) const {
+    const Derived derived = of_column(column, type.oid);
+    if (derived.strength < Strength::kImplicit || has_record_values(type.oid))
+        return domain_collation(type.oid) ? "default" : "";
+    const bool is_of_type =
+        base_type(type).oid == type_oid::kName && derived.collation->name == "C";
+    return is_of_type ? "" : derived.collation->name;
+}
+
+Result<KeyRules> Collations::key_rules(ExprPtr key) {
+    const Derived derived = TRY(derive(key));
+    return KeyRules{TRY(keys_.rule(derived, KeyUse::kOrder)),
+                    TRY(keys_.rule(derived, KeyUse::kEquality))};
+}
+
+Collations::Derived Collations::of_column(ColumnId column, Oid type) const {
+    const auto found = columns_.find(column);
+    return found == columns_.end() ? Derived::of_type(type) : found->second.implicit();
+}
+
+Collations::Derived Collations::of_parameter(const Expr& parameter) const {
+    const Collation* declared = parameter.get<ParameterRef>().collation;
+    const Oid type = parameter.type.oid;
+    if (!declared && has_collatable_values(type) && !has_record_values(type))
+        declared = collation_of_call(context_);
+    return Derived::of_declaration(declared, type);
+}
+
+Result<Collations::Derived> Collations::combined(std::span<const Derived> operands,
+                                                 int location) const {
     Derived all;
-    for (ExprPtr& argument : item.arguments) TRY(combine(all, TRY(derive(argument)), -1));
-    if (item.scalar) all = TRY(derive(item.scalar));
-    all.is_explicit = false;
-    if (item.columns.size() == 1 && supports_locales(item.columns[0].type))
-        columns_[item.columns[0].id] = all;
-    return {};
-}
-
-void Collations::unite(const std::vector<OutputColumn>& columns,
-                       const std::vector<ColumnId>& inputs) {
-    // Column collations are never explicit, so combine() cannot fail.
-    for (std::size_t i = 0; i < columns.size(); ++i)
-        (void)combine(columns_[columns[i].id], columns_[inputs[i]], -1);
-}
-
-Status Collations::apply_to_change(LogicalModify& change) {
-    learn(*change.table, change.row);
-    learn(*change.table, change.returning.existing);
-    if (change.kind == LogicalKind::kInsert)
-        learn(*change.table, as<LogicalInsert>(change).conflict.excluded);
-    // RETURNING columns need collations too, because a WITH query exposes them.
-    std::vector<ProjectItem> returned = std::exchange(change.returning.items, {});
-    Status status = apply_to_expressions(change);
-    for (ProjectItem& item : returned)
-        if (status.ok()) status = name_column(item.column.id, item.expr);
-    change.returning.items = std::move(returned);
-    return status;
-}
-
-Status Collations::apply_to_expressions(LogicalOp& op) {
-    Status status;
-    for_each_expr(op, [&](ExprPtr& expr) {
-        if (status.ok()) status = apply(expr);
+    // A record contributes its fields' collations only to other records.
+    const bool has_strings = std::ranges::any_of(operands, [](const Derived& operand) {
+        return operand.fields.empty() && operand.strength > Strength::kDefault;
     });
-    return status;
+    for (const Derived& operand : operands)
+        if (!has_strings || operand.fields.empty())
+            TRY(all.combine(operand, keys_.catalog(), location));
+    return all;
 }
 
-Status Collations::apply(LogicalOp& op) {
-    if (op.kind == LogicalKind::kCte) ctes_[as<LogicalCte>(op).cte] = as<LogicalCte>(op).columns;
-    if (op.kind == LogicalKind::kRecursive)
-        ctes_[as<LogicalRecursive>(op).cte] = as<LogicalRecursive>(op).inputs[0];
-    for (LogicalPtr& child : op.children) TRY(apply(*child));
-    if (is_modify(op.kind)) return apply_to_change(as<LogicalModify>(op));
-    switch (op.kind) {
-        case LogicalKind::kScan:
-            learn(*as<LogicalScan>(op).table, as<LogicalScan>(op).columns);
-            return {};
-        case LogicalKind::kValues:
-            if (const auto& past = as<LogicalValues>(op).past) return apply(*past->bound->clone());
-            for (auto& row : as<LogicalValues>(op).rows)
-                for (std::size_t i = 0; i < row.size(); ++i) {
-                    const Derived derived = TRY(derive(row[i]));
-                    TRY(combine(columns_[as<LogicalValues>(op).columns[i].id], {derived.collation},
-                                -1));
-                }
-            return {};
-        case LogicalKind::kProject:
-            for (ProjectItem& item : as<LogicalProject>(op).items)
-                TRY(name_column(item.column.id, item.expr));
-            return {};
-        case LogicalKind::kAggregate:
-            for (ProjectItem& item : as<LogicalAggregate>(op).groups)
-                TRY(name_column(item.column.id, item.expr));
-            for (AggregateItem& item : as<LogicalAggregate>(op).aggregates)
-                TRY(name_column(item.column.id, item.call));
-            return {};
-        case LogicalKind::kWindow:
-            for (ExprPtr& key : as<LogicalWindow>(op).window.partition) TRY(derive(key));
-            for (AggregateItem& item : as<LogicalWindow>(op).calls)
-                TRY(name_column(item.column.id, item.call));
-            return order_by(as<LogicalWindow>(op).window.order);
-        case LogicalKind::kSetFunction:
-        case LogicalKind::kProjectSet:
-            for (SetFunctionItem& item : as<LogicalSetFunction>(op).items) TRY(apply(item));
-            return {};
-        case LogicalKind::kSort:
-            return order_by(as<LogicalSort>(op).keys);
-        case LogicalKind::kCteScan:
-            if (const auto found = ctes_.find(as<LogicalCteScan>(op).cte);
-                found != ctes_.end() &&
-                found->second.size() >= as<LogicalCteScan>(op).columns.size())
-                unite(as<LogicalCteScan>(op).columns, found->second);
-            return {};
-        case LogicalKind::kSetOperation:
-            for (const auto& inputs : as<LogicalSetOperation>(op).inputs)
-                unite(as<LogicalSetOperation>(op).columns, inputs);
-            return {};
-        case LogicalKind::kRecursive:
-            unite(as<LogicalRecursive>(op).columns, as<LogicalRecursive>(op).inputs[0]);
-            return {};
-        default:
-            return apply_to_expressions(op);
+Result<std::vector<Collations::Derived>> Collations::derive_each(std::span<ExprPtr> exprs) {
+    std::vector<Derived> all;
+    all.reserve(exprs.size());
+    for (ExprPtr& expr : exprs) all.push_back(expr ? TRY(derive(expr)) : Derived());
+    return all;
+}
+
+Result<Collations::Derived> Collations::derive(ExprPtr& expr) {
+    TRY(check_stack_depth());
+    if (expr->is_collated) {
+        // The binder may have substituted expressions of the statement for some operands.
+        if (expr->kind == ExprKind::kLet)
+            TRY(derive_let(*expr));
+        else if (expr->kind == ExprKind::kSubquery)
+            TRY(derive_subquery(*expr));
+        else
+            TRY(derive_each(expr->children));
+        if (expr->collation) return Derived{Strength::kImplicit, expr->collation};
+        Derived own = Derived::of_type(expr->type.oid);
+        return own.collation ? Derived{Strength::kDefault} : own;
     }
+    Derived derived = TRY(derive_new(expr));
+    expr->is_collated = true;
+    expr->collation = derived.collation;
+    return derived;
+}
+
+Result<Collations::Derived> Collations::derive_new(ExprPtr& expr) {
+    switch (expr->kind) {
+        case ExprKind::kConstant: {
+            Derived own = Derived::of_type(expr->type.oid);
+            if (own.collation && !domain_collation(expr->type.oid))
+                own.strength = Strength::kSystem;
+            return own;
+        }
+        case ExprKind::kColumn: {
+            const ColumnId column = expr->column();
+            if (keyed_.contains(column)) expr = value_of_key(std::move(expr));
+            return of_column(column, expr->type.oid);
+        }
+        case ExprKind::kParameter:
+            return of_parameter(*expr);
+        case ExprKind::kLet:
+            return derive_let(*expr);
+        case ExprKind::kLetValue:
+            return let_values_[expr->get<FieldRef>().position];
+        case ExprKind::kSubquery:
+            return derive_subquery(*expr);
+        default:
+            break;
+    }
+    if (!is_call_of(*expr, collation_function::kMark)) return derive_operation(expr);
+    const Collation* collation = find_collation(expr->children[1]->value().as<std::string_view>());
+    expr = ExprPtr(std::move(expr->children[0]));
+    TRY(derive(expr));
+    return Derived{Strength::kExplicit, collation->provider == 'd' ? nullptr : collation};
+}
+
+Result<Collations::Derived> Collations::derive_let(Expr& let) {
+    const std::span values = std::span(let.children).first(let.children.size() - 1);
+    const ScopedValue innermost(let_values_, TRY(derive_each(values)));
+    return derive(let.children.back());
+}
+
+Result<Collations::Derived> Collations::derive_subquery(Expr& expr) {
+    auto& subquery = expr.get<SubqueryCall>();
+    LogicalPtr plan = subquery.plan->clone();
+    TRY(rewrite_plan(plan));
+    subquery.plan = std::move(plan);
+    TRY(derive_each(expr.children));
+    if (subquery.comparison) TRY(derive(subquery.comparison));
+    if (subquery.kind != SubqueryKind::kScalar && subquery.kind != SubqueryKind::kArray)
+        return Derived();
+    return of_column(subquery.columns[0], expr.type.oid);
+}
+
+Result<Collations::Derived> Collations::derive_operation(ExprPtr& expr) {
+    std::vector<Derived> operands = TRY(derive_each(expr->children));
+    if (expr->kind == ExprKind::kRow) {
+        Derived row = Derived::of_type(expr->type.oid);
+        if (!row.fields.empty()) return row;
+        for (const Derived& field : operands) row.fields.push_back(field.implicit());
+        return row;
+    }
+    if (expr->kind == ExprKind::kField) {
+        const auto& field = expr->get<FieldRef>();
+        if (!field.collation && field.position < operands[0].fields.size())
+            return operands[0].fields[field.position];
+        return Derived::of_declaration(field.collation, expr->type.oid);
+    }
+    if (is_call_of(*expr, kSatisfiesHashPartition)) {
+        for (std::size_t i = 0; i < operands.size(); ++i)
+            TRY(keys_.replace_key(expr->children[i], operands[i], KeyUse::kEquality));
+        return Derived();
+    }
+    const Derived all = TRY(combined(operands, expr->location));
+    if (is_call_of(*expr, collation_function::kCollationFor)) {
+        TRY(replace_collation_for(expr, all));
+        return Derived{Strength::kDefault};
+    }
+    const Derived result = result_collation(*expr, all);
+    if (auto* aggregate = std::get_if<AggregateCall>(&expr->payload)) {
+        if (aggregate->filter) TRY(derive(aggregate->filter));
+        std::vector<Derived> order;
+        for (SortKey& key : aggregate->order) order.push_back(TRY(derive(key.expr)));
+        TRY(collate_aggregate(*expr, operands, order, keys_));
+    } else if (auto* window = std::get_if<WindowCall>(&expr->payload)) {
+        if (window->filter) TRY(derive(window->filter));
+    } else {
+        TRY(collate_call(expr, all, keys_));
+    }
+    return result;
+}
+
+Status Collations::replace_collation_for(ExprPtr& call, const Derived& argument) const {
+    const Type type = call->children[0]->type;
+    if (type.oid != type_oid::kUnknown && type_info(type.oid).collation == kInvalidOid)
+        return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
+                     format_type({type.oid}));
+    Value name = Value::null(call->type);
+    if (type.oid != type_oid::kUnknown && !argument.conflict) {
+        const Catalog& catalog = keys_.catalog();
+        const std::string_view key = argument.strength == Strength::kSystem ? "C"
+                                     : argument.collation
+                                         ? std::string_view(argument.collation->name)
+                                         : "default";
+        const ObjectHead head = collation_head(key, catalog);
+        const std::string schema = is_hidden(head.oid, context_.environment.search_path, catalog)
+                                       ? quoted_name(catalog.schema(head.schema)->name) + '.'
+                                       : "";
+        name = Value::text(schema + quoted_name(head.name));
+    }
+    // The argument is not evaluated.
+    call = make_constant(std::move(name), call->location);
+    return {};
 }
 
 }  // namespace aerolith

@@ -28,10 +28,11 @@ Result<BoundStatement> bind_top_level(BindContext& context, const ast::Statement
     } else {
         bound = TRY(bind_change(context, statement));
     }
-    if (context.uses.has_collations() && !context.recorder.is_on()) {
-        Collations collations(context.environment.catalog);
-        TRY(collations.apply(*bound.plan));
-        for (ResultField& field : bound.fields) field.collation = collations.name_of(field.id);
+    if (Collations::are_needed(context)) {
+        Collations collations(context);
+        TRY(collations.apply(bound.plan));
+        for (ResultField& field : bound.fields)
+            field.collation = collations.name_of(field.id, field.type);
     }
     bound.kind = statement.kind;
     add_uses(context, bound);

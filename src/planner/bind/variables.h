@@ -40,6 +40,8 @@ class Variables {
 
     /// Returns the types of $1, $2, ...
     virtual std::vector<Oid> parameter_types() const { return {}; }
+    /// Returns the collation that the parameters inherit from the call, or null for the default collation.
+    virtual const Collation* call_collation() const { return nullptr; }
 
     /// How to resolve a name that matches both a variable and a column.
     enum class Conflict : std::uint8_t { kRefuse, kVariable, kColumn };

@@ -41,13 +41,14 @@ double like_selectivity(const ColumnStatistics* column, const Expr& call) {
     return name.starts_with('!') ? 1 - share.value_or(kDefaultLike) : share.value_or(kDefaultLike);
 }
 
-/// Returns the argument of lower() or upper(), which has about as many distinct values, or null.
+/// Returns the argument of lower(), upper() or a comparison key, which has about as many distinct values, or null.
 const Expr* case_folded(const Expr& expr) {
     constexpr Oid kLower = 870, kUpper = 871;
     const Oid function =
         expr.kind == ExprKind::kFunction ? expr.call().function->spec->oid : kInvalidOid;
     return function == kLower || function == kUpper || function == collation_function::kLower ||
-                   function == collation_function::kUpper
+                   function == collation_function::kUpper ||
+                   function == collation_function::kComparisonKey
                ? expr.children[0].get()
                : nullptr;
 }

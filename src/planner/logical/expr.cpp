@@ -20,6 +20,7 @@ struct ClonePayload {
     }
     Payload operator()(const AggregateCall& call) const {
         AggregateCall copy{call.function, call.distinct, call.star, {}, nullptr};
+        copy.is_distinct_by_order = call.is_distinct_by_order;
         for (const SortKey& key : call.order) copy.order.push_back(key.clone());
         if (call.filter) copy.filter = call.filter->clone();
         return copy;
@@ -145,6 +146,8 @@ bool same_window(const WindowSpecification& left, const WindowSpecification& rig
 
 ExprPtr Expr::clone() const {
     auto copy = std::make_unique<Expr>(kind, type, location);
+    copy->is_collated = is_collated;
+    copy->collation = collation;
     copy->children.reserve(children.size());
     for (const ExprPtr& child : children)
         copy->children.push_back(child ? child->clone() : nullptr);

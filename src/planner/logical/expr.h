@@ -108,6 +108,8 @@ struct AggregateCall {
     bool star = false;
     std::vector<SortKey> order;
     ExprPtr filter;
+    /// With `distinct`: rows are duplicates if their `order` keys are equal, even if their arguments differ.
+    bool is_distinct_by_order = false;
 };
 
 struct SubqueryCall {
@@ -201,8 +203,11 @@ struct AnyAllCall {
 /// One node of a bound expression: its kind, result type, children and kind-specific payload.
 struct Expr {
     ExprKind kind = ExprKind::kConstant;
+    /// Used only by the binder: Collations has rewritten the node, and has derived `collation` (null for the default).
+    bool is_collated = false;
     Type type;
     int location = -1;
+    const Collation* collation = nullptr;
     std::vector<ExprPtr> children;
     std::variant<std::monostate, Value, ColumnId, ParameterRef, FunctionCall, AggregateCall,
                  SubqueryCall, WindowCall, AnyAllCall, RowCall, FieldRef, BooleanTestKind,

@@ -167,6 +167,8 @@ std::vector<KeyColumn> key_of(const RelationDescriptor& table, const IndexDescri
                        column.number ? nullptr : expressions->columns[i].get(),
                        column.number > 0 && table.column(column.number).not_null,
                        column.form == IndexColumn::Form::kSpatial, column.sort_collation});
+        if (column.form == IndexColumn::Form::kComparisonKey)
+            std::swap(key.back().collation, key.back().comparison_rule);
     }
     return key;
 }
@@ -200,7 +202,9 @@ AccessPath ordered_path(const LogicalScan& scan, const RangeMatcher& matcher,
     if (index.unique || table.sharding.is_hashed()) return path;
     // Entries with the same values are sorted by the key of their row.
     for (const KeyColumn& column : key_of(table))
-        if (std::ranges::count(index.columns, column.number, &IndexColumn::number) == 0)
+        if (std::ranges::none_of(index.columns, [&](const IndexColumn& own) {
+                return own.number == column.number && own.form != IndexColumn::Form::kComparisonKey;
+            }))
             path.order.push_back(column);
     path.order_is_unique = !table.key_columns.empty();
     return path;

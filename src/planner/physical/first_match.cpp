@@ -40,7 +40,7 @@ double fraction_before_first_match(const LogicalScan& scan, const ConditionList&
     if (path.order.empty() || path.search || path.distance || !path.range.equal.empty()) return 0;
     const KeyColumn& key = path.order.front();
     const ColumnStatistics* ordered = sampled_column(scan, key.number);
-    if (!ordered || !key.collation.empty()) return 0;
+    if (!ordered || !key.collation.empty() || !key.comparison_rule.empty()) return 0;
     JointSelectivity range, filter;
     for (const ScanColumn& column : scan.columns)
         if (const ColumnStatistics* statistics = sampled_column(scan, column.number))

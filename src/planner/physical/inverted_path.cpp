@@ -52,7 +52,7 @@ const Expr* text_of_collated_ilike(const Expr& call) {
         return nullptr;
     const Collation* collation = find_collation(lower.children[1]->value().as<std::string_view>());
     if (!collation || has_special_letter_i(*collation)) return nullptr;
-    if (collation->locale.empty()) return lower.children[0].get();
+    if (collation->case_mapping == CaseMapping::kAscii) return lower.children[0].get();
     if (!pattern.is_constant() || pattern.is_null_constant()) return nullptr;
     const auto text = pattern.value().as<std::string_view>();
     return text.find("\u03c2") == text.npos && text.find("\u0307") == text.npos

@@ -73,12 +73,12 @@ bool is_high_bound(Comparator kind) {
     return kind == Comparator::kLess || kind == Comparator::kLessEqual;
 }
 
-/// If `expr` computes a collation sort key, returns its string argument, and otherwise null. An empty `collation`
+/// If `expr` computes a collation key by `function`, returns its argument, and otherwise null. An empty `collation`
 /// matches any.
-const Expr* collated_text(const Expr& expr, std::string_view collation) {
+const Expr* collated_text(const Expr& expr, std::string_view collation,
+                          Oid function = collation_function::kKey) {
     const bool is_sort_key =
-        expr.kind == ExprKind::kFunction &&
-        expr.call().function->spec->oid == collation_function::kKey &&
+        expr.kind == ExprKind::kFunction && expr.call().function->spec->oid == function &&
         expr.children[1]->is_constant() && !expr.children[1]->is_null_constant() &&
         (collation.empty() || expr.children[1]->value().as<std::string_view>() == collation);
     return is_sort_key ? expr.children[0].get() : nullptr;
@@ -158,8 +158,10 @@ class BoundCollector {
     }
 
     void add_null_test(const Expr& test) {
+        KeyColumn value = key_;
+        value.comparison_rule = {};
         // A composite value also counts as NULL if its fields are.
-        if (is_key(columns_, *test.children[0], key_) && type_info(key_.type.oid).category != 'C')
+        if (is_key(columns_, *test.children[0], value) && type_info(key_.type.oid).category != 'C')
             push(test.kind == ExprKind::kIsNull ? BoundKind::kIsNull : BoundKind::kIsNotNull,
                  nullptr);
     }
@@ -234,7 +236,12 @@ class BoundCollector {
 }  // namespace
 
 bool is_key(std::span<const ScanColumn> columns, const Expr& expr, const KeyColumn& key) {
-    const Expr& inner = strip_neutral_casts(expr);
+    const Expr* value =
+        key.comparison_rule.empty()
+            ? &expr
+            : collated_text(expr, key.comparison_rule, collation_function::kComparisonKey);
+    if (!value) return false;
+    const Expr& inner = strip_neutral_casts(*value);
     if (key.expr) return same_expr(inner, strip_neutral_casts(*key.expr));
     const Expr& plain = strip_integer_widening(inner);
     return plain.kind == ExprKind::kColumn &&

@@ -15,6 +15,8 @@ struct KeyColumn {
     bool not_null = false;
     bool is_spatial = false;
     std::string_view collation = {};  ///< if set, keys are in this collation's order, not bytewise
+    /// If set, the key is the column's comparison key under this KeyRule, and so are the values of its bounds.
+    std::string_view comparison_rule = {};
 };
 
 /// The restriction that one condition puts on a key column.

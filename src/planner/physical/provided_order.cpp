@@ -44,6 +44,7 @@ ProvidedOrder provided_order(const LogicalScan& scan, const ConditionList& condi
             reverse = is_backward;
             if (provided.sorted_keys == 0)
                 provided.has_open_range = !path.search && column.collation.empty() &&
+                                          column.comparison_rule.empty() &&
                                           next == path.range.equal.size() &&
                                           (!path.index || next < path.index->columns.size()) &&
                                           !path.range.low && !path.range.high;

@@ -55,6 +55,7 @@ constexpr Oid kTotalFunctions[] = {
     collation_function::kLower,
     collation_function::kUpper,
     collation_function::kInitcap,
+    collation_function::kComparisonKey,
 };
 
 /// A LIKE pattern raises an error if it ends with the escape character.

@@ -2,6 +2,7 @@
 
 #include "functions/misc/hash_partition.h"
 #include "functions/registry.h"
+#include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
@@ -160,11 +161,24 @@ class PartitionTest {
         return op ? call_operator(*op, known.value->clone(), bound.value->clone()) : nullptr;
     }
 
+    /// Under a locale, a range bound compares the sort key of the partition key, but an equality compares the key itself.
+    static ExprPtr compare_sort_key(const Comparison& known, const Comparison& bound) {
+        const Expr& sort_key = *bound.key;
+        if (known.op->kind != Order::kEqual || sort_key.kind != ExprKind::kFunction ||
+            sort_key.call().function->spec->oid != collation_function::kKey ||
+            !known.is_about(*sort_key.children[0]) || known.op->right != bound.op->left)
+            return nullptr;
+        ExprPtr value = sort_key.clone();
+        value->children[0] = known.value->clone();
+        return call_operator(*bound.op, std::move(value), bound.value->clone());
+    }
+
     ExprPtr compare(const Comparison& bound) {
         if (is_null(bare(*bound.key))) return truth(false);
         const Order order = bound.op->kind;
         std::vector<ExprPtr> gates;
         for (const Comparison& known : known_) {
+            if (ExprPtr gate = compare_sort_key(known, bound)) return gate;
             if (!known.is_about(*bound.key)) continue;
             const Order given = known.op->kind;
             const bool may_touch = given != Order::kLess && given != Order::kGreater &&

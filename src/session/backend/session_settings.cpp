@@ -33,6 +33,10 @@ SessionSettings::SessionSettings(BackendProcess& process)
 Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDescriptor& role) {
     TRY(set_initial("session_authorization", process_.options.user));
     set_internal("is_superuser", role.superuser ? "on" : "off");
+    if (database.locale) {
+        set_internal("lc_collate", database.locale->lc_collate);
+        set_internal("lc_ctype", database.locale->lc_ctype);
+    }
     set_internal("data_directory", process_.node.options.data_directory);
     set_internal("port", std::to_string(process_.node.options.port));
     set_internal("listen_addresses", process_.node.options.listen_address);

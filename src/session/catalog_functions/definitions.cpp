@@ -96,7 +96,7 @@ Result<Value> get_constraint_definition(CatalogView& session, const std::vector<
     for (const auto& [oid, type] : session.catalog().types()) {
         for (const DomainCheck& check : type->checks) {
             if (check.oid != oid_at(arguments, 0)) continue;
-            const RelationDescriptor row = domain_row(type->base);
+            const RelationDescriptor row = domain_row(*type);
             return Value::text("CHECK (" +
                                TRY(shown_expression(session, check.condition, &row, pretty)) + ")" +
                                (check.validated ? "" : " NOT VALID"));
@@ -124,7 +124,7 @@ Result<std::vector<std::string>> shown_trees(CatalogView& session, const TreeAdd
         for (const StoredTree& tree : object->expressions)
             TRY(add(tree, catalog.relation(object->table).get()));
     } else if (const TypePtr domain = catalog.types().find(address.object)) {
-        const RelationDescriptor row = domain_row(domain->base);
+        const RelationDescriptor row = domain_row(*domain);
         if (address.part == kInvalidOid) TRY(add(domain->default_value, nullptr));
         for (const DomainCheck& check : domain->checks)
             if (check.oid == address.part) TRY(add(check.condition, &row));
@@ -356,8 +356,9 @@ Result<std::string> partition_key_definition(CatalogView& session,
                                              const RelationDescriptor& table) {
     std::string columns;
     for (const IndexColumn& column : table.partition_key->columns)
-        columns +=
-            (columns.empty() ? "" : ", ") + TRY(index_column_text(session, table, column, false));
+        columns += (columns.empty() ? "" : ", ") +
+                   TRY(index_column_text(session, table, column, false)) +
+                   index_column_options(session, column);
     const char strategy = table.partition_key->strategy;
     return fmt::format("{} ({})",
                        strategy == 'l'   ? "LIST"

@@ -94,8 +94,13 @@ class ImageWalker {
         stored = std::make_shared<const BoundTree>(std::move(tree));
     }
 
-    void collation(std::string& key) {
-        if (Oid oid = user_collation_oid(key)) walk_number(key, 0, oid);
+    /// `rule` is a Collation::name, or a KeyRule with several.
+    void collation(std::string& rule) {
+        for (std::size_t at = 0; at < rule.size(); ++at) {
+            if (Oid oid = user_collation_oid(std::string_view(rule).substr(at)))
+                walk_number(rule, at, oid);
+            at = std::min(rule.find_first_of("(,", at), rule.size());
+        }
     }
     void walk(ColumnDescriptor& d) {
         if (!d.dropped) collation(d.collation);
@@ -147,6 +152,7 @@ class ImageWalker {
     void walk(fts::Mapping& d) { walk(d.dictionary); }
     void walk(ObjectDescriptor auto& d) {
         head(d);
+        if constexpr (std::is_same_v<decltype(d), TypeDescriptor&>) collation(d.collation);
         d.visit_oids([this](auto&... members) { this->walk(members...); });
     }
 

@@ -16,7 +16,7 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
     Domain prepared{catalog.number(), catalog.types().find(oid), {}};
     if (!prepared.type)
         return error(SqlState::kUndefinedObject, "type with OID {} does not exist", oid);
-    const RelationDescriptor row = domain_row(prepared.type->base);
+    const RelationDescriptor row = domain_row(*prepared.type);
     for (const DomainCheck& check : prepared.type->checks)
         prepared.checks.emplace_back(check.name,
                                      TRY(sql_.prepare_condition(*check.condition, row)));

@@ -89,15 +89,16 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine
     const std::uint64_t catalog = sql_.catalog().number();
     auto type_of = [](const Value& argument) { return argument.type().oid; };
     if (called_last_.get() == &routine && found_last_->second.catalog == catalog &&
-        std::ranges::equal(found_last_->first.second, arguments, {}, {}, type_of))
+        std::ranges::equal(std::get<ArgumentTypes>(found_last_->first), arguments, {}, {}, type_of))
         return found_last_->second.program;
     called_last_.reset();
-    std::pair<Oid, ArgumentTypes> key{function.oid, {}};
-    for (const Value& argument : arguments) key.second.push_back(type_of(argument));
-    auto& entry = *compiled_.try_emplace(key).first;
+    ArgumentTypes types;
+    for (const Value& argument : arguments) types.push_back(type_of(argument));
+    auto& entry = *compiled_.try_emplace({function.oid, types, routine.collation}).first;
     Compiled& known = entry.second;
     if (!known.program || known.catalog != catalog || !is_same(known.source, function)) {
-        known.program = TRY(compile(function, {key.second.begin(), key.second.end()}, sql_, false));
+        known.program = TRY(compile(function, {types.begin(), types.end()}, sql_, false));
+        known.program->collation = routine.collation;
         known.source = function;
         known.catalog = catalog;
     }

@@ -99,7 +99,7 @@ class RoutineCalls {
 
     Backend& session_;
     SessionSql sql_;
-    std::map<std::pair<Oid, ArgumentTypes>, Compiled> compiled_;
+    std::map<std::tuple<Oid, ArgumentTypes, const Collation*>, Compiled> compiled_;
     RoutinePtr called_last_;  // the routine called most recently
     // The entry of `called_last_` in `compiled_`.
     const decltype(compiled_)::value_type* found_last_ = nullptr;

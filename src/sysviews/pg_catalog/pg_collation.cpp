@@ -6,20 +6,25 @@ namespace aerolith {
 
 Status produce_pg_collation(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_collation", emit);
-    const auto add = [&](const ObjectHead& head, char provider, std::string_view locale) {
+    const auto add = [&](const ObjectHead& head, const LocaleOptions& options) {
         row.set("oid", head.oid).set("collname", head.name);
         row.set("collnamespace", head.schema).set("collowner", head.owner);
-        row.set("collprovider", provider).set("collisdeterministic", true).set("collencoding", -1);
-        if (provider == 'c') row.set("collcollate", locale).set("collctype", locale);
-        if (provider == 'i') row.set("colliculocale", locale);
+        row.set("collprovider", options.provider).set("collencoding", -1);
+        row.set("collisdeterministic", options.is_deterministic);
+        if (options.provider == 'c')
+            row.set("collcollate", options.locale)
+                .set("collctype", options.ctype.empty() ? options.locale : options.ctype);
+        else if (options.provider != 'd')
+            row.set("colliculocale", options.locale);
         return row.emit();
     };
     for (const Collation& each : all_collations())
-        TRY(add({each.oid, kPgCatalogSchema, each.name, kBootstrapRole, {}, {}}, each.provider,
-                each.provider == 'i' ? each.locale : each.name));
+        TRY(add({each.oid, kPgCatalogSchema, each.name, kBootstrapRole, {}, {}},
+                {each.provider, built_in_locale(each)}));
     for (const auto& [oid, each] : context.session.catalog().objects<CollationDescriptor>()) {
         if (!each->version.empty()) row.set("collversion", each->version);
-        TRY(add(*each, each->provider, each->locale));
+        TRY(add(*each, {each->provider, each->locale, each->ctype,
+                        find_collation(each->key())->is_deterministic}));
     }
     return {};
 }

@@ -19,7 +19,11 @@ Status produce_pg_partitioned_table(SystemViewContext& context, const VirtualTab
         for (const IndexColumn& column : key.columns) {
             numbers.push_back(static_cast<Oid>(column.number));
             classes.push_back(default_operator_class(method, column.type.oid));
-            collations.push_back(type_info(column.type.oid).collation);
+            const Collation* collation =
+                find_collation(column.collation.empty() && column.number > 0
+                                   ? table->column(column.number).collation
+                                   : column.collation);
+            collations.push_back(collation ? collation->oid : type_info(column.type.oid).collation);
         }
         const RelationPtr rest = default_partition(*table, catalog);
         row.set("partrelid", oid).set("partstrat", key.strategy).set("partnatts", numbers.size());

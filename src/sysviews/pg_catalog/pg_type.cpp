@@ -85,7 +85,7 @@ Status emit_domain(RowBuilder& row, CatalogView& session, const TypeDescriptor& 
              {domain.oid, domain.name, 'd', base.category, io, base.length, base.alignment})
         .set("typbyval", base.by_value)
         .set("typstorage", base.storage)
-        .set("typcollation", base.collation)
+        .set("typcollation", type_info(domain.oid).collation)
         .set("typarray", domain.array);
     row.set("typnotnull", domain.not_null)
         .set("typbasetype", domain.base.oid)
@@ -102,6 +102,7 @@ Status emit_user_array_type(RowBuilder& row, const ObjectHead& of, Oid array, Oi
     return own_part(row, of,
                     {array, std::string(type.name), 'b', 'A', kArrayIo, -1, type.alignment})
         .set("typelem", element)
+        .set("typcollation", type.collation)
         .emit();
 }
 

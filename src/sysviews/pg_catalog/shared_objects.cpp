@@ -18,13 +18,16 @@ Status produce_pg_database(SystemViewContext& context, const VirtualTable::Emit&
             .set("datname", database->name)
             .set("datdba", database->owner)
             .set("encoding", kUtf8);
-        row.set("datlocprovider", 'c')
+        const DatabaseLocale locale = database->locale.value_or(DatabaseLocale());
+        if (locale.provider != 'c') row.set("daticulocale", locale.locale);
+        if (!locale.version.empty()) row.set("datcollversion", locale.version);
+        row.set("datlocprovider", locale.provider)
             .set("datistemplate", database->is_template)
             .set("datallowconn", database->allow_connections);
         row.set("datconnlimit", database->connection_limit)
             .set("dattablespace", kDefaultTablespace);
         if (database->acl) row.set("datacl", acl_array(context.session, *database->acl));
-        TRY(row.set("datcollate", "C").set("datctype", "C.UTF-8").emit());
+        TRY(row.set("datcollate", locale.lc_collate).set("datctype", locale.lc_ctype).emit());
     }
     return {};
 }

@@ -1,49 +1,178 @@
 #include "types/text/collation.h"
 
-#include "types/text/utf8.h"
+#include <unicode/tblcoll.h>
 
-#include <unicode/coll.h>
-
+#include <algorithm>
+#include <boost/container/small_vector.hpp>
 #include <charconv>
 #include <map>
 #include <mutex>
 #include <unordered_map>
 
+#include "types/text/libc_locale.h"
+#include "types/text/utf8.h"
+
 namespace aerolith {
 namespace {
 
+// The options that may follow the locale in the result of collation_rules(), in this order.
+constexpr std::string_view kAsciiCaseOption = ";ascii", kSimpleCaseOption = ";simple",
+                           kNondeterministicOption = ";nondeterministic";
+
 std::vector<Collation> list_collations() {
-    std::vector<Collation> all{{100, "default", "", 'd'}, {950, "C"}, {951, "POSIX"}};
+    using enum CaseMapping;
+    std::vector<Collation> all{
+        {100, "default", "", 'd'},       {950, "C", "", 'c', kAscii},
+        {951, "POSIX", "", 'c', kAscii}, {963, "unicode", "und", 'i', kFull},
+        {811, "pg_c_utf8", "", 'b'},     {6411, "pg_unicode_fast", "", 'b', kFull}};
     Oid next = 7000;
-    const auto add = [&](std::string name, std::string locale, char provider) {
-        all.push_back({next++, std::move(name), std::move(locale), provider});
+    const auto add = [&](std::string name, std::string locale, char provider, CaseMapping mapping) {
+        all.push_back({next++, std::move(name), std::move(locale), provider, mapping});
     };
-    for (const char* name : {"ucs_basic", "C.utf8"}) add(name, "", 'c');
-    add("und-x-icu", "und", 'i');
+    add("ucs_basic", "", 'c', kAscii);
+    add("C.utf8", "", 'c', kSimple);
+    add("und-x-icu", "und", 'i', kFull);
     std::int32_t count = 0;
     const icu::Locale* locales = icu::Locale::getAvailableLocales(count);
     for (const icu::Locale& locale : std::span(locales, static_cast<std::size_t>(count))) {
         UErrorCode status = U_ZERO_ERROR;
         const std::string tag = locale.toLanguageTag<std::string>(status), name = locale.getName();
-        add(tag + "-x-icu", tag, 'i');
+        add(tag + "-x-icu", tag, 'i', kFull);
         if (name.size() != 5 || name[2] != '_') continue;
-        add(name, tag, 'c');
-        add(name + ".utf8", tag, 'c');
+        add(name, tag, 'c', kSimple);
+        add(name + ".utf8", tag, 'c', kSimple);
     }
     return all;
 }
 
+/// Appends two letters from a to p for each byte, which keeps the order of the bytes.
+void append_as_letters(std::string_view bytes, std::string& out) {
+    std::size_t at = out.size();
+    out.resize(at + 2 * bytes.size());
+    for (const char byte : bytes) {
+        out[at++] = static_cast<char>('a' + (static_cast<unsigned char>(byte) >> 4));
+        out[at++] = static_cast<char>('a' + (byte & 15));
+    }
+}
+
+std::string bytes_of_letters(std::string_view letters) {
+    std::string bytes;
+    for (std::size_t at = 0; at + 1 < letters.size(); at += 2)
+        bytes += static_cast<char>((letters[at] - 'a') << 4 | (letters[at + 1] - 'a'));
+    return bytes;
+}
+
+/// Decodes a key that has the rules of collation_rules() after its first colon.
+Collation collation_of_key(std::string_view key) {
+    Collation collation{user_collation_oid(key), std::string(key), {}};
+    const std::string_view rules = key.substr(key.find(':') + 1);
+    const std::string_view name = rules.substr(0, rules.find(';')).substr(rules.find(':') + 1);
+    const auto has = [&](std::string_view option) { return rules.find(option) != rules.npos; };
+    collation.provider = rules.starts_with("icu:") ? 'i' : rules.starts_with("libc:") ? 'c' : 'b';
+    if (collation.provider == 'i') {
+        collation.locale = name;
+    } else if (name.find('_') != name.npos && collation.provider == 'c') {
+        collation.locale = name.substr(0, name.find('.'));
+        std::ranges::replace(collation.locale, '_', '-');
+    }
+    if (collation.provider == 'i' || name == "PG_UNICODE_FAST")
+        collation.case_mapping = CaseMapping::kFull;
+    else if (has(kAsciiCaseOption) || (name == "C" && !has(kSimpleCaseOption)))
+        collation.case_mapping = CaseMapping::kAscii;
+    collation.is_deterministic = !has(kNondeterministicOption);
+    if (has(kTailoringPrefix))
+        collation.tailoring = bytes_of_letters(rules.substr(rules.rfind('=') + 1));
+    return collation;
+}
+
+std::unique_ptr<icu::Collator> open_collator(const std::string& tag, std::string_view tailoring,
+                                             UErrorCode& status) {
+    std::unique_ptr<icu::Collator> collator(
+        icu::Collator::createInstance(icu::Locale::forLanguageTag(tag, status), status));
+    if (U_SUCCESS(status) && !tailoring.empty())
+        collator = std::make_unique<icu::RuleBasedCollator>(
+            static_cast<const icu::RuleBasedCollator&>(*collator).getRules() +
+                icu::UnicodeString::fromUTF8(tailoring),
+            status);
+    if (U_FAILURE(status)) collator.reset();
+    return collator;
+}
+
 /// Returns the cached collator, or nullptr if ICU cannot create it.
-const icu::Collator* collator_of(const Collation& collation) {
+[[gnu::noinline]] const icu::Collator* collator_of(const Collation& collation) {
+    thread_local std::pair<const Collation*, const icu::Collator*> last;
+    if (last.first == &collation) return last.second;
     static std::mutex mutex;
-    static auto* made = new std::map<std::string, std::unique_ptr<icu::Collator>>;
+    static auto* made =
+        new std::map<std::pair<std::string, std::string>, std::unique_ptr<icu::Collator>>;
     const std::lock_guard lock(mutex);
-    std::unique_ptr<icu::Collator>& collator = (*made)[collation.locale];
+    std::unique_ptr<icu::Collator>& collator = (*made)[{collation.locale, collation.tailoring}];
     UErrorCode status = U_ZERO_ERROR;
-    if (!collator)
-        collator.reset(icu::Collator::createInstance(
-            icu::Locale::forLanguageTag(collation.locale, status), status));
+    if (!collator) collator = open_collator(collation.locale, collation.tailoring, status);
+    if (collator) last = {&collation, collator.get()};
     return collator.get();
+}
+
+Result<std::string> libc_name(const std::string& locale) {
+    if (std::optional<std::string> name = canonical_libc_locale(locale)) return std::move(*name);
+    return error(SqlState::kInvalidParameterValue,
+                 "could not create locale \"{}\": No such file or directory", locale);
+}
+
+Result<std::string> libc_rules(const LocaleOptions& options) {
+    const std::string name = TRY(libc_name(options.locale));
+    const std::string ctype = TRY(libc_name(options.ctype.empty() ? name : options.ctype));
+    if ((name == "C") == (ctype == "C")) return "libc:" + name;
+    return fmt::format("libc:{}{}", name, ctype == "C" ? kAsciiCaseOption : kSimpleCaseOption);
+}
+
+Result<std::string> built_in_provider_rules(const std::string& locale) {
+    if (locale == "C" || locale == "PG_UNICODE_FAST") return "builtin:" + locale;
+    if (locale == "C.UTF-8" || locale == "C.UTF8") return std::string("builtin:C.utf8");
+    return error(SqlState::kWrongObjectType, "invalid locale name \"{}\" for builtin provider",
+                 locale);
+}
+
+Result<std::string> icu_rules(const LocaleOptions& options) {
+    const std::size_t end = options.locale.find(kTailoringPrefix);
+    const std::string locale = options.locale.substr(0, end);
+    const std::string tailoring =
+        end == locale.npos ? "" : options.locale.substr(end + kTailoringPrefix.size());
+    UErrorCode status = U_ILLEGAL_ARGUMENT_ERROR;
+    if (locale.size() < ULOC_FULLNAME_CAPACITY && is_ascii(locale)) {
+        status = U_ZERO_ERROR;
+        const auto tag = icu::Locale(locale.c_str()).toLanguageTag<std::string>(status);
+        if (open_collator(tag, tailoring, status)) {
+            std::string rules = "icu:" + tag;
+            if (!options.is_deterministic) rules += kNondeterministicOption;
+            if (!tailoring.empty()) append_as_letters(tailoring, rules += kTailoringPrefix);
+            return rules;
+        }
+    }
+    return error(SqlState::kInvalidParameterValue,
+                 "could not open collator for locale \"{}\"{}: {}", locale,
+                 tailoring.empty() ? "" : " with rules \"" + tailoring + '"', u_errorName(status));
+}
+
+using SortKeyBuffer = boost::container::small_vector<char, 256>;
+
+Status compute_sort_key(const Collation& collation, std::string_view text, SortKeyBuffer& key) {
+    const icu::Collator* collator = collator_of(collation);
+    if (!collator)
+        return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\"",
+                     collation.locale);
+    const auto wide = icu::UnicodeString::fromUTF8(text);
+    key.resize(2 * text.size() + 16, boost::container::default_init);
+    const auto fill = [&] {
+        return static_cast<std::size_t>(collator->getSortKey(
+            wide, reinterpret_cast<std::uint8_t*>(key.data()),
+            static_cast<std::int32_t>(std::min<std::size_t>(key.size(), INT32_MAX))));
+    };
+    const std::size_t size = fill(), capacity = key.size();
+    if (size == 0) return Error(SqlState::kProgramLimitExceeded, "text is too long to be collated");
+    key.resize(size);
+    if (size > capacity) fill();
+    return {};
 }
 
 }  // namespace
@@ -65,78 +194,47 @@ const Collation* find_built_in_collation(std::string_view name) {
     return found == by_name->end() ? nullptr : found->second;
 }
 
+std::string built_in_locale(const Collation& collation) {
+    if (collation.provider == 'i') return collation.locale;
+    if (collation.provider == 'c') return collation.name == "ucs_basic" ? "C" : collation.name;
+    return collation.case_mapping == CaseMapping::kFull ? "PG_UNICODE_FAST" : "C.UTF-8";
+}
+
 Oid user_collation_oid(std::string_view key) {
     Oid oid = kInvalidOid;
     std::from_chars(key.data(), key.data() + key.size(), oid);
     return oid;
 }
 
-const Collation* find_collation(std::string_view key) {
-    const Oid oid = user_collation_oid(key);
-    if (oid == kInvalidOid) return find_built_in_collation(key);
+[[gnu::noinline]] const Collation* find_collation(std::string_view key) {
+    if (key.find(':') == key.npos) return find_built_in_collation(key);
+    thread_local const Collation* last = nullptr;
+    if (last && last->name == key) return last;
     static std::mutex mutex;
     static auto* known = new std::map<std::string, Collation, std::less<>>;
     const std::lock_guard lock(mutex);
-    if (const auto found = known->find(key); found != known->end()) return &found->second;
-    const std::string_view locale = key.substr(key.rfind(':') + 1);
-    Collation collation{oid, std::string(key), std::string(locale), 'i'};
-    if (key.find(":libc:") != key.npos) {
-        const Collation* model = find_built_in_collation(locale);
-        if (!model) return nullptr;
-        collation.locale = model->locale;
-        collation.provider = 'c';
-    }
-    return &known->emplace(key, std::move(collation)).first->second;
+    auto found = known->find(key);
+    if (found == known->end()) found = known->emplace(key, collation_of_key(key)).first;
+    return last = &found->second;
 }
 
-Result<std::string> collation_rules(char provider, const std::string& locale) {
-    if (provider == 'c') {
-        const std::size_t dot = locale.find('.');
-        const bool is_utf8 = dot != locale.npos && is_utf8_name(locale.substr(dot + 1));
-        const Collation* model = find_built_in_collation(is_utf8 ? locale.substr(0, dot) + ".utf8"
-                                                         : locale == "POSIX" ? "C"
-                                                                             : locale);
-        if (model && model->provider == 'c') return "libc:" + model->name;
-        return error(SqlState::kInvalidParameterValue,
-                     "could not create locale \"{}\": No such file or directory", locale);
-    }
-    UErrorCode status = U_ILLEGAL_ARGUMENT_ERROR;
-    if (locale.size() < ULOC_FULLNAME_CAPACITY && is_ascii(locale)) {
-        status = U_ZERO_ERROR;
-        const auto tag = icu::Locale(locale.c_str()).toLanguageTag<std::string>(status);
-        const std::unique_ptr<icu::Collator> collator(
-            icu::Collator::createInstance(icu::Locale::forLanguageTag(tag, status), status));
-        if (collator && U_SUCCESS(status)) return "icu:" + tag;
-    }
-    return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\": {}",
-                 locale, u_errorName(status));
+Result<std::string> collation_rules(const LocaleOptions& options) {
+    return options.provider == 'c'   ? libc_rules(options)
+           : options.provider == 'i' ? icu_rules(options)
+                                     : built_in_provider_rules(options.locale);
 }
 
 Status append_binary_sort_key(const Collation& collation, std::string_view text, std::string& out) {
-    const icu::Collator* collator = collator_of(collation);
-    if (!collator)
-        return error(SqlState::kInvalidParameterValue, "could not open collator for locale \"{}\"",
-                     collation.locale);
-    const auto wide = icu::UnicodeString::fromUTF8(text);
-    std::vector<std::uint8_t> key(2 * text.size() + 16);
-    const auto fill = [&] {
-        return static_cast<std::size_t>(collator->getSortKey(
-            wide, key.data(),
-            static_cast<std::int32_t>(std::min<std::size_t>(key.size(), INT32_MAX))));
-    };
-    const std::size_t size = fill(), room = key.size();
-    if (size == 0) return Error(SqlState::kProgramLimitExceeded, "text is too long to be collated");
-    key.resize(size);
-    if (size > room) fill();
-    out.append(key.begin(), key.end());
+    SortKeyBuffer key;
+    TRY(compute_sort_key(collation, text, key));
+    out.append(key.data(), key.size());
     return {};
 }
 
 Status append_sort_key(const Collation& collation, std::string_view text, std::string& out) {
-    std::string key;
-    TRY(append_binary_sort_key(collation, text, key));
-    for (const unsigned char byte : key)
-        out += {static_cast<char>('a' + (byte >> 4)), static_cast<char>('a' + (byte & 15))};
+    SortKeyBuffer key;
+    TRY(compute_sort_key(collation, text, key));
+    append_as_letters({key.data(), key.size()}, out);
     return {};
 }
 
@@ -146,6 +244,13 @@ std::string collation_version(const Collation& collation) {
     UVersionInfo version;
     collator->getVersion(version);
     return fmt::format("{}.{}.{}.{}", version[0], version[1], version[2], version[3]);
+}
+
+std::string provider_version(const Collation& collation) {
+    if (collation.provider != 'i') return collation.provider == 'b' ? "1" : "";
+    std::string version = collation_version(collation);
+    while (version.ends_with(".0")) version.resize(version.size() - 2);
+    return version;
 }
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "types/behaviours.h"
+#include "types/text/collation.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
@@ -65,6 +66,7 @@ struct RowType final : UserDefinedType {
 struct DomainType final : UserDefinedType {
     using UserDefinedType::UserDefinedType;
     Type base;
+    const Collation* own_collation = nullptr;
 };
 
 }  // namespace
@@ -124,7 +126,8 @@ const std::vector<RowTypeField>& row_type_fields(const TypeInfo& type) {
     return type.kind == 'c' ? static_cast<const RowType&>(type).fields : kNoFields;
 }
 
-std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array, Type base) {
+std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array, Type base,
+                                           const Collation* collation) {
     const TypeInfo& of = type_info(base.oid);
     auto type = std::make_unique<DomainType>(oid, std::move(name), array);
     type->base = base;
@@ -134,7 +137,8 @@ std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array,
     type->by_value = of.by_value;
     type->alignment = of.alignment;
     type->storage = of.storage;
-    type->collation = of.collation;
+    type->collation = collation ? collation->oid : of.collation;
+    type->own_collation = collation;
     type->physical = of.physical;
     if (of.parse)
         type->parse = [](const TypeInfo& domain, std::string_view text, std::int32_t,
@@ -161,6 +165,13 @@ std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array,
     type->hash = of.hash;
     type->encode_key = of.encode_key;
     return type;
+}
+
+const Collation* domain_collation(Oid type) {
+    const TypeInfo* info = type < kFirstUserOid ? nullptr : find_type(type);
+    if (info && info->is_array()) return domain_collation(info->element);
+    return info && info->kind == 'd' ? static_cast<const DomainType&>(*info).own_collation
+                                     : nullptr;
 }
 
 Type base_type(Type type) {

@@ -48,7 +48,11 @@ const std::vector<RowTypeField>& row_type_fields(const TypeInfo& type);
 
 /// Creates a domain with the same representation as `base`. The type does not check the domain's constraints; code that
 /// converts a value to the domain must do so.
-std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array, Type base);
+std::unique_ptr<TypeInfo> make_domain_type(Oid oid, std::string name, Oid array, Type base,
+                                           const Collation* collation);
+/// Returns the collation of a domain, or of the elements of an array of domain values. Returns nullptr for other types,
+/// and if the domain has the collation of its base type.
+const Collation* domain_collation(Oid type);
 /// Returns the base type of a domain, resolving nested domains. Returns any other type unchanged.
 Type base_type(Type type);
 

@@ -7,6 +7,7 @@
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/inline_call.h"
 #include "planner/bind/call/windows.h"
+#include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/let.h"
@@ -270,6 +271,7 @@ Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call)
     }
     BoundCall bound{routine->shared_from_this(), {}};
     bound.arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+    TRY(Collations(context).apply(bound.routine, bound.arguments));
     return bound;
 }
 

@@ -3,7 +3,7 @@
 #include "catalog/tree_codec.h"
 #include "planner/bind/argument_names.h"
 #include "planner/bind/context/bind_context.h"
-#include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/expr/expr.h"
 #include "planner/bind/query/query.h"
 #include "planner/logical/parameters.h"
 #include "types/type_info.h"
@@ -100,12 +100,13 @@ ExprPtr inline_call(BindContext& context, const Routine& routine, std::size_t kn
     BindContext body(environment, parameters);
     std::optional<InsideTree> inside;
     if (stored) inside.emplace(body, *stored, &names);
-    Result<ExprPtr> bound =
-        bind_table_expression(body, *syntax, nullptr, {}, ExprPlace::kParameterValue);
+    Result<ExprPtr> bound = bind_expr(body, *syntax, body.new_scope(), ExprPlace::kParameterValue);
     if (bound.ok())
         bound = body.coercer.coerce(std::move(*bound), {function.result}, CastContext::kAssignment);
     // An error in the body is reported when the function is called.
     if (!bound.ok()) return nullptr;
+    // A COLLATE clause in the body must not affect the caller's expression.
+    if (body.uses.has_collations()) return nullptr;
     ExprPtr value = std::move(*bound);
     if (static_cast<char>(volatility_of(*value)) > function.volatility) return nullptr;
     std::vector<int> uses(arguments.size());

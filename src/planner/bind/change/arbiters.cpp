@@ -7,6 +7,27 @@
 namespace aerolith {
 namespace {
 
+/// Returns whether the index has each column for which the conflict target names a collation with that collation.
+Result<bool> has_named_collations(BindContext& context, const ast::OnConflict& syntax,
+                                  const IndexDescriptor& index, const RelationDescriptor& table) {
+    for (const ast::IndexElement& element : syntax.arbiter) {
+        if (element.collation.empty()) continue;
+        const std::string& wanted = TRY(context.names.bind_collation(
+                                            element.collation, {type_oid::kText}, element.location))
+                                        ->name;
+        const int number = element.expr ? 0 : table.find_column(element.column)->number;
+        const auto matches = [&](const IndexColumn& column) {
+            if (column.number != number) return false;
+            const std::string& own = !column.collation.empty() ? column.collation
+                                     : number > 0 ? table.column(column.number).collation
+                                                  : column.sort_collation;
+            return own == wanted || (wanted == "default" && (own.empty() || own[0] == ':'));
+        };
+        if (std::ranges::none_of(index.columns, matches)) return false;
+    }
+    return true;
+}
+
 /// Selects the unique indexes on exactly the listed columns and expressions. A partial index qualifies only if the
 /// conflict target repeats its predicate.
 Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {
@@ -15,7 +36,7 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
     std::vector<ExprPtr> exprs, conditions;
     Scope scope;
     add_row_to_scope(context, insert.row, table.oid, insert.alias, true, scope);
-    Collations collations(context.environment.catalog);
+    Collations collations(context);
     collations.learn(table, insert.row);
     for (const ast::IndexElement& element : syntax.arbiter) {
         if (element.expr) {
@@ -42,7 +63,7 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
         if (!index.unique || !index.valid || table.excludes(index)) continue;
         IndexExpressions bound = TRY(bind_index(context, table, index, insert.row));
         std::set<std::int16_t> has;
-        bool fits = true;
+        bool fits = TRY(has_named_collations(context, syntax, index, table));
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
             if (index.columns[i].number != 0)
                 has.insert(index.columns[i].number);

@@ -28,6 +28,7 @@ class BindContext {
 
     ColumnId new_column() { return next_column_++; }
     OutputColumn new_output(std::string_view name, Type type) {
+        uses.note_collation_of(type);
         return {new_column(), std::string(name), type};
     }
     ColumnId next_column() const { return next_column_; }

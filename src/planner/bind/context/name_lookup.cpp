@@ -2,8 +2,8 @@
 
 #include "catalog/object_lookup.h"
 #include "catalog/virtual_table.h"
+#include "functions/text/collation_key.h"
 #include "parser/ast/expressions.h"
-#include "planner/bind/collations.h"
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/context/symbols.h"
 #include "types/type_info.h"
@@ -230,9 +230,8 @@ Result<const Collation*> NameLookup::bind_collation(const ast::ObjectName& name,
     const Collation* collation = TRY(look_up_collation(name));
     if (!collation)
         return no_such_collation(fmt::to_string(fmt::join(name.parts, "."))).at(location);
-    if (collation->locale.empty() || supports_locales(type)) return collation;
-    return not_supported(fmt::format("a locale collation on type {}", format_type({type.oid})),
-                         location);
+    if (collation->is_deterministic || !is_case_insensitive_string(type.oid)) return collation;
+    return not_supported("a nondeterministic collation on type citext", location);
 }
 
 }  // namespace aerolith

@@ -39,7 +39,7 @@ class NameLookup {
     /// records no dependency on the type.
     Result<Type> bind_type_name(const ast::TypeName& name, bool is_used = true) const;
     /// Resolves the name in a COLLATE clause on a value of `type`. Fails with 42704 if the collation does not exist,
-    /// with 42804 if the type is not collatable, and with 0A000 for a locale collation on a non-string type.
+    /// with 42804 if the type is not collatable, and with 0A000 for a nondeterministic collation on citext.
     Result<const Collation*> bind_collation(const ast::ObjectName& name, Type type,
                                             int location) const;
     std::string schema_name(const RelationDescriptor& relation) const;

@@ -1,6 +1,7 @@
 #include "planner/bind/context/statement_uses.h"
 
 #include "catalog/authority.h"
+#include "functions/text/collation_list.h"
 
 namespace aerolith {
 
@@ -79,6 +80,7 @@ Status StatementUses::use_schema(Oid schema) {
 }
 
 Status StatementUses::use_function(Oid function) {
+    has_collations_ |= function == collation_function::kCollationFor;
     if (!is_executable() || calls_ == Calls::kNotMade) return {};
     add_object({AclKind::kFunction, function});
     if (calls_ == Calls::kDeferred || denial_) return {};
@@ -111,8 +113,10 @@ void StatementUses::note_inlined(const Routine& routine, std::size_t known,
 }
 
 void StatementUses::note_collations_of(const RelationDescriptor& table) {
-    for (const ColumnDescriptor& column : table.columns)
+    for (const ColumnDescriptor& column : table.columns) {
         has_collations_ |= !column.collation.empty();
+        if (!column.dropped) note_collation_of(column.type);
+    }
 }
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include "common/scoped_value.h"
 #include "planner/bind/bind_environment.h"
 #include "planner/bind/bound_statement.h"
+#include "planner/bind/collation/derivation.h"
 
 namespace aerolith {
 
@@ -81,9 +82,13 @@ class StatementUses {
     void note_inlined(const Routine& routine, std::size_t known, const StatementUses& body);
     const std::vector<RoutinePtr>& routines() const { return routines_; }
 
-    /// Returns whether anything bound so far has a non-default collation, so that Collations::apply() must run.
+    /// Returns whether anything bound so far has a non-default collation; see Collations::are_needed().
     bool has_collations() const { return has_collations_; }
     void note_collation() { has_collations_ = true; }
+    void note_collation_of(Type type) {
+        if (type.oid >= kFirstUserOid && !has_collations_)
+            has_collations_ = has_declared_collation(type.oid);
+    }
     void note_collations_of(const RelationDescriptor& table);
 
   private:

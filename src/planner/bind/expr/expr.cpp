@@ -196,8 +196,8 @@ Result<ExprPtr> bind_collate(BindContext& context, const ast::CollateExpr& colla
         *TRY(context.names.bind_collation(collate.collation, operand->type, collate.location));
     if (context.recorder.is_on()) return record_collation(std::move(operand), collation.name);
     if (collation.provider != 'd') context.uses.note_collation();
-    return context.uses.has_collations() ? with_collation(std::move(operand), collation)
-                                         : std::move(operand);
+    return Collations::are_needed(context) ? with_collation(std::move(operand), collation)
+                                           : std::move(operand);
 }
 
 Result<ExprPtr> bind_sql_value(BindContext& context, const ast::SqlValueFunction& function) {
@@ -254,8 +254,8 @@ Result<ExprPtr> bind_sql_value(BindContext& context, const ast::SqlValueFunction
 
 }  // namespace
 
-Result<ExprPtr> bind_expr(BindContext& context, const ast::Expr& expr, const Scope& scope,
-                          ExprPlace place) {
+static Result<ExprPtr> bind_expr_of_kind(BindContext& context, const ast::Expr& expr,
+                                         const Scope& scope, ExprPlace place) {
     TRY(check_stack_depth());
     switch (expr.kind) {
         case ast::ExprKind::kColumnRef:
@@ -318,6 +318,13 @@ Result<ExprPtr> bind_expr(BindContext& context, const ast::Expr& expr, const Sco
             return bind_current_of(context, expr.as<ast::CurrentOf>(), scope);
     }
     UNREACHABLE();
+}
+
+Result<ExprPtr> bind_expr(BindContext& context, const ast::Expr& expr, const Scope& scope,
+                          ExprPlace place) {
+    Result<ExprPtr> bound = bind_expr_of_kind(context, expr, scope, place);
+    if (bound.ok()) context.uses.note_collation_of((*bound)->type);
+    return bound;
 }
 
 }  // namespace aerolith

@@ -34,7 +34,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
                                       const RelationDescriptor* table,
                                       const std::vector<ScanColumn>& row, ExprPlace place) {
     Scope& scope = context.new_scope();
-    Collations collations(context.environment.catalog);
+    Collations collations(context);
     if (table) {
         ScopeTable& entry = add_row_to_scope(context, row, kOwnRow,
                                              context.symbols.own_table_name(*table), true, scope);
@@ -61,7 +61,7 @@ Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax,
     const ScopedValue variables(context.environment.variables,
                                 sees_variables ? context.environment.variables : nullptr);
     ExprPtr bound = TRY(bind_expr(context, syntax, scope, place));
-    if (context.uses.has_collations() && !context.recorder.is_on()) TRY(collations.apply(bound));
+    TRY(collations.apply(bound));
     if (place == ExprPlace::kCheck)
         return context.coercer.coerce_to_boolean(std::move(bound), "CHECK");
     if (place == ExprPlace::kTriggerWhen)

@@ -48,6 +48,14 @@ class PartitionConditions {
     }
 
     Result<ExprPtr> key(const IndexColumn& column) {
+        ExprPtr value = TRY(uncollated_key(column));
+        if (column.collation.empty()) return value;
+        if (context_.recorder.is_on()) return record_collation(std::move(value), column.collation);
+        context_.uses.note_collation();
+        return with_collation(std::move(value), *find_collation(column.collation));
+    }
+
+    Result<ExprPtr> uncollated_key(const IndexColumn& column) {
         if (column.number != 0) {
             const auto found = std::ranges::find(row_, column.number, &ScanColumn::number);
             ASSERT(found != row_.end());
@@ -70,8 +78,8 @@ class PartitionConditions {
     /// Applies the collations of the row's columns.
     Result<ExprPtr> finish(ExprPtr expr) {
         context_.uses.note_collations_of(parent_);
-        if (!expr || !context_.uses.has_collations() || context_.recorder.is_on()) return expr;
-        Collations collations(context_.environment.catalog);
+        if (!expr) return expr;
+        Collations collations(context_);
         collations.learn(parent_, row_);
         TRY(collations.apply(expr));
         return expr;

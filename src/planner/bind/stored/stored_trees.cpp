@@ -36,9 +36,10 @@ ExprPlace place_of(BoundTree::Kind kind) {
 
 }  // namespace
 
-RelationDescriptor domain_row(Type base) {
+RelationDescriptor domain_row(const TypeDescriptor& domain) {
     RelationDescriptor row;
-    row.columns.push_back({1, "value", base});
+    row.columns.push_back({1, "value", domain.base});
+    row.columns.back().collation = domain.collation;
     return row;
 }
 
@@ -68,7 +69,7 @@ Result<ExprPtr> bind_root(BindContext& context, const BoundTree& tree, const ast
                           const RelationDescriptor* table, const std::vector<ScanColumn>& row) {
     const ExprPlace place = place_of(tree.kind);
     if (!tree.parameters.empty()) {
-        Collations collations(context.environment.catalog);
+        Collations collations(context);
         collations.learn(*table, numbered_row(*table));
         collations.learn(*table, numbered_row(*table, kNewRowOffset));
         context.uses.note_collations_of(*table);
@@ -89,7 +90,9 @@ Result<ExprPtr> bind_stored(BindContext& context, const BoundTree& tree,
 
 Result<BoundStatement> bind_stored_statement(const BoundTree& tree, BindEnvironment& environment) {
     const std::shared_ptr<const ast::Statement> root = TRY(decode_statement(tree.nodes));
-    ArgumentNames arguments(tree.label, tree.parameters);
+    ArgumentNames arguments(
+        tree.label, tree.parameters,
+        environment.variables ? environment.variables->call_collation() : nullptr);
     ParameterTypes parameters(arguments.parameter_types(), false);
     BindContext context(environment, parameters);
     const InsideTree inside(context, tree, &arguments);

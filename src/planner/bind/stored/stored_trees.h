@@ -27,7 +27,7 @@ Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const Relati
                                              BindEnvironment& environment);
 
 /// Returns the pseudo-table that a domain's CHECK constraints see, with the single column VALUE.
-RelationDescriptor domain_row(Type base);
+RelationDescriptor domain_row(const TypeDescriptor& domain);
 
 /// The offset that numbered_row() is given for the columns of NEW, so that their ids differ from those of OLD.
 inline constexpr ColumnId kNewRowOffset = 1 << 16;

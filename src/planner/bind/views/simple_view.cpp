@@ -56,8 +56,7 @@ class BaseRow {
     Result<std::vector<ProjectItem>> targets(ast::List<ast::Target> list) {
         std::vector<ProjectItem> items =
             TRY(bind_target_list(context_, list, scope_, ExprPlace::kSelect));
-        for (ProjectItem& item : items)
-            if (context_.uses.has_collations()) TRY(collations_.apply(item.expr));
+        for (ProjectItem& item : items) TRY(collations_.apply(item.expr));
         return items;
     }
     Result<ExprPtr> where() {
@@ -80,7 +79,7 @@ class BaseRow {
     BindContext& context_;
     const InsideTree inside_;
     Scope& scope_;
-    Collations collations_{context_.environment.catalog};
+    Collations collations_{context_};
 };
 
 std::string_view obstacle_in_values(const std::vector<ProjectItem>& values,

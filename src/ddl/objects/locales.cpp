@@ -1,0 +1,148 @@
+#include "ddl/objects/locales.h"
+
+#include "ddl/objects/definitions.h"
+#include "functions/text/text_functions.h"
+#include "types/text/libc_locale.h"
+
+namespace aerolith {
+namespace {
+
+using GivenLocales = std::map<std::string_view, std::string>;
+
+std::string_view provider_name(char provider) {
+    return provider == 'c' ? "libc" : provider == 'i' ? "icu" : "builtin";
+}
+
+/// Returns the value of the option `name`, or else of LOCALE, or else `inherited`.
+std::string given_or(const GivenLocales& given, std::string_view name, std::string inherited) {
+    for (const std::string_view option : {name, std::string_view("locale")})
+        if (const auto found = given.find(option); found != given.end()) return found->second;
+    return inherited;
+}
+
+Result<std::string> libc_category(const GivenLocales& given, std::string_view name,
+                                  const std::string& inherited) {
+    std::string locale = given_or(given, name, inherited);
+    if (locale.empty()) return inherited;
+    if (locale == "POSIX") locale = "C";
+    if (canonical_libc_locale(locale)) return locale;
+    return error(SqlState::kWrongObjectType, "invalid locale name: \"{}\"", locale);
+}
+
+Status check_options_fit_provider(const GivenLocales& given, char provider) {
+    constexpr SqlState kState = SqlState::kInvalidObjectDefinition;
+    if (provider != 'i' && given.contains("icu_locale"))
+        return Error(kState, "ICU locale cannot be specified unless locale provider is ICU");
+    if (provider != 'i' && given.contains("icu_rules"))
+        return Error(kState, "ICU rules cannot be specified unless locale provider is ICU");
+    if (provider != 'b' && given.contains("builtin_locale"))
+        return Error(kState,
+                     "BUILTIN_LOCALE cannot be specified unless locale provider is builtin");
+    return {};
+}
+
+/// Returns DatabaseLocale::locale for the providers ICU and builtin.
+Result<std::string> provider_locale(const GivenLocales& given, char provider,
+                                    const DatabaseLocale& model) {
+    const std::string inherited = provider == model.provider ? model.locale : "";
+    const std::size_t rules = std::min(inherited.find(kTailoringPrefix), inherited.size());
+    const std::string_view option = provider == 'i' ? "icu_locale" : "builtin_locale";
+    if (provider != model.provider && !given.contains(option) && !given.contains("locale"))
+        return Error(SqlState::kInvalidParameterValue,
+                     provider == 'i' ? "ICU locale must be specified"
+                                     : "LOCALE or BUILTIN_LOCALE must be specified");
+    const std::string locale = given_or(given, option, inherited.substr(0, rules));
+    if (!given.contains("icu_rules")) return locale + inherited.substr(rules);
+    return fmt::format("{}{}{}", locale, kTailoringPrefix, given.at("icu_rules"));
+}
+
+Status check_same_as_template(const DatabaseLocale& locale, const DatabaseLocale& model) {
+    const auto incompatible = [](std::string_view noun, std::string_view own,
+                                 std::string_view other) {
+        return error(SqlState::kInvalidParameterValue,
+                     "new {0} ({1}) is incompatible with the {0} of the template database ({2})",
+                     noun, own, other)
+            .hint(fmt::format(
+                "Use the same {} as in the template database, or use template0 as template.",
+                noun));
+    };
+    if (canonical_libc_locale(locale.lc_collate) != canonical_libc_locale(model.lc_collate))
+        return incompatible("collation", locale.lc_collate, model.lc_collate);
+    if (canonical_libc_locale(locale.lc_ctype) != canonical_libc_locale(model.lc_ctype))
+        return incompatible("LC_CTYPE", locale.lc_ctype, model.lc_ctype);
+    if (locale.provider != model.provider)
+        return error(SqlState::kInvalidParameterValue,
+                     "new locale provider ({}) does not match locale provider of the template "
+                     "database ({})",
+                     provider_name(locale.provider), provider_name(model.provider))
+            .hint(
+                "Use the same locale provider as in the template database, or use template0 as "
+                "template.");
+    if (locale.collation == model.collation) return {};
+    return incompatible(locale.provider == 'i' ? "ICU locale" : "locale", locale.locale,
+                        model.locale);
+}
+
+}  // namespace
+
+std::optional<char> locale_provider_named(std::string_view name) {
+    std::string lower;
+    lower_text(name, lower);
+    for (const char provider : {'c', 'i', 'b'})
+        if (lower == provider_name(provider)) return provider;
+    return std::nullopt;
+}
+
+void refresh_version(std::string& version, const Collation* collation, StatementContext& context) {
+    const std::string old = std::exchange(version, collation ? provider_version(*collation) : "");
+    context.notice(Severity::kNotice,
+                   old == version ? "version has not changed"
+                                  : fmt::format("changing version from {} to {}", old, version));
+}
+
+bool is_locale_option(const ast::Option& option) {
+    constexpr std::string_view kNames[] = {"locale",          "lc_collate",       "lc_ctype",
+                                           "locale_provider", "icu_locale",       "icu_rules",
+                                           "builtin_locale",  "collation_version"};
+    return std::ranges::count(kNames, option.name) > 0;
+}
+
+Result<std::optional<DatabaseLocale>> choose_database_locale(ast::List<ast::Option> options,
+                                                             const DatabaseDescriptor& model) {
+    GivenLocales given;
+    for (const ast::Option& option : options) {
+        if (!is_locale_option(option) || option.type == ast::Option::Type::kNone) continue;
+        if (!given.emplace(option.name, TRY(option_value(option))).second)
+            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
+                .at(option.location);
+    }
+    if (given.empty()) return model.locale;
+    const DatabaseLocale inherited = model.locale.value_or(DatabaseLocale());
+    DatabaseLocale locale = inherited;
+    if (given.contains("locale_provider")) {
+        const std::optional<char> provider = locale_provider_named(given.at("locale_provider"));
+        if (!provider)
+            return error(SqlState::kInvalidObjectDefinition, "unrecognized locale provider: {}",
+                         given.at("locale_provider"));
+        locale.provider = *provider;
+    }
+    locale.lc_collate = TRY(libc_category(given, "lc_collate", inherited.lc_collate));
+    locale.lc_ctype = TRY(libc_category(given, "lc_ctype", inherited.lc_ctype));
+    TRY(check_options_fit_provider(given, locale.provider));
+    locale.locale.clear();
+    if (locale.provider != 'c')
+        locale.locale = TRY(provider_locale(given, locale.provider, inherited));
+    const std::string rules = TRY(collation_rules(
+        {locale.provider, locale.provider == 'c' ? locale.lc_collate : locale.locale,
+         locale.lc_ctype}));
+    const Collation& collation = *find_collation(":" + rules);
+    const bool is_plain =
+        collation.locale.empty() && collation.case_mapping == CaseMapping::kSimple;
+    locale.collation = is_plain ? "" : collation.name;
+    locale.version = given.contains("collation_version") ? given.at("collation_version")
+                                                         : provider_version(collation);
+    if (model.oid != kTemplate0Database) TRY(check_same_as_template(locale, inherited));
+    return std::optional(std::move(locale));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+#include "parser/ast/option.h"
+
+// The locale options of databases and collations.
+namespace aerolith {
+
+/// Returns the LocaleOptions::provider with this case-insensitive name, or nullopt if there is none.
+std::optional<char> locale_provider_named(std::string_view name);
+
+/// Executes REFRESH VERSION: sets `version` to this server's version of the collation, which is null for byte order,
+/// and sends PostgreSQL's notice.
+void refresh_version(std::string& version, const Collation* collation, StatementContext& context);
+
+/// Returns whether choose_database_locale() handles this option of CREATE DATABASE.
+bool is_locale_option(const ast::Option& option);
+
+/// Returns the locale of a new database. Options that are omitted come from the template `model`. Fails with 42809 for
+/// an unknown locale, and with 22023 if the locale differs from that of a template other than template0, whose indexes
+/// would be in the wrong order.
+Result<std::optional<DatabaseLocale>> choose_database_locale(ast::List<ast::Option> options,
+                                                             const DatabaseDescriptor& model);
+
+}  // namespace aerolith

@@ -1,0 +1,227 @@
+// The part of Collations that visits the operators of a plan.
+#include "planner/bind/collation/collated_calls.h"
+#include "planner/bind/collation/collated_groups.h"
+#include "planner/bind/collations.h"
+#include "planner/bind/context/bind_context.h"
+#include "runtime/stack_depth.h"
+
+namespace aerolith {
+
+Result<bool> Collations::use_key(ExprPtr& key, KeyUse use) {
+    const Derived derived = TRY(derive(key));
+    return keys_.replace_key(key, derived, use);
+}
+
+Status Collations::order_by(std::vector<SortKey>& keys, KeyUse use) {
+    for (SortKey& key : keys) TRY(use_key(key.expr, use));
+    return {};
+}
+
+Status Collations::name_column(ColumnId column, ExprPtr& value) {
+    const bool is_new = !value->is_collated;
+    const Derived& derived = columns_.insert_or_assign(column, TRY(derive(value))).first->second;
+    if (is_new && is_min_or_max(*value) &&
+        TRY(keys_.replace(value->children, derived, KeyUse::kExtreme)))
+        keyed_.insert(column);
+    return {};
+}
+
+Status Collations::rewrite_call(SetFunctionItem& item) {
+    Derived all = TRY(combined(TRY(derive_each(item.arguments)), -1));
+    if (item.function) TRY(collate_call(item, all, keys_));
+    if (item.scalar) all = TRY(derive(item.scalar));
+    if (all.fields.size() == item.columns.size() && item.function &&
+        item.function->signature.name == "unnest" && !has_record_values(item.columns[0].type.oid)) {
+        for (std::size_t i = 0; i < item.columns.size(); ++i)
+            columns_[item.columns[i].id] = all.fields[i];
+    } else if (item.columns.size() == 1 && all.strength > Derived::Strength::kDefault) {
+        const Oid type = item.columns[0].type.oid;
+        if (has_collatable_values(type) && !has_record_values(type))
+            columns_[item.columns[0].id] = all;
+    }
+    return {};
+}
+
+Status Collations::rewrite_values(LogicalValues& values) {
+    if (values.past) {
+        LogicalPtr query = values.past->bound->clone();
+        return rewrite_plan(query);
+    }
+    for (std::size_t i = 0; i < values.columns.size(); ++i) {
+        Derived all;
+        for (std::vector<ExprPtr>& row : values.rows)
+            TRY(all.combine(TRY(derive(row[i])).implicit(), keys_.catalog()));
+        columns_[values.columns[i].id] = std::move(all);
+    }
+    return {};
+}
+
+Status Collations::rewrite_aggregate(LogicalPtr& plan) {
+    auto& op = static_cast<LogicalAggregate&>(*plan);
+    std::vector<Derived> groups;
+    for (ProjectItem& item : op.groups) {
+        TRY(name_column(item.column.id, item.expr));
+        groups.push_back(columns_.at(item.column.id));
+    }
+    for (AggregateItem& item : op.aggregates) TRY(name_column(item.column.id, item.call));
+    return collate_groups(plan, groups, keys_, context_);
+}
+
+Status Collations::rewrite_window(LogicalWindow& op) {
+    for (ExprPtr& key : op.window.partition) TRY(use_key(key, KeyUse::kEquality));
+    TRY(order_by(op.window.order, KeyUse::kOrder));
+    for (WindowFrameBound* bound : {&op.window.start, &op.window.end})
+        for (ExprPtr* expr : {&bound->offset, &bound->key, &bound->limit})
+            if (*expr) TRY(derive(*expr));
+    for (AggregateItem& item : op.calls) TRY(name_column(item.column.id, item.call));
+    return {};
+}
+
+Result<Collations::Derived> Collations::unite(const std::vector<std::vector<ColumnId>>& inputs,
+                                              std::size_t position, Oid type) const {
+    Derived all;
+    for (const std::vector<ColumnId>& input : inputs) {
+        // COLLATE in a branch is explicit for the set operation.
+        const auto found = columns_.find(input[position]);
+        TRY(all.combine(found == columns_.end() ? Derived::of_type(type) : found->second,
+                        keys_.catalog()));
+    }
+    return all.implicit();
+}
+
+Status Collations::rewrite_set_operation(LogicalPtr& plan) {
+    auto& op = static_cast<LogicalSetOperation&>(*plan);
+    std::vector<Derived> all;
+    for (const OutputColumn& column : op.columns) {
+        Derived derived = TRY(unite(op.inputs, all.size(), column.type.oid));
+        if (derived.conflict && op.is_append()) derived.conflict = derived.collation;
+        all.push_back(columns_[column.id] = std::move(derived));
+    }
+    return op.is_append() ? Status() : collate_set_operation(plan, all, keys_, context_);
+}
+
+Status Collations::rewrite_recursive(const LogicalRecursive& op) {
+    for (std::size_t i = 0; i < op.columns.size(); ++i) {
+        const Oid type = op.columns[i].type.oid;
+        const Derived first = of_column(op.inputs[0][i], type),
+                      all = TRY(unite(op.inputs, i, type));
+        if (all.strength == Derived::Strength::kImplicit && all.collation != first.collation &&
+            first.strength != Derived::Strength::kSystem)
+            return error(SqlState::kCollationMismatch,
+                         "recursive query \"{}\" column {} has collation \"{}\" in non-recursive "
+                         "term but collation \"{}\" overall",
+                         op.name, i + 1, collation_sql_name(first.collation, keys_.catalog()),
+                         collation_sql_name(all.collation, keys_.catalog()))
+                .hint("Use the COLLATE clause to set the collation of the non-recursive term.");
+        if (!op.all && !TRY(keys_.rule(first, KeyUse::kEquality)).empty())
+            return not_supported("a recursive UNION of values with a nondeterministic collation")
+                .hint("Use UNION ALL, or apply a deterministic collation to the column.");
+        columns_[op.columns[i].id] = first;
+    }
+    return {};
+}
+
+Status Collations::rewrite_change(LogicalModify& change) {
+    learn(*change.table, change.row);
+    learn(*change.table, change.returning.existing);
+    if (change.kind == LogicalKind::kInsert)
+        learn(*change.table, static_cast<LogicalInsert&>(change).conflict.excluded);
+    // RETURNING columns need collations too, because a WITH query exposes them.
+    std::vector<ProjectItem> returned = std::exchange(change.returning.items, {});
+    Status status = rewrite_expressions(change);
+    for (ProjectItem& item : returned)
+        if (status.ok()) status = name_column(item.column.id, item.expr);
+    change.returning.items = std::move(returned);
+    return status;
+}
+
+Status Collations::rewrite_expressions(LogicalOp& op) {
+    Status status;
+    for_each_expr(op, [&](ExprPtr& expr) {
+        if (status.ok()) status = apply(expr);
+    });
+    return status;
+}
+
+Status Collations::rewrite_plan(LogicalPtr& plan) {
+    TRY(check_stack_depth());
+    LogicalOp& op = *plan;
+    if (op.kind == LogicalKind::kCte)
+        ctes_[static_cast<LogicalCte&>(op).cte] = static_cast<LogicalCte&>(op).columns;
+    if (op.kind == LogicalKind::kRecursive)
+        ctes_[static_cast<LogicalRecursive&>(op).cte] =
+            static_cast<LogicalRecursive&>(op).inputs[0];
+    for (LogicalPtr& child : op.children) TRY(rewrite_plan(child));
+    return rewrite_operator(plan);
+}
+
+// Not inlined into the recursion, whose depth is that of a chain of thousands of UNIONs.
+[[gnu::noinline]] Status Collations::rewrite_operator(LogicalPtr& plan) {
+    LogicalOp& op = *plan;
+    switch (op.kind) {
+        case LogicalKind::kScan:
+            learn(*static_cast<LogicalScan&>(op).table, static_cast<LogicalScan&>(op).columns);
+            return {};
+        case LogicalKind::kVirtualScan:
+            for (const ScanColumn& column : static_cast<LogicalVirtualScan&>(op).columns)
+                if (Derived::of_type(column.type.oid).strength == Derived::Strength::kDefault)
+                    columns_[column.id] = {Derived::Strength::kSystem, find_collation("C.utf8")};
+            return {};
+        case LogicalKind::kValues:
+            return rewrite_values(static_cast<LogicalValues&>(op));
+        case LogicalKind::kSetFunction:
+        case LogicalKind::kProjectSet:
+            for (SetFunctionItem& item : static_cast<LogicalSetFunction&>(op).items)
+                TRY(rewrite_call(item));
+            return {};
+        case LogicalKind::kProject:
+            for (ProjectItem& item : static_cast<LogicalProject&>(op).items)
+                TRY(name_column(item.column.id, item.expr));
+            // A column that keeps its ID no longer holds a key.
+            for (const ProjectItem& item : static_cast<LogicalProject&>(op).items)
+                keyed_.erase(item.column.id);
+            return {};
+        case LogicalKind::kAggregate:
+            return rewrite_aggregate(plan);
+        case LogicalKind::kWindow:
+            return rewrite_window(static_cast<LogicalWindow&>(op));
+        case LogicalKind::kSort:
+            return order_by(static_cast<LogicalSort&>(op).keys, KeyUse::kOrder);
+        case LogicalKind::kLimit:
+            TRY(order_by(static_cast<LogicalLimit&>(op).ties, KeyUse::kEquality));
+            return rewrite_expressions(op);
+        case LogicalKind::kDistinct:
+            // With keys that are not its output columns, DISTINCT works like DISTINCT ON.
+            for (ExprPtr& key : static_cast<LogicalDistinct&>(op).keys)
+                static_cast<LogicalDistinct&>(op).first_of_sorted |=
+                    TRY(use_key(key, KeyUse::kEquality));
+            return {};
+        case LogicalKind::kSetOperation:
+            return rewrite_set_operation(plan);
+        case LogicalKind::kCteScan: {
+            const auto& scan = static_cast<LogicalCteScan&>(op);
+            const std::vector<ColumnId>& source = ctes_[scan.cte];
+            for (std::size_t i = 0; i < std::min(source.size(), scan.columns.size()); ++i)
+                columns_[scan.columns[i].id] = of_column(source[i], scan.columns[i].type.oid);
+            return {};
+        }
+        case LogicalKind::kRecursive:
+            return rewrite_recursive(static_cast<LogicalRecursive&>(op));
+        case LogicalKind::kInsert:
+        case LogicalKind::kUpdate:
+        case LogicalKind::kDelete:
+        case LogicalKind::kMerge:
+            return rewrite_change(static_cast<LogicalModify&>(op));
+        // No default: the compiler then reports a new operator, which may compare values itself.
+        case LogicalKind::kEmpty:
+        case LogicalKind::kFilter:
+        case LogicalKind::kJoin:
+        case LogicalKind::kCte:
+        case LogicalKind::kLockRows:
+        case LogicalKind::kCommands:
+            return rewrite_expressions(op);
+    }
+    UNREACHABLE();
+}
+
+}  // namespace aerolith
