@@ -27,6 +27,11 @@ function(aerolith_library folder)
   set_property(GLOBAL APPEND PROPERTY AEROLITH_LIBRARIES aerolith_${folder})
 endfunction()
 
+# Compiles a SEPARATE file with -O3 in every build type, for inner loops that are too slow to test otherwise.
+function(aerolith_always_optimize file)
+  set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS -O3 SKIP_PRECOMPILE_HEADERS ON)
+endfunction()
+
 # Marks a folder as vital: a failed assertion in it ends the process, whichever layer called it
 # (common/statement_boundary.h). Its code is moved to a separate section, which identifies its frames on the stack.
 # Inline functions and templates are not in that section, because the linker keeps one copy for all folders.

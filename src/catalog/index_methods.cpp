@@ -19,9 +19,15 @@ constexpr IndexMethod kIndexMethods[] = {
     {.name = "spgist", .can_include = true},
     {.name = "bloom", .can_multi_column = true},
     {.name = "gin", .kind = IndexKind::kInverted, .can_multi_column = true},
+    {.name = "hnsw", .kind = IndexKind::kVector, .extension = "vector", .oid = 15990},
+    {.name = "ivfflat", .kind = IndexKind::kVector, .extension = "vector", .oid = 15991},
 };
 
 }  // namespace
+
+std::span<const IndexMethod> index_methods() {
+    return kIndexMethods;
+}
 
 const IndexMethod* find_index_method(std::string_view name) {
     const auto* found = std::ranges::find(kIndexMethods, name, &IndexMethod::name);

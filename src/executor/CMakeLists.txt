@@ -1,3 +1,5 @@
-aerolith_library(executor DEPENDS aerolith_planner aerolith_jobs pkg_lz4 pkg_zstd
+aerolith_library(executor DEPENDS aerolith_planner aerolith_jobs pkg_hnswlib pkg_lz4 pkg_zstd
   PCH catalog
-  SPLIT_AT expression/ joins/ overflow/ spill/)
+  SPLIT_AT expression/ joins/ overflow/ spill/ vectors/
+  SEPARATE vectors/graph.cpp)
+aerolith_always_optimize(vectors/graph.cpp)

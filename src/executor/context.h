@@ -68,6 +68,7 @@ class PendingListMerger;
 class PrefetchedRows;
 class RuntimeFilter;
 class TransactionCounts;
+class VectorCache;
 class WorkerPool;
 
 /// A runtime filter that a hash join has published for one output slot of a scan. It expires when the join finishes.
@@ -106,6 +107,7 @@ struct NodeServices {
     FragmentService* fragments = nullptr;        // null in single-node mode
     PendingListMerger* pending_lists = nullptr;  // null: GIN pending lists are not used
     CountTable* counts = nullptr;                // null: scans are not counted
+    VectorCache* vectors = nullptr;              // null: vector searches read the table
 };
 
 /// The identity and services of the session that runs a statement. Parallel query workers and plan fragments have at

@@ -258,6 +258,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     TRY(parts->setting_files->open());
     parts->workers =
         std::make_unique<WorkerPool>("worker", std::max(2u, std::thread::hardware_concurrency()));
+    parts->vectors =
+        std::make_unique<VectorCache>(parts->storage->transactions(),
+                                      parts->options.data_directory + "/vectors", system_runtime());
     parts->watch = thread_scheduler().start_service({"watch", {}, std::chrono::milliseconds(20)},
                                                     [parts = parts.get()] {
                                                         parts->watch_memory();
@@ -271,7 +274,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->fragments.start(
         {parts->storage->transactions(), *parts->row_ids, *parts->temp, *parts->workers,
          parts->storage->cluster(),
-         [parts = parts.get()](Oid database) { return parts->catalog(database); }, &parts->counts});
+         [parts = parts.get()](Oid database) { return parts->catalog(database); }, &parts->counts,
+         parts->vectors.get()});
     parts->running_fragments.reset(&parts->fragments);
     parts->folder_temp = std::make_unique<TempSpace>(*parts->temp);
     parts->folder = std::make_unique<PendingListMerger>(
@@ -339,6 +343,7 @@ void Instance::Parts::watch_memory() {
     if (const std::int64_t lack = process_memory::limit_bytes() / 10 - process_memory::room();
         lack > 0)
         storage->store().segments().evict_lru(static_cast<std::size_t>(lack));
+    if (!process_memory::has_room_for(process_memory::limit_bytes() / 20)) vectors->evict_one();
     if (!process_memory::is_exhausted()) return;
     constexpr std::int64_t kTooLittleToMatter = 8 << 20;
     std::lock_guard lock(sessions_mutex);

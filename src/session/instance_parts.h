@@ -10,6 +10,7 @@
 #include "executor/context.h"
 #include "executor/distributed/fragment_service.h"
 #include "executor/inverted/pending_list_merger.h"
+#include "executor/vectors/vector_cache.h"
 #include "monitoring/low_disk_space_monitor.h"
 #include "monitoring/node_counters.h"
 #include "monitoring/trace_exporter.h"
@@ -83,6 +84,7 @@ struct Instance::Parts {
     std::unique_ptr<TableSizes> table_sizes;
     std::unique_ptr<TempDirectory> temp;
     std::unique_ptr<WorkerPool> workers;  // run parallel plans
+    std::unique_ptr<VectorCache> vectors;
     /// A deleter that stops the plan fragments running here for other nodes' queries, before the members that they use
     /// are destroyed.
     struct FragmentsEnd {
@@ -135,8 +137,8 @@ struct Instance::Parts {
     /// Registers a session. It stays registered until its Backend is destroyed.
     void enter(BackendProcess& process, std::int32_t cancel_key);
     void end_sessions(CancelReason reason);
-    /// Responds to memory pressure in stages: operators spill to disk, then cached columnar segments are evicted, and
-    /// finally the statement that uses the most memory fails.
+    /// Responds to memory pressure in stages: operators spill to disk, then cached columnar segments and vector indexes
+    /// are evicted, and finally the statement that uses the most memory fails.
     void watch_memory();
 };
 

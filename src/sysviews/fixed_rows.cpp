@@ -5,6 +5,7 @@
 #include <charconv>
 #include <map>
 
+#include "catalog/index_methods.h"
 #include "sysviews/row_builder.h"
 #include "types/range/range_type_info.h"
 #include "types/type_info.h"
@@ -108,6 +109,8 @@ constexpr std::array<RowProducer, kTables> producers(std::index_sequence<tables.
 }  // namespace
 
 Oid access_method(std::string_view name) {
+    if (const IndexMethod* added = find_index_method(name); added && !added->extension.empty())
+        return added->oid;
     Oid method = kInvalidOid;
     visit_rows("pg_am", [&](const std::vector<std::string_view>& row) {
         if (row[1] == name) method = oid_in(row[0]);

@@ -203,6 +203,24 @@ Result<std::unique_ptr<ScanCursor>> Transaction::scan(const Snapshot& snapshot, 
     return cursor;
 }
 
+Status Transaction::note_read(const Snapshot& snapshot, const KeySpan& span) {
+    if (read_spans_) read_spans_->add(span.start, span.end);
+    return check_kept(snapshot, span.start);
+}
+
+Status Transaction::scan_own_writes(
+    const Snapshot& snapshot, const KeySpan& span,
+    const std::function<Status(std::string_view key, std::optional<std::string_view> row)>& each) {
+    if (!write_set_) return {};
+    Status visited;
+    TRY(write_set_->scan(span, Direction::kForward, snapshot.visible_before,
+                         [&](std::string_view key, std::optional<std::string_view> row) {
+                             visited = each(key, row);
+                             return visited.ok();
+                         }));
+    return visited;
+}
+
 SegmentPiece Transaction::first_piece(const Snapshot& snapshot, const SegmentRequest& request,
                                       const KeySpan& span) {
     if (!check_kept(snapshot, span.start).ok()) return {span};

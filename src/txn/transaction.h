@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <memory>
 #include <optional>
 #include <span>
@@ -60,7 +61,7 @@ struct LatestVersion {
     enum class Source : std::uint8_t { kNone, kCommitted, kOwn };
     Source source = Source::kNone;
     bool deleted = false;   ///< the newest version is a deletion
-    Timestamp commit;  ///< the commit timestamp; set for kCommitted
+    Timestamp commit;       ///< the commit timestamp; set for kCommitted
     CommandId command = 0;  ///< the command that wrote the version; set for kOwn
     bool exists() const { return source != Source::kNone && !deleted; }
 };
@@ -148,6 +149,14 @@ class Transaction {
     /// Returns a cursor over the rows of `span` that are visible in the snapshot, including this transaction's writes.
     Result<std::unique_ptr<ScanCursor>> scan(const Snapshot& snapshot, KeySpan span,
                                              Direction direction = Direction::kForward);
+    /// Records that the committed rows of `span` are read from a cache, for SERIALIZABLE validation. Fails with 72000
+    /// like scan().
+    Status note_read(const Snapshot& snapshot, const KeySpan& span);
+    /// Calls `each` for the keys of `span` that this transaction has written and the snapshot sees, with nullopt for a
+    /// deletion. Returns the first error.
+    Status scan_own_writes(const Snapshot& snapshot, const KeySpan& span,
+                           const std::function<Status(std::string_view key,
+                                                      std::optional<std::string_view> row)>& each);
     /// Returns the leading subrange of `span` for a columnar scan (see SegmentPiece). It has no cursor, and must be
     /// read with scan(), if this transaction has written to it or if its rows are on other nodes.
     SegmentPiece first_piece(const Snapshot& snapshot, const SegmentRequest& request,

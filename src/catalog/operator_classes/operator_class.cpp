@@ -25,18 +25,6 @@ std::span<const OperatorClass* const> all_operator_classes() {
     return {all.data(), all.size()};
 }
 
-bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
-    if (std::string_view name = candidate.native_type; !name.empty()) {
-        if (name.ends_with("[]") != type.is_array()) return false;
-        const NativeType* native = native_type_of(type.is_array() ? type_info(type.element) : type);
-        return native && native->name == name.substr(0, name.find('['));
-    }
-    if (candidate.type == kAnyEnum) return type.kind == 'e';
-    if (candidate.type == type_oid::kText && type.oid == type_oid::kVarchar) return true;
-    if (candidate.type != type_oid::kAnyArray) return candidate.type == type.oid;
-    return type.category == 'A' && type.element != kInvalidOid;
-}
-
 Error no_such_class(std::string_view name, std::string_view method = "gin") {
     return error(SqlState::kUndefinedObject,
                  "operator class \"{}\" does not exist for access method \"{}\"", name, method);
@@ -52,6 +40,18 @@ Error no_default_class(const IndexColumn& column) {
 }
 
 }  // namespace
+
+bool takes_type(const OperatorClass& candidate, const TypeInfo& type) {
+    if (std::string_view name = candidate.native_type; !name.empty()) {
+        if (name.ends_with("[]") != type.is_array()) return false;
+        const NativeType* native = native_type_of(type.is_array() ? type_info(type.element) : type);
+        return native && native->name == name.substr(0, name.find('['));
+    }
+    if (candidate.type == kAnyEnum) return type.kind == 'e';
+    if (candidate.type == type_oid::kText && type.oid == type_oid::kVarchar) return true;
+    if (candidate.type != type_oid::kAnyArray) return candidate.type == type.oid;
+    return type.category == 'A' && type.element != kInvalidOid;
+}
 
 Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
     const TypeInfo& type = type_info(base_type(column.type).oid);

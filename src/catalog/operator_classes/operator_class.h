@@ -8,6 +8,9 @@
 
 namespace aerolith {
 
+struct TypeInfo;
+struct VectorDistance;
+
 /// An operator that an inverted index supports. It is never true for a NULL operand.
 struct TermOperator {
     Oid oid = kInvalidOid;
@@ -40,10 +43,14 @@ struct OperatorClass {
         {};  ///< replaces `type`: the name of a NativeType, optionally followed by []
     bool uses_keys =
         false;  ///< values and operands are passed in their key encoding; see term_input()
+    const VectorDistance* distance = nullptr;  ///< set for a class of a vector index
 
     /// Returns the OID in pg_opfamily, for a class of an extension.
     Oid family() const { return oid + 1; }
 };
+
+/// Returns whether the class can index values of `type`, which is not a domain.
+bool takes_type(const OperatorClass& candidate, const TypeInfo& type);
 
 /// Returns the bytes from which an operator class derives terms: those of `value`, or its key encoding in `buffer`.
 std::string_view term_input(bool uses_keys, Oid type, Datum value, std::string& buffer);

@@ -10,6 +10,7 @@
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/indexes/inverted_build.h"
+#include "ddl/indexes/vector_index.h"
 #include "ddl/maintenance/table_job.h"
 #include "executor/inverted/pending_merge.h"
 #include "executor/inverted/run_builder.h"
@@ -128,6 +129,7 @@ class ConcurrentBuild {
                 return is_there ? add_entries({key}, WaitPolicy::kBlock) : Status();
             }));
         }
+        if (is_vector_index(index_)) TRY(build_vector_graph(*table_, index_, {}, context_));
         return in_transaction([&] { return make_valid(); });
     }
 

@@ -8,6 +8,7 @@
 #include "ddl/indexes/inverted_build.h"
 #include "ddl/indexes/packed_entries.h"
 #include "ddl/indexes/sorted_entries.h"
+#include "ddl/indexes/vector_index.h"
 #include "ddl/maintenance/gather_rows.h"
 #include "ddl/maintenance/table_job.h"
 #include "ddl/sharding/replica_placement.h"
@@ -143,6 +144,10 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
     if (!duplicate.first.empty())
         return refuse_duplicate(table, index, duplicate.first, duplicate.second, newest.snapshot(),
                                 context);
+    const auto read = [&](const CachedIndex::EntryVisitor& each) {
+        return entries ? entries->read(each) : spilled.read(each);
+    };
+    if (is_vector_index(index)) TRY(build_vector_graph(*table, index, read, context));
     if (!is_run) return {};
     return transaction.put_run(std::move(span), std::move(entries));
 }

@@ -8,6 +8,7 @@
 #include "catalog/spatial/extent.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/indexes/vector_index.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
@@ -341,6 +342,7 @@ Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
 
 Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
                                    std::string_view name) {
+    if (is_vector_index(index)) return accept_vector_column(part, index, name);
     const OperatorClass* added = find_extension_class(
         {.type = part.type, .operator_class = std::string(name)}, index.method);
     if (added && added->is_default && has_extension(added->extension, context_) &&

@@ -85,6 +85,12 @@ constexpr Parameter kGistParameters[] = {
     {"buffering", Parameter::Kind::kOther},
 };
 constexpr Parameter kBloomParameters[] = {{"length", Parameter::Kind::kInteger, 1, 4096, 80}};
+constexpr Parameter kHnswParameters[] = {
+    {"m", Parameter::Kind::kInteger, 2, 100, 16, true},
+    {"ef_construction", Parameter::Kind::kInteger, 4, 1000, 64, true},
+};
+constexpr Parameter kIvfflatParameters[] = {
+    {"lists", Parameter::Kind::kInteger, 1, 32768, 100, true}};
 constexpr Parameter kBrinParameters[] = {
     {"pages_per_range", Parameter::Kind::kInteger, 1, 131072, 128},
     {"autosummarize", Parameter::Kind::kBoolean, 0, 1, 0},
@@ -235,10 +241,10 @@ Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
         return read_parameters(clauses.parameters, kBloomParameters, context);
     if (clauses.access_method == "brin")
         return read_parameters(clauses.parameters, kBrinParameters, context);
-    if ((clauses.access_method == "hnsw" || clauses.access_method == "ivfflat") &&
-        has_extension("vector", context))
-        return not_supported(fmt::format("index method \"{}\"", clauses.access_method))
-            .hint("Omit the index. A search without it is exact, and reads the whole table.");
+    if (clauses.access_method == "hnsw" && has_extension("vector", context))
+        return read_parameters(clauses.parameters, kHnswParameters, context);
+    if (clauses.access_method == "ivfflat" && has_extension("vector", context))
+        return read_parameters(clauses.parameters, kIvfflatParameters, context);
     if (!clauses.access_method.empty() && clauses.access_method != "btree") {
         return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist",
                      clauses.access_method);

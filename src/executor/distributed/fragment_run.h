@@ -21,6 +21,7 @@ struct FragmentHost {
     /// Returns the latest committed catalog of a database.
     std::function<Result<CatalogPtr>(Oid database)> catalog;
     CountTable* counts = nullptr;
+    VectorCache* vectors = nullptr;
 };
 
 /// Executes a fragment of another node's plan, one work unit (scan range or join partition) at a time. It reads at the

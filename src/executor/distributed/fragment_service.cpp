@@ -1,6 +1,7 @@
 #include "executor/distributed/fragment_service.h"
 
 #include "common/metered.h"
+#include "executor/vectors/vector_search.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
@@ -215,6 +216,10 @@ Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
             auto request = TRY(read_request<FetchKeys>(reader));
             const RunPtr run = TRY(find(from, request.fragment));
             return encode_answer(FetchKeysResponse{run->exchange_rows()->keys().encode()});
+        }
+        case FragmentRequest::kSearchVectors: {
+            const auto request = TRY(read_request<SearchVectors>(reader));
+            return encode_answer(TRY(serve_vector_search(request, *host_, cancel)));
         }
         default:
             return Error(SqlState::kProtocolViolation,

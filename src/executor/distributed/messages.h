@@ -22,13 +22,14 @@ namespace aerolith {
 // from all of them.
 
 enum class FragmentRequest : std::uint8_t {
-    kOpen = 1,  ///< sends the plan and the state shared by its work units
-    kRun = 2,  ///< runs the plan over one scan range or join partition
+    kOpen = 1,   ///< sends the plan and the state shared by its work units
+    kRun = 2,    ///< runs the plan over one scan range or join partition
     kFetch = 3,  ///< fetches the next rows that a kRun has buffered
     kClose = 4,  ///< cancels the fragment's running work; has no response
     kFetchPartition = 5,
     kFetchKeys = 6,
-    kTrace = 7,  ///< sets the parent trace span; has no response
+    kTrace = 7,          ///< sets the parent trace span; has no response
+    kSearchVectors = 8,  ///< belongs to no fragment; see vectors/vector_search.h
 };
 
 inline constexpr std::uint8_t kFragmentVersion = 3;
@@ -54,8 +55,8 @@ struct OpenFragment {
     Oid database = kInvalidOid;
     std::int32_t process_id = 0;  ///< of the coordinating session
     std::string plan;
-    std::uint64_t row_bound = 0;  ///< row limit if the plan's root is a sort
-    std::string parameters;  ///< the statement's encoded parameter values
+    std::uint64_t row_bound = 0;       ///< row limit if the plan's root is a sort
+    std::string parameters;            ///< the statement's encoded parameter values
     std::vector<std::string> shipped;  ///< build-side rows of each join in the plan
     /// Locations of the left and right input rows, if the plan reads from a partitioned join.
     std::vector<ExchangeSide> sides;
@@ -153,8 +154,8 @@ struct NodeMeasurement {
 /// The response to kRun and kFetch.
 struct PartRows {
     bool last = false;
-    std::string rows;                           ///< encode_rows() batches
-    std::uint64_t kept = 0;  ///< number of rows partitioned for a join and kept on the node
+    std::string rows;              ///< encode_rows() batches
+    std::uint64_t kept = 0;        ///< number of rows partitioned for a join and kept on the node
     std::int64_t nanoseconds = 0;  ///< run time of the work unit; only for kRun
     std::vector<NodeMeasurement> measurements;  ///< one per plan node, in pre-order; only if `last`
     void fields(auto& archive) { archive(last, rows, kept, nanoseconds, measurements); }

@@ -44,6 +44,8 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
         case PlanKind::kAggregate:
             return make_aggregate(as<PhysicalAggregate>(node), context);
         case PlanKind::kSort:
+            if (as<PhysicalSort>(node).is_input_relaxed)
+                return make_approximate_sort(as<PhysicalSort>(node), context);
             return as<PhysicalSort>(node).presorted_keys > 0
                        ? make_incremental_sort(as<PhysicalSort>(node), context)
                        : make_sort(as<PhysicalSort>(node), context);

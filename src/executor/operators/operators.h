@@ -36,6 +36,8 @@ OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_commands(const PhysicalCommands& node, ExecContext& context);
 OperatorPtr make_gated_scan(const PhysicalScan& node, ExecContext& context);
 OperatorPtr make_nearest_scan(const PhysicalScan& node, ExecContext& context);
+OperatorPtr make_vector_scan(const PhysicalScan& node, ExecContext& context);
+OperatorPtr make_approximate_sort(const PhysicalSort& node, ExecContext& context);
 OperatorPtr make_virtual_scan(const PhysicalVirtualScan& node, ExecContext& context);
 OperatorPtr make_values(const PhysicalValues& node, ExecContext& context);
 OperatorPtr make_past_query(const PhysicalValues& node, ExecContext& context);

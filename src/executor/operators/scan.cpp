@@ -99,6 +99,7 @@ class ScanOperator final : public ReusableOperator {
 
 OperatorPtr make_scan(const PhysicalScan& node, ExecContext& context) {
     if (node.search) return make_bitmap_scan(node, context);
+    if (node.vector_index) return make_vector_scan(node, context);
     if (node.distance) return make_nearest_scan(node, context);
     return std::make_unique<ScanOperator>(node, context);
 }

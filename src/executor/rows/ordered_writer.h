@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Maintains an ordered (B-tree) index, with one entry per row. Fails with SQLSTATE 23505 on a duplicate unique key.
+/// Maintains an ordered (B-tree) or vector index, with one entry per row. Fails with SQLSTATE 23505 on a duplicate unique key.
 class OrderedWriter final : public IndexWriter {
   public:
     OrderedWriter(const IndexedTable& table, const IndexDescriptor& index);

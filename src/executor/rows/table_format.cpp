@@ -3,6 +3,7 @@
 #include <boost/container/small_vector.hpp>
 
 #include "catalog/index_cover.h"
+#include "catalog/index_methods.h"
 #include "catalog/key_forms.h"
 #include "catalog/system_columns.h"
 #include "catalog/value_bytes.h"
@@ -214,9 +215,21 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
                                                Entry& entry) const {
     entry.key.clear();
     append_big(entry.key, index.storage);
+    std::string_view suffix = row_key.substr(sizeof(IndexId));
+    if (is_vector_index(index)) [[unlikely]] {  // see vectors/vector_space.h
+        const std::int16_t number = index.columns[0].number;
+        RowValue value{true};
+        if (number != 0)
+            value = stored_value(chunk.columns.begin()[live_position_.begin()[number]], row);
+        else if (!computed[0].is_null())
+            value = {false, computed[0].as<std::string_view>()};
+        entry.key.append(suffix);
+        entry.unique = false;
+        EntryValue::encode(suffix, false, true, entry.value);
+        return EntryValue::append_column(0, value, entry.value);
+    }
     bool has_null = false;
     append_columns(index, chunk, row, computed, entry.key, has_null);
-    std::string_view suffix = row_key.substr(sizeof(IndexId));
     entry.unique = index.unique && (!has_null || index.nulls_not_distinct);
     if (!entry.unique) entry.key.append(suffix);
     EntryValue::encode(suffix, entry.unique, index.stores_included, entry.value);

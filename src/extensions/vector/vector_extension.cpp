@@ -1,6 +1,7 @@
 #include "extensions/support/definitions.h"
 #include "extensions/vector/distances.h"
 #include "extensions/vector/embedding.h"
+#include "extensions/vector/index_classes.h"
 #include "types/array/array.h"
 #include "types/bits/bits.h"
 #include "types/floating/floating.h"
@@ -243,7 +244,8 @@ void add_type(BuiltInExtension& extension, std::string_view operator_class) {
 
 BuiltInExtension vector_extension() {
     using enum embedding::Kind;
-    BuiltInExtension extension{"vector", "0.8.1", "vector data types and distances", false};
+    BuiltInExtension extension{"vector", "0.8.1", "vector data types, distances and indexes",
+                               false};
     extension.functions = {
         {"hamming_distance(bit, bit) -> float8",
          vectorise<embedding::hamming_distance>,
@@ -255,6 +257,7 @@ BuiltInExtension vector_extension() {
     embedding::add_type<kVector>(extension, "vector_ops");
     embedding::add_type<kHalf>(extension, "halfvec_ops");
     embedding::add_type<kSparse>(extension, "sparsevec_ops");
+    embedding::add_index_classes(extension.operator_classes);
     return extension;
 }
 

@@ -55,7 +55,7 @@ struct PhysicalScan : PhysicalNode {
     // Set for a bitmap scan; replaces `index` and `range`
     std::shared_ptr<const BitmapSearch> search;
     bool unique_lookup = false;  // at most one row matches, so a point read replaces the iterator
-    bool by_ctid = false;  // TID scan: `range.equal` is a ctid or an array of them
+    bool by_ctid = false;        // TID scan: `range.equal` is a ctid or an array of them
     bool reverse = false;
     // True for an index-only scan: the index entries contain all columns that are read. Not sent to other nodes with
     // the plan.
@@ -67,11 +67,14 @@ struct PhysicalScan : PhysicalNode {
     std::vector<ExprPtr> entry_filter;
     // For EXPLAIN: the conditions from which `range` was derived
     std::vector<ExprPtr> index_conditions;
-    double scanned_rows = 0;                // estimated rows before the filter
+    double scanned_rows = 0;  // estimated rows before the filter
     double scanned_bytes = 0;
     double expected_rows = 0;  // rows read before the parent stops the scan; 0 if it does not
     // For a nearest-neighbor scan: the distance to sort by, over the output slots; else null
     ExprPtr distance;
+    /// The vector index that supplies the keys of the rows, in approximately ascending `distance` from `range.shape`.
+    /// Points into `table`. `index` is then null.
+    const IndexDescriptor* vector_index = nullptr;
     /// A condition that reads no slots. If it is not true, no row can match and the scan is skipped. May be null.
     ExprPtr gate;
     /// For each output slot with a large jsonb document: the paths of the only nested values that must be read. Not
@@ -84,7 +87,7 @@ struct PhysicalScan : PhysicalNode {
     /// Returns whether EXPLAIN shows an index scan rather than a sequential scan. Meaningless if `search` or `by_ctid`
     /// is set.
     bool uses_index() const {
-        return index || reverse || !range.equal.empty() || range.low || range.high;
+        return index || vector_index || reverse || !range.equal.empty() || range.low || range.high;
     }
 
     void derive() override;

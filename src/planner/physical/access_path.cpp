@@ -7,6 +7,7 @@
 #include "planner/logical/comparisons.h"
 #include "planner/physical/implication.h"
 #include "planner/physical/spatial_bounds.h"
+#include "planner/physical/vector_paths.h"
 
 namespace aerolith {
 namespace {
@@ -298,6 +299,8 @@ std::vector<AccessPath> single_paths(const LogicalScan& scan, const ConditionLis
                     paths.push_back(std::move(*path));
                 }
                 break;
+            case IndexKind::kVector:  // see add_nearest_paths()
+                break;
         }
     }
     return paths;
@@ -320,6 +323,18 @@ void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
         path.distance = first.expr;
         path.seeks = kSeeksToFirstRow;
         paths.push_back(std::move(path));
+    }
+    if (first.precision != OrderKey::Precision::kRelaxed) return;
+    for (const IndexDescriptor& index : scan.table->indexes) {
+        const IndexExpressions* expressions = expressions_of(scan, index);
+        if (!is_vector_index(index) || !is_searchable(index, *scan.table) ||
+            !has_all_matching_rows(conditions, index, expressions))
+            continue;
+        std::optional<AccessPath> path = vector_path(scan, index, expressions, first);
+        if (!path) continue;
+        if (expressions) apply_predicate(*expressions, conditions, estimator, *path);
+        path->implied.clear();  // the scan may also read rows that are not in the index
+        paths.push_back(std::move(*path));
     }
 }
 

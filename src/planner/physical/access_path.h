@@ -29,6 +29,7 @@ struct AccessPath {
     std::optional<KeyColumn> spatial_key;
     const Expr* distance =
         nullptr;  ///< for a nearest-neighbor scan: the distance expression that the rows are sorted by
+    const IndexDescriptor* vector_index = nullptr;  ///< see PhysicalScan::vector_index
 };
 
 /// Returns whether the range has two bounds and depends on a parameter. The planner assumes that such a range is
@@ -60,7 +61,8 @@ std::optional<AccessPath> inverted_path(const LogicalScan& scan, const Condition
 std::optional<AccessPath> bitmap_path(const LogicalScan& scan, const ConditionList& conditions,
                                       const Estimator& estimator);
 
-/// Appends nearest-neighbor paths, if the sort key `first` is the distance of a spatial column from a point.
+/// Appends nearest-neighbor paths, if the sort key `first` is the distance of a spatial column from a point, or
+/// is relaxed and the distance of a vector index.
 void add_nearest_paths(const LogicalScan& scan, const ConditionList& conditions,
                        const OrderKey& first, const Estimator& estimator,
                        std::vector<AccessPath>& paths);

@@ -16,7 +16,6 @@ void ColumnSources::add_plain_columns(const std::vector<ExprPtr>& keys) {
 }
 
 const Expr* ColumnSources::substitute(const Expr& expr, bool (*is_allowed)(const Expr&)) const {
-    if (contains_kind(expr, ExprKind::kSubquery)) return nullptr;
     bool is_possible = true;
     ExprPtr copy = expr.clone();
     rewrite(copy, [&](ExprPtr& node) {
@@ -31,15 +30,29 @@ const Expr* ColumnSources::substitute(const Expr& expr, bool (*is_allowed)(const
     return is_possible ? search_.keep(std::move(copy)) : nullptr;
 }
 
+bool ColumnSources::has_only_fixed_subqueries(const Expr& expr) const {
+    bool are_fixed = true;
+    walk(expr, [&](const Expr& node) {
+        if (node.kind != ExprKind::kSubquery) return;
+        std::set<ColumnId> read;
+        collect_columns(node, read);
+        are_fixed = are_fixed && is_repeatable(node) &&
+                    std::ranges::none_of(read, [&](ColumnId id) { return values_.contains(id); });
+    });
+    return are_fixed;
+}
+
 SortOrder ColumnSources::translate(const SortOrder& order) const {
     SortOrder below;
     for (const OrderKey& key : order) {
-        const Expr* expr = substitute(*key.expr, [](const Expr& value) {
-            return volatility_of(value) != Volatility::kVolatile &&
-                   !contains_kind(value, ExprKind::kSubquery);
-        });
-        if (!expr || volatility_of(*expr) == Volatility::kVolatile) break;
-        below.push_back({expr, key.descending, key.nulls_first});
+        // A vector search often takes its origin from a subquery, which is then worth running twice.
+        const bool is_exact = key.precision == OrderKey::Precision::kExact;
+        if (!has_only_fixed_subqueries(*key.expr)) break;
+        const Expr* expr = substitute(*key.expr, is_repeatable);
+        if (!expr || volatility_of(*expr) == Volatility::kVolatile ||
+            (is_exact && contains_kind(*expr, ExprKind::kSubquery)))
+            break;
+        below.push_back({expr, key.descending, key.nulls_first, key.precision});
     }
     return below;
 }
@@ -48,7 +61,9 @@ ConditionList ColumnSources::translate(const ConditionList& conditions, Conditio
     ConditionList below;
     for (const Expr* condition : conditions) {
         // The value must be harmless, because it is then also computed for rows that the input may later hide.
-        const Expr* translated = substitute(*condition, is_harmless);
+        const Expr* translated = contains_kind(*condition, ExprKind::kSubquery)
+                                     ? nullptr
+                                     : substitute(*condition, is_harmless);
         translated ? below.push_back(translated) : kept.push_back(condition);
     }
     return below;

@@ -27,7 +27,10 @@ class ColumnSources {
 
   private:
     /// Returns null if the expression reads an output that is unmapped or whose value fails `is_allowed`.
+    /// REQUIRES: no subquery of the expression reads an output.
     const Expr* substitute(const Expr& expr, bool (*is_allowed)(const Expr&)) const;
+    /// Returns whether every subquery of the expression is repeatable and reads no output.
+    bool has_only_fixed_subqueries(const Expr& expr) const;
 
     PathSearch& search_;
     // The input expression for each output column; null if unmapped

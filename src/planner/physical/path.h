@@ -17,6 +17,13 @@ struct OrderKey {
     const Expr* expr = nullptr;
     bool descending = false;
     bool nulls_first = false;
+    /// Set on the first key of a query's ORDER BY if a vector index may answer it.
+    enum class Precision : std::uint8_t {
+        kExact,
+        kAnyTopRows,  ///< the rows that a LIMIT selects must be sorted, but need not be the very first ones
+        kRelaxed,  ///< all rows must be returned, but may be only approximately sorted
+    };
+    Precision precision = Precision::kExact;
 };
 using SortOrder = std::vector<OrderKey>;
 

@@ -15,7 +15,14 @@ bool is_same_goal(const PathGoal& one, const PathGoal& other) {
     return one.stops_early == other.stops_early && one.limit == other.limit &&
            one.limit_follows_order == other.limit_follows_order &&
            one.conditions == other.conditions && one.order.size() == other.order.size() &&
-           common_prefix(one.order, other.order) == one.order.size();
+           common_prefix(one.order, other.order) == one.order.size() &&
+           (one.order.empty() || one.order[0].precision == other.order[0].precision);
+}
+
+/// Returns whether the operator only passes the order of its input on, without relying on it.
+bool tolerates_relaxed_order(LogicalKind kind) {
+    return kind == LogicalKind::kScan || kind == LogicalKind::kFilter ||
+           kind == LogicalKind::kProject || kind == LogicalKind::kJoin || kind == LogicalKind::kCte;
 }
 
 double row_cost_of(LogicalKind kind) {
@@ -54,6 +61,12 @@ PathSet only_path(const LogicalOp& op, const PathGoal& goal, PathSearch& search)
 }
 
 PathSet find_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& search) {
+    if (!goal.order.empty() && goal.order[0].precision == OrderKey::Precision::kRelaxed &&
+        !tolerates_relaxed_order(op.kind)) {
+        PathGoal exact = goal;
+        exact.order[0].precision = OrderKey::Precision::kExact;
+        return search.paths(op, exact);
+    }
     const bool is_filter = op.kind == LogicalKind::kFilter;
     const LogicalOp& source = is_filter ? op.child() : op;
     if (source.kind == LogicalKind::kScan || source.kind == LogicalKind::kVirtualScan) {

@@ -30,6 +30,9 @@ double match_factor(const LogicalScan& scan, const Expr& condition, const Estima
 /// spread evenly. Its cost is raised so that an index on the filter wins a near tie.
 constexpr double kRareMatchShare = 0.05, kRareMatchPremium = 1.3;
 
+/// The cost of searching a vector index for the first rows, and for each further row.
+constexpr double kGraphSearchCost = 60, kGraphEntryCost = 2;
+
 /// The state shared by the paths of one scan.
 struct ScanCandidates {
     const LogicalScan& op;
@@ -92,6 +95,7 @@ ExprPtr scan_gate(const LogicalScan& scan, const ConditionList& conditions, bool
 
 bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
     if (path.search) return methods.bitmap_scan;
+    if (path.vector_index) return methods.index_scan;
     const bool reads_all = !path.index && path.range.equal.empty() && !path.range.low &&
                            !path.range.high && !path.range.skips_first;
     return reads_all ? methods.seq_scan : methods.index_scan;
@@ -124,6 +128,9 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
     const double miss_factor = cache_miss_factor(table_rows);
     if (path.unique_lookup) {
         out.startup_cost = out.total_cost = (path.index ? 2 : 1) * kLookupCost * miss_factor;
+    } else if (path.vector_index) {
+        out.startup_cost = kGraphSearchCost;
+        out.total_cost = out.startup_cost + rows * (kGraphEntryCost + row_fetch_cost(table_rows));
     } else if (path.search) {
         out.startup_cost = path.search->rows.cost;
         out.total_cost = out.startup_cost + bitmap_fetch_cost(path.selectivity, table_rows);
@@ -238,6 +245,7 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
     scan->table = op.table;
     scan->alias = op.alias;
     scan->index = path.index;
+    scan->vector_index = path.vector_index;
     scan->unique_lookup = path.unique_lookup;
     scan->by_ctid = path.by_ctid;
     scan->index_only = choice.index_only;

@@ -1,8 +1,11 @@
 // Paths of the operators that need sorted input.
+#include <cmath>
+
 #include "planner/physical/builder.h"
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/operator_paths.h"
 #include "planner/physical/row_search.h"
+#include "planner/physical/vector_paths.h"
 #include "planner/physical/window_lookahead.h"
 
 namespace aerolith {
@@ -32,6 +35,37 @@ PhysicalPtr sort_node(PhysicalPtr input, const SortOrder& order, std::size_t pre
     sort = finish(std::move(sort), std::move(input));
     if (presorted_keys == 0) push_down_ranking(*sort);
     return sort;
+}
+
+/// Offers to sort only the first rows of an input in relaxed order. Because that input eventually returns all rows, the
+/// LIMIT gets all the rows that it asks for, whatever the filters and joins between.
+void offer_approximate_sort(const LogicalOp& op, const PathGoal& goal, PathSet& set,
+                            PathSearch& search) {
+    // A nearest-neighbor search asks for few rows, even if the number is a parameter.
+    constexpr double kMaxRowsForUnknownLimit = 1000;
+    PathGoal below{.order = {goal.order[0]}, .conditions = goal.conditions, .stops_early = true};
+    below.order[0].precision = OrderKey::Precision::kRelaxed;
+    const LogicalLimit& limit = *goal.limit;
+    const bool is_known =
+        limit.limit->is_constant() && (!limit.offset || limit.offset->is_constant());
+    for (const PlanPath* input : search.paths(op, below)) {
+        if (input->sorted_keys == 0) continue;
+        const double read = rows_read_by(
+            limit, is_known ? input->rows : std::min(input->rows, kMaxRowsForUnknownLimit));
+        const double fraction = std::min(1.0, (read + std::sqrt(read)) / input->rows);
+        PathProperties path = input->plus(0);
+        path.startup_cost = path.total_cost =
+            input->cost_at(fraction) + PhysicalSort::cost_of(read);
+        path.sorted_keys = goal.order.size();
+        search.offer(
+            set, path,
+            [input, fraction, order = goal.order, &limit](PhysicalBuilder& builder, double) {
+                PhysicalPtr sort =
+                    sort_node(input->build(builder, fraction), order, 1, &limit, builder);
+                static_cast<PhysicalSort&>(*sort).is_input_relaxed = true;
+                return sort;
+            });
+    }
 }
 
 /// Returns the estimated number of distinct values of the first `count` keys.
@@ -85,6 +119,8 @@ PathSet sorted_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& sear
     };
     if (const PlanPath* input = inputs.cheapest(); input->sorted_keys < keys)
         offer_sort(input->blocked(sort_cost(input->rows, goal.limit)), input, 0);
+    if (goal.limit && keys > 0 && goal.order[0].precision == OrderKey::Precision::kAnyTopRows)
+        offer_approximate_sort(op, goal, set, search);
     // When all rows are needed, a full sort is as good and can run in parallel.
     if (!goal.stops_early) return set;
     for (const PlanPath* input : inputs) {
@@ -101,10 +137,13 @@ PathSet sorted_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& sear
 }
 
 PathSet sort_paths(const LogicalSort& op, const PathGoal& goal, PathSearch& search) {
-    const PathGoal own{.order = sort_order(op.keys),
-                       .conditions = goal.conditions,
-                       .stops_early = goal.stops_early,
-                       .limit = goal.limit_follows_order ? nullptr : goal.limit};
+    PathGoal own{.order = sort_order(op.keys),
+                 .conditions = goal.conditions,
+                 .stops_early = goal.stops_early,
+                 .limit = goal.limit_follows_order ? nullptr : goal.limit};
+    if (own.limit && !own.order.empty() && own.order[0].expr->type.oid == type_oid::kFloat8 &&
+        reads_vector_index(op))
+        own.order[0].precision = OrderKey::Precision::kAnyTopRows;
     PathSet set(goal);
     for (const PlanPath* input : sorted_paths(op.child(), own, search)) {
         PathProperties path = input->plus(0);

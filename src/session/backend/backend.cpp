@@ -125,6 +125,7 @@ ExecContext Backend::exec_context(const Snapshot& snapshot) {
     context.node.cluster = process_.node.storage->cluster();
     context.node.fragments = &process_.node.fragments;
     context.node.pending_lists = process_.node.folder.get();
+    context.node.vectors = process_.node.vectors.get();
     context.session.database = process_.database;
     context.session.role = process_.role;
     context.session.trace = process_.trace();

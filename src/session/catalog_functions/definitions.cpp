@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 #include "catalog/extension_points.h"
+#include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
@@ -271,6 +272,10 @@ Result<Value> describe_object(StatementContext& session, const std::vector<Value
             return Value::text(fmt::format("operator {} {} for access method {}",
                                            catalog == kPgOpclass ? "class" : "family", each->name,
                                            each->method));
+    constexpr Oid kPgAm = 2601;
+    for (const IndexMethod& method : index_methods())
+        if (catalog == kPgAm && !method.extension.empty() && object == method.oid)
+            return Value::text(fmt::format("access method {}", method.name));
     if (catalog == kInvalidOid || session.catalog().catalog_of(object) != catalog)
         return Value::null({type_oid::kText});
     return Value::text(object_of(object, session).text());

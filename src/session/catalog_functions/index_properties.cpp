@@ -22,6 +22,7 @@ const IndexDescriptor* find_index(CatalogView& session, const Value& oid) {
 /// Returns true if the index's declared access method does not have `property`.
 bool lacks(const IndexDescriptor& index, std::string_view property) {
     if (kind_of(index) == IndexKind::kInverted) return property != "bitmap_scan";
+    if (is_vector_index(index)) return property != "index_scan";
     const bool is_hash = index.method == "hash", is_brin = index.method == "brin";
     if (is_among(property, {"asc", "desc", "nulls_first", "nulls_last", "orderable", "returnable",
                             "search_array", "clusterable"}))

@@ -11,6 +11,7 @@
 #include "storage/mvcc/history_reader.h"
 #include "storage/mvcc/newest_writes.h"
 #include "storage/mvcc/staged_commit.h"
+#include "storage/mvcc/write_feed.h"
 #include "storage/segments/segment_store.h"
 #include "storage/segments/watched_store.h"
 
@@ -49,7 +50,8 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
                                newest_writes_->invalidate();
                                invalidate_rows(span);
                            })),
-      watch_(std::make_unique<ChangeTracker>()) {
+      watch_(std::make_unique<ChangeTracker>()),
+      feed_(std::make_unique<WriteFeed>()) {
     engine_->set_hooks({std::bind_front(&MvccStore::is_garbage, this), sync_log_});
 }
 
@@ -93,6 +95,7 @@ void MvccStore::invalidate_rows(const KeySpan& span) {
     rows_->invalidate_rows(span);
     segments_->invalidate_rows(span);
     deleted_->invalidate(span);
+    feed_->invalidate(span);
 }
 
 std::size_t MvccStore::row_cache_bytes() const {
@@ -208,6 +211,7 @@ Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
     if (store_.sync_log_) store_.sync_log_();
     for (const KeySpan& span : staged.spans) store_.newest_writes_->note(span.start, commit);
     TRY(store_.engine_->ingest(staged.id, commit.value));
+    store_.feed_->advance(commit);
     for (const KeySpan& span : staged.spans) {
         store_.invalidate_rows(span);
         const auto differs = std::ranges::mismatch(span.start, span.end).in1;
@@ -315,6 +319,7 @@ Status ApplyBatch::commit() {
     put_gathered();
     TRY(store_.engine_->write(*batch_));
     store_.segments_->note(changes_);
+    store_.feed_->note(changes_);
     store_.deleted_->written(changes_);
     // Until the log is durable, snapshots need the older versions that are still in the cache.
     store_.await_log();

@@ -51,6 +51,7 @@ class MvccStore;
 class NewestWrites;
 class RowCache;
 class SegmentStore;
+class WriteFeed;
 struct StagedCommit;
 
 /// Collects the effects of log entries into one atomic write to the MvccStore. Keys and rows passed to it must stay
@@ -209,6 +210,7 @@ class MvccStore {
     OrderedStore& engine() { return *watched_; }
     SegmentStore& segments() { return *segments_; }
     ChangeTracker& watch() { return *watch_; }
+    WriteFeed& feed() { return *feed_; }
     RowCache& row_cache() { return *rows_; }
     std::size_t row_cache_bytes() const;
 
@@ -240,6 +242,7 @@ class MvccStore {
     std::unique_ptr<GarbageCollector> garbage_;
     std::unique_ptr<OrderedStore> watched_;
     std::unique_ptr<ChangeTracker> watch_;
+    std::unique_ptr<WriteFeed> feed_;
 };
 
 }  // namespace aerolith

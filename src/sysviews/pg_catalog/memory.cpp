@@ -1,4 +1,5 @@
 #include "session/backend/backend.h"
+#include "session/instance_parts.h"
 #include "storage/segments/segment_store.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -7,10 +8,12 @@ namespace aerolith {
 namespace {
 
 /// Returns the memory areas that all sessions share, with their sizes in bytes.
-std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(NodeStorage& storage) {
+std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(SystemViewContext& context) {
+    NodeStorage& storage = context.session.storage();
     const NodeStorage::Statistics statistics = storage.statistics();
     return {{"memtables", statistics.memtable_bytes},
             {"column segments", storage.store().segments().bytes()},
+            {"vector indexes", context.backend.parts().vectors->bytes()},
             {"row cache", storage.store().row_cache_bytes()},
             {"block cache", statistics.block_cache_bytes}};
 }
@@ -19,14 +22,14 @@ std::vector<std::pair<std::string_view, std::uint64_t>> shared_areas(NodeStorage
 
 Status produce_memory(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "memory", emit);
-    for (const auto& [area, bytes] : shared_areas(context.session.storage()))
+    for (const auto& [area, bytes] : shared_areas(context))
         TRY(row.set("area", area).set("bytes", bytes).emit());
     return {};
 }
 
 Status produce_pg_shmem_allocations(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_shmem_allocations", emit);
-    for (const auto& [area, bytes] : shared_areas(context.session.storage()))
+    for (const auto& [area, bytes] : shared_areas(context))
         TRY(row.set("name", area).set("size", bytes).set("allocated_size", bytes).emit());
     return {};
 }

@@ -1,3 +1,4 @@
+#include "catalog/index_methods.h"
 #include "catalog/plpgsql_oids.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/extensions/extension.h"
@@ -76,6 +77,10 @@ Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extensi
                                                             : rows.catalog.catalog_of(member);
         TRY(rows.add({listed_in, member}, self, 'e'));
     }
+    constexpr Oid kClassOfAccessMethods = 2601;
+    for (const IndexMethod& method : index_methods())
+        if (method.extension == extension.name)
+            TRY(rows.add({kClassOfAccessMethods, method.oid}, self, 'e'));
     for (const OperatorClass& each : classes_of(extension)) {
         TRY(rows.add({kClassOfOperatorClasses, each.oid}, self, 'e'));
         TRY(rows.add({kClassOfOperatorFamilies, each.family()}, self, 'e'));

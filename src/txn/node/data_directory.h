@@ -13,6 +13,7 @@ namespace aerolith {
 ///   lock       locked while a server runs
 ///   store/     the ordered store      log/   the log
 ///   segments/  files of column segments, which can be rebuilt from the rows
+///   vectors/   graphs of vector indexes, which can be rebuilt from their entries
 ///   spill/     uncommitted writes and locks of large transactions; emptied at the start
 class DataDirectory {
   public:

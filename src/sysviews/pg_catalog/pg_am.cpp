@@ -1,0 +1,22 @@
+#include "catalog/index_methods.h"
+#include "ddl/extensions/extension.h"
+#include "session/system_view_context.h"
+#include "sysviews/fixed_rows.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+
+Status produce_pg_am(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    TRY(fixed_rows_of("pg_catalog", "pg_am")(context, emit));
+    RowBuilder row("pg_catalog", "pg_am", emit);
+    for (const IndexMethod& method : index_methods()) {
+        if (method.extension.empty() || !find_extension(method.extension, context.session))
+            continue;
+        row.set("oid", method.oid).set("amname", method.name).set("amhandler", kInvalidOid);
+        TRY(row.set("amtype", "i").emit());
+    }
+    return {};
+}
+
+}  // namespace aerolith
