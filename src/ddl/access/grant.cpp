@@ -411,6 +411,11 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
         TRY(check_may_grant(*group, context));
         for (const ast::RoleSpec& spec : statement.grantees) {
             RoleDescriptor member = *TRY(role_of(spec, context));
+            // pg_dumpall omits the settings of predefined roles; see membership_dump.h.
+            if (member.name.starts_with("pg_") &&
+                (statement.inherit == false || statement.set == false))
+                return not_supported(
+                    "INHERIT FALSE or SET FALSE for a predefined role as the member");
             auto found = std::ranges::find(member.member_of, group_oid, &Membership::role);
             if (statement.is_grant) {
                 TRY(check_membership(*context.catalog().role(group_oid), member, context));
@@ -439,13 +444,6 @@ Result<std::string> execute_grant_role(const ast::Statement& syntax, StatementCo
             TRY(context.catalog_changed());
         }
     }
-    if (statement.inherit == false || statement.set == false)
-        context.notice(
-            Error(SqlState::kWarning,
-                  "pg_dumpall does not preserve the INHERIT and SET options of a role membership")
-                .hint("Repeat this statement after restoring roles from a dump.")
-                .severity(Severity::kWarning)
-                .diagnostic());
     return std::string(statement.is_grant ? "GRANT ROLE" : "REVOKE ROLE");
 }
 

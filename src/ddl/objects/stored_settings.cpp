@@ -2,6 +2,7 @@
 
 #include "common/wait_event.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/membership_dump.h"
 #include "ddl/access/role_privileges.h"
 #include "ddl/handlers.h"
 #include "parser/ast/database.h"
@@ -34,6 +35,9 @@ Status set_for_all(const ast::AlterRoleSetStatement& statement, StatementContext
 Status set_for_role(const ast::AlterRoleSetStatement& statement, StatementContext& context) {
     RoleDescriptor role = *TRY(role_of(statement.role, context));
     TRY(check_may_set(role, context));
+    if (const ast::SetStatement& set = *statement.set;
+        set.name == kMembershipsSetting && set.values.size() == 1 && statement.database.empty())
+        return restore_memberships(set.values[0].constant->text, context);
     Oid database = kInvalidOid;
     if (!statement.database.empty()) {
         const DatabaseDescriptor* named = context.catalog().find_database(statement.database);

@@ -1,3 +1,4 @@
+#include "ddl/access/membership_dump.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
@@ -43,7 +44,13 @@ Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable
                 .emit());
     }
     for (const auto& [oid, role] : context.session.catalog().roles()) {
-        for (const auto& [database, settings] : role->settings) {
+        std::vector<RoleSettings> all = role->settings;
+        if (const std::string grants = membership_grants(*role, context.session.catalog());
+            !grants.empty()) {
+            if (all.empty() || all.front().database != kInvalidOid) all.emplace(all.begin());
+            all.front().settings.push_back(fmt::format("{}={}", kMembershipsSetting, grants));
+        }
+        for (const auto& [database, settings] : all) {
             row.set("setdatabase", database).set("setrole", oid);
             TRY(row.set("setconfig", array_text(settings)).emit());
         }
