@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cctype>
 
+#include "catalog/maintain_privilege.h"
+
 namespace aerolith {
 namespace {
 
@@ -57,6 +59,7 @@ Privileges privilege_from_name(std::string_view name) {
     std::string upper;
     for (char c : name) upper += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
     if (upper == "TEMP") return privilege::kTemporary;
+    if (upper == "MAINTAIN") return privilege::kMaintain;
     auto found = std::ranges::find(kPrivilegeNames, upper);
     return found == std::end(kPrivilegeNames)
                ? Privileges{0}
@@ -64,6 +67,7 @@ Privileges privilege_from_name(std::string_view name) {
 }
 
 std::string_view privilege_name(Privileges one) {
+    if (one == privilege::kMaintain) return "MAINTAIN";
     for (std::size_t i = 0; i < std::size(kPrivilegeNames); ++i) {
         if (one == 1 << i) return kPrivilegeNames[i];
     }

@@ -3,6 +3,7 @@
 #include <cctype>
 
 #include "catalog/built_in_access.h"
+#include "catalog/maintain_privilege.h"
 #include "catalog/row_security.h"
 #include "functions/text/text_functions.h"
 #include "types/type_info.h"
@@ -62,7 +63,7 @@ bool AccessChecker::is_admin_of(Oid role, Oid group) const {
 }
 
 Privileges AccessChecker::granted(Oid role, const Acl& acl, AclKind kind) const {
-    if (is_superuser(role)) return all_privileges(kind);
+    if (is_superuser(role)) return valid_privileges(kind);
     Privileges sum = 0;
     for (const AclItem& item : acl) {
         if (item.grantee == kInvalidOid || acts_as(role, item.grantee)) sum |= item.granted;
@@ -73,11 +74,12 @@ Privileges AccessChecker::granted(Oid role, const Acl& acl, AclKind kind) const 
     constexpr Privileges kWrites = privilege::kInsert | privilege::kUpdate | privilege::kDelete;
     if (acts_as(role, kReadAllDataRole)) sum |= is_schema ? privilege::kUsage : privilege::kSelect;
     if (acts_as(role, kWriteAllDataRole)) sum |= is_schema ? privilege::kUsage : kWrites;
-    return sum & all_privileges(kind);
+    if (acts_as(role, kMaintainRole)) sum |= privilege::kMaintain;
+    return sum & valid_privileges(kind);
 }
 
 Privileges AccessChecker::grantable(Oid role, const Acl& acl, Oid owner, AclKind kind) const {
-    if (owns(role, owner)) return all_privileges(kind);
+    if (owns(role, owner)) return valid_privileges(kind);
     Privileges sum = 0;
     for (const AclItem& item : acl) {
         if (item.grantee != kInvalidOid && acts_as(role, item.grantee)) sum |= item.grantable;
@@ -87,7 +89,9 @@ Privileges AccessChecker::grantable(Oid role, const Acl& acl, Oid owner, AclKind
 
 Privileges AccessChecker::on(Oid role, const RelationDescriptor& relation) const {
     AclKind kind = acl_kind(relation);
-    return granted(role, effective_acl(relation.acl, kind, relation.owner), kind);
+    Privileges sum = granted(role, effective_acl(relation.acl, kind, relation.owner), kind);
+    if (kind == AclKind::kTable && owns(role, relation.owner)) sum |= privilege::kMaintain;
+    return sum;
 }
 
 bool AccessChecker::has_any(Oid role, const std::optional<Acl>& acl, AclKind kind,
@@ -200,6 +204,8 @@ std::string AccessChecker::item_text(const AclItem& item) const {
         if (item.granted >> i & 1) text += kAclLetters[i];
         if (item.grantable >> i & 1) text += '*';
     }
+    if (item.granted & privilege::kMaintain) text += 'm';
+    if (item.grantable & privilege::kMaintain) text += '*';
     return text + "/" + name(item.grantor);
 }
 

@@ -1,5 +1,6 @@
 #include "session/instance.h"
 
+#include "catalog/maintain_privilege.h"
 #include "catalog/published_types.h"
 #include "session/expiry/expiry_scheduler.h"
 
@@ -94,7 +95,9 @@ Status Instance::Parts::bootstrap() {
     CatalogStore shared(*transaction, kInvalidOid);
     TRY(shared.put(role));
     TRY(shared.claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid));
-    for (const auto& [oid, name] : kPredefinedRoles) {
+    std::vector roles(std::begin(kPredefinedRoles), std::end(kPredefinedRoles));
+    roles.emplace_back(kMaintainRole, "pg_maintain");
+    for (const auto& [oid, name] : roles) {
         RoleDescriptor predefined;
         predefined.oid = oid;
         predefined.name = name;

@@ -2,6 +2,8 @@
 
 #include <bit>
 
+#include "catalog/maintain_privilege.h"
+
 namespace aerolith {
 namespace {
 
@@ -99,14 +101,14 @@ Status apply_change(const AclChange& change, Oid owner, const AccessChecker& aut
 Oid best_grantor(const AccessChecker& authority, const Catalog& catalog, Oid role, const Acl& acl,
                  Oid owner, Privileges wanted, Privileges& allowed, AclKind kind) {
     if (authority.owns(role, owner)) {
-        allowed = all_privileges(kind);
+        allowed = valid_privileges(kind);
         return owner;
     }
     Oid best = role;
     allowed = 0;
     for (const auto& [oid, candidate] : catalog.roles()) {
         if (!authority.acts_as(role, oid)) continue;
-        Privileges options = options_of(acl, oid, owner) & all_privileges(kind);
+        Privileges options = options_of(acl, oid, owner) & valid_privileges(kind);
         bool more = std::popcount(static_cast<unsigned>(options & wanted)) >
                     std::popcount(static_cast<unsigned>(allowed & wanted));
         bool own = oid == role && std::popcount(static_cast<unsigned>(options & wanted)) ==

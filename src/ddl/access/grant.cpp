@@ -1,5 +1,6 @@
 #include "parser/ast/grant.h"
 
+#include "catalog/maintain_privilege.h"
 #include "ddl/access/acl_change.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
@@ -172,7 +173,8 @@ class Grant {
     /// Returns the privileges requested on the whole object. Column privileges are handled separately, and fail with
     /// 0LP01 for non-relations.
     Result<Privileges> whole_privileges(AclKind kind, std::string_view word) {
-        if (statement_.privileges.empty()) return all_privileges(kind);
+        if (statement_.privileges.empty())
+            return statement_.is_grant ? all_privileges(kind) : valid_privileges(kind);
         Privileges sum = 0;
         for (const ast::Privilege& item : statement_.privileges) {
             if (!item.columns.empty()) {
@@ -181,8 +183,6 @@ class Grant {
                                  "column privileges are only valid for relations");
                 continue;
             }
-            if (item.name == "maintain")
-                return not_supported("the MAINTAIN privilege", item.location);
             Privileges one =
                 item.name == "all" ? all_privileges(kind) : privilege_from_name(item.name);
             if (!one)
@@ -190,11 +190,11 @@ class Grant {
                              item.name);
             if (kind == AclKind::kSequence &&
                 statement_.object_type != ast::ObjectType::kSequence &&
-                (one & all_privileges(AclKind::kTable) & ~all_privileges(kind))) {
+                (one & valid_privileges(AclKind::kTable) & ~all_privileges(kind))) {
                 warn("privilege {} is not supported for sequences", privilege_name(one));
                 continue;
             }
-            if (one & ~all_privileges(kind)) {
+            if (one & ~valid_privileges(kind)) {
                 return error(SqlState::kInvalidGrantOperation, "invalid privilege type {} for {}",
                              privilege_name(one), word);
             }
@@ -216,7 +216,7 @@ class Grant {
         const Privileges held =
             authority.granted(context_.current_role(), options_from,
                               kind == AclKind::kColumn ? AclKind::kTable : kind);
-        if (!allowed && !(held & all_privileges(kind))) return denied;
+        if (!allowed && !(held & valid_privileges(kind))) return denied;
         const std::string object =
             kind == AclKind::kColumn ? std::string(name) : fmt::format("\"{}\"", name);
         change.privileges = wanted & allowed;

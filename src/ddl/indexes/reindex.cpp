@@ -1,6 +1,7 @@
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/maintenance_access.h"
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
 #include "ddl/indexes/drop_index.h"
@@ -68,7 +69,7 @@ class Reindexing {
             const RelationPtr other = TRY(find_relation(statement_.relation, context_));
             return error(SqlState::kWrongObjectType, "\"{}\" is not an index", other->name);
         }
-        TRY(require_owner(place, context_));
+        if (!may_maintain(*place.table, context_)) TRY(require_owner(place, context_));
         return reindex_with_partitions(*place.table, place.index->oid);
     }
 
@@ -77,8 +78,12 @@ class Reindexing {
         if (!table->has_rows())
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                          table->name);
-        TRY(require_owner(*table, context_));
+        TRY(require_maintain(*table, context_));
         return reindex_with_partitions(*table, kInvalidOid);
+    }
+
+    bool maintains_all() {
+        return authority_of(context_).acts_as(context_.current_role(), kMaintainRole);
     }
 
     Status reindex_schema() {
@@ -86,7 +91,7 @@ class Reindexing {
         if (!schema)
             return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
                          statement_.name);
-        TRY(require_owner(*schema, context_));
+        if (!maintains_all()) TRY(require_owner(*schema, context_));
         return reindex_all(schema->oid, "SCHEMA");
     }
 
@@ -96,7 +101,7 @@ class Reindexing {
         if (!database || (!statement_.name.empty() && statement_.name != database->name))
             return Error(SqlState::kFeatureNotSupported,
                          "can only reindex the currently open database");
-        TRY(require_owner(*database, context_));
+        if (!maintains_all()) TRY(require_owner(*database, context_));
         return reindex_all(kInvalidOid,
                            statement_.target == ast::ReindexKind::kSystem ? "SYSTEM" : "DATABASE");
     }

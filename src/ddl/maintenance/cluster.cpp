@@ -3,6 +3,7 @@
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/maintenance_access.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -73,12 +74,12 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
                : rewrite_in_order(table, index, context.catalog().relation(table->oid), context);
 }
 
-/// Clusters each table in a separate transaction. Skips tables owned by other roles.
+/// Clusters each table in a separate transaction. Skips tables that the role may not maintain.
 Status cluster_each(const std::vector<Oid>& indexes, StatementContext& context) {
     for (Oid oid : indexes) {
         TRY(context.next_transaction());
         const RelationPtr table = context.catalog().index(oid).table;
-        if (!table || !authority_of(context).owns(context.current_role(), table->owner)) continue;
+        if (!table || !may_maintain(*table, context)) continue;
         TRY(context.transaction().lock_relation(table->oid, RelationLockMode::kAccessExclusive));
         TRY(context.refresh_catalog());
         const Catalog::IndexLocation place = context.catalog().index(oid);
@@ -106,7 +107,7 @@ Status cluster(const ast::ClusterStatement& statement, StatementContext& context
             for (const IndexDescriptor& index : table->indexes)
                 if (index.clustered && !table->temporary) indexes.push_back(index.oid);
     } else {
-        TRY(require_owner(*TRY(find_relation(statement.relation, context)), context));
+        TRY(require_maintain(*TRY(find_relation(statement.relation, context)), context));
         const RelationPtr table =
             TRY(lock_indexed(statement.relation, RelationLockMode::kAccessExclusive, context));
         const IndexDescriptor& index =

@@ -4,6 +4,7 @@
 #include "catalog/virtual_table.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
+#include "ddl/access/maintenance_access.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
@@ -169,7 +170,7 @@ bool is_system_table(const ast::RelationName& name, StatementContext& context) {
 
 bool may_vacuum(const RelationDescriptor& table, StatementContext& context) {
     AccessChecker authority = authority_of(context);
-    if (authority.owns(context.current_role(), table.owner)) return true;
+    if (may_maintain(table, context)) return true;
     auto database = context.catalog().databases().find(context.database());
     return database != context.catalog().databases().end() &&
            authority.owns(context.current_role(), database->second->owner);

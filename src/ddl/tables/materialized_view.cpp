@@ -2,6 +2,7 @@
 
 #include "catalog/descriptor_codec.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/maintenance_access.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/handlers.h"
@@ -40,7 +41,7 @@ Result<RelationPtr> lock_view(const ast::RelationName& name, RelationLockMode mo
     if (!view->has_rows())
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                      view->name);
-    TRY(require_owner(*view, context));
+    TRY(require_maintain(*view, context));
     TRY(context.transaction().lock_relation(view->oid, mode));
     TRY(context.refresh_catalog());
     view = TRY(find_relation(name, context));

@@ -16,7 +16,7 @@ constexpr PrivilegeWord kPrivileges[] = {
     {'a', "INSERT"},   {'r', "SELECT"},       {'w', "UPDATE"},    {'d', "DELETE"},
     {'D', "TRUNCATE"}, {'x', "REFERENCES"},   {'t', "TRIGGER"},   {'X', "EXECUTE"},
     {'U', "USAGE"},    {'C', "CREATE"},       {'T', "TEMPORARY"}, {'c', "CONNECT"},
-    {'s', "SET"},      {'A', "ALTER SYSTEM"},
+    {'s', "SET"},      {'A', "ALTER SYSTEM"}, {'m', "MAINTAIN"},
 };
 
 /// Removes the leading role name, quoted or not, from an aclitem and returns it.
@@ -179,7 +179,8 @@ constexpr SetFunctionSpec kCatalogRowSets[] = {
      .open = SessionRows<"pg_event_trigger_dropped_objects">::open},
     {.oid = 4568,
      .signature = "pg_event_trigger_ddl_commands() -> setof record",
-     .summary = "Lists the objects created or changed by the current command, in a ddl_command_end event trigger.",
+     .summary = "Lists the objects created or changed by the current command, in a ddl_command_end "
+                "event trigger.",
      .columns = kCommandColumns,
      .volatility = Volatility::kStable,
      .open = SessionRows<"pg_event_trigger_ddl_commands">::open},

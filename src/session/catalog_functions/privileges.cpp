@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/maintain_privilege.h"
 #include "catalog/row_security.h"
 #include "common/name_list.h"
 #include "ddl/catalog/catalog_view.h"
@@ -109,14 +110,15 @@ Result<Value> has_relation_privilege(CatalogView& session, const std::vector<Val
     const RelationPtr relation = relation_with_acl(session, oid);
     if (!relation) return Value::null({type_oid::kBool});
     AclKind kind = acl_kind(*relation);
-    return Value::boolean(answer_for(session, questions, split.role,
-                                     effective_acl(relation->acl, kind, relation->owner),
-                                     relation->owner, kind));
+    const Acl acl = effective_acl(relation->acl, kind, relation->owner);
+    return Value::boolean(
+        answer(questions, authority(session).on(split.role, *relation),
+               authority(session).grantable(split.role, acl, relation->owner, kind)));
 }
 
 Result<Value> has_table_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     return has_relation_privilege(
-        session, arguments, all_privileges(AclKind::kTable) | all_privileges(AclKind::kSequence));
+        session, arguments, valid_privileges(AclKind::kTable) | all_privileges(AclKind::kSequence));
 }
 
 Result<Value> has_sequence_privilege(CatalogView& session, const std::vector<Value>& arguments) {

@@ -1,4 +1,5 @@
 #include "catalog/inheritance.h"
+#include "catalog/maintain_privilege.h"
 #include "ddl/access/authorize.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
@@ -323,7 +324,9 @@ bool may_lock(Oid role, const RelationDescriptor& table, RelationLockMode mode,
     Privileges any = privilege::kUpdate | privilege::kDelete | privilege::kTruncate;
     if (mode == RelationLockMode::kAccessShare) any = privilege::kSelect;
     if (mode == RelationLockMode::kRowExclusive) any |= privilege::kInsert;
-    return authority_of(session).on(role, table) & any;
+    // An owner who has revoked its own privileges cannot lock the table, as in PostgreSQL 15.
+    const Acl acl = effective_acl(table.acl, AclKind::kTable, table.owner);
+    return authority_of(session).granted(role, acl, AclKind::kTable) & (any | privilege::kMaintain);
 }
 
 /// Locks a table with its descendants, or a view with the relations that it reads. `views` holds the enclosing views,
