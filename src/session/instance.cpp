@@ -2,6 +2,8 @@
 
 #include "catalog/maintain_privilege.h"
 #include "catalog/published_types.h"
+#include "session/cron/cron_scheduler.h"
+#include "session/event_triggers/event_triggers.h"
 #include "session/expiry/expiry_scheduler.h"
 
 #include "functions/registry.h"
@@ -472,6 +474,8 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(counted.take_error());
     }
+    if (Status fired = fire_login_triggers(session->backend()); !fired.ok())
+        return fatal(fired.take_error());
     NodeCounters::count(parts_->counters.sessions);
     parts_->counts.add({database->oid}, {{Count::kSessions, 1}});
     session->backend().log().connected();

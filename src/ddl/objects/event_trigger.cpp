@@ -55,8 +55,11 @@ Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
     trigger.event = statement.event;
     if (trigger.event == "table_rewrite") return not_supported("the event table_rewrite");
     if (trigger.event != "ddl_command_start" && trigger.event != "ddl_command_end" &&
-        trigger.event != "sql_drop")
+        trigger.event != "sql_drop" && trigger.event != "login")
         return error(SqlState::kSyntaxError, "unrecognized event name \"{}\"", trigger.event);
+    if (trigger.event == "login" && !statement.filters.empty())
+        return Error(SqlState::kFeatureNotSupported,
+                     "tag filtering is not supported for login event triggers");
     trigger.tags = TRY(tags_of(statement));
     const ScalarFunction* function =
         TRY(exact_function(QualifiedName(statement.function), {}, context));

@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "common/metered.h"
 #include "ddl/command_tag.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -12,6 +13,7 @@ namespace {
 
 /// Fires the matching triggers in order of their names.
 Status fire_event(const DdlEvent& event, Backend& session) {
+    if (!session.settings().boolean("event_triggers")) return {};
     const char role = session.settings().value("session_replication_role") == "replica" ? 'R' : 'O';
     std::map<std::string, RoutinePtr> functions;
     for (const auto& [oid, trigger] : session.catalog().objects<EventTriggerDescriptor>())
@@ -89,6 +91,23 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Backend
     if (!dropped.empty()) TRY(fire_event({"sql_drop", tag, dropped}, session));
     TRY(fire_event({"ddl_command_end", tag, commands}, session));
     return result;
+}
+
+Status fire_login_triggers(Backend& session) {
+    const CatalogPtr catalog = TRY(session.parts().catalog(session.database()));
+    bool has_triggers = false;
+    for (const auto& [oid, trigger] : catalog->objects<EventTriggerDescriptor>())
+        has_triggers |= trigger->event == "login";
+    if (!has_triggers || !session.settings().boolean("event_triggers")) return {};
+    return metered(session.process().meter, [&]() -> Status {
+        const ScopedValue frame(session.frame(), StatementFrame{.is_multi_statement = true});
+        TRY(session.transaction_state().ensure());
+        TRY(session.transaction().begin_statement());
+        TRY(session.refresh_catalog());
+        session.eval().set_statement_time(session.eval().clock_time());
+        TRY(fire_event({"login", "LOGIN", {}}, session));
+        return session.transaction_state().commit();
+    });
 }
 
 std::span<const CatalogFunction> event_trigger_calls() {

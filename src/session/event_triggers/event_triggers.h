@@ -21,4 +21,7 @@ struct DdlEvent {
 Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
                                         const std::function<Result<std::string>()>& run);
 
+/// Fires the login triggers of a new session, if its database has any, in a transaction of their own.
+Status fire_login_triggers(Backend& session);
+
 }  // namespace aerolith
