@@ -19,6 +19,9 @@ struct BuiltInExtension {
     std::string script = {};
     std::vector<OperatorClass> operator_classes =
         {};  ///< `oid` and `extension` are filled in by list.cpp
+    /// A schema that the extension creates for all its objects. The extension itself then belongs to pg_catalog, unless
+    /// CREATE EXTENSION names another schema, and is not relocatable.
+    std::string_view own_schema = {};
 };
 
 /// Returns the extensions of list.def, which live as long as the process.

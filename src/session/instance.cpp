@@ -211,6 +211,26 @@ static BackupPlan backup_plan(const SettingFiles& settings) {
             static_cast<double>(settings.integer("aerolith.backup_busy_share")) / 100};
 }
 
+static std::shared_ptr<JobScheduler> start_job_scheduler(
+    Instance& instance, std::function<bool()> leads,
+    std::function<void(Severity, const std::string&)> report) {
+    Instance::Parts& parts = instance.parts();
+    const auto run = [&instance, &parts](DurableJob& job) {
+        if (job.stored().record.kind == CronTask::kJob) return run_cron_job(job, instance);
+        run_in_session(job, parts);
+    };
+    const auto due_jobs = [expiry = std::make_shared<ExpiryScheduler>(parts),
+                           cron = std::make_shared<CronScheduler>(instance)](
+                              std::span<const StoredJob> stored, CancelToken& cancel) {
+        auto due = expiry->due_jobs(stored, cancel);
+        if (due.ok()) cron->add_due_jobs(*due, cancel);
+        return due;
+    };
+    return std::make_shared<JobScheduler>(JobScheduler::Host{
+        *parts.storage, [&parts] { return parts.has_joined.load() && !parts.terminating.load(); },
+        std::move(leads), run, std::move(report), due_jobs});
+}
+
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = true;
@@ -218,6 +238,7 @@ Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
 
 Instance::~Instance() {
     terminate_sessions();
+    parts_->job_scheduler.reset();  // its threads use this object
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = false;
 }
@@ -304,12 +325,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->backups = std::make_unique<BackupScheduler>(BackupScheduler::Host{
         *parts->storage, [parts = parts.get()] { return backup_plan(*parts->setting_files); },
         leads, report});
-    parts->job_scheduler = std::make_shared<JobScheduler>(JobScheduler::Host{
-        *parts->storage,
-        [parts = parts.get()] { return parts->has_joined.load() && !parts->terminating.load(); },
-        leads, [parts = parts.get()](DurableJob& job) { run_in_session(job, *parts); }, report,
-        std::bind_front(&ExpiryScheduler::due_jobs, std::make_shared<ExpiryScheduler>(*parts))});
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
+    instance->parts_->job_scheduler = start_job_scheduler(*instance, leads, report);
     if (!instance->storage().cluster()) TRY(instance->join({}));
     return instance;
 }

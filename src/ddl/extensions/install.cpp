@@ -73,7 +73,9 @@ class ExtensionInstaller {
         ExtensionDescriptor extension;
         extension.oid = TRY(context_.new_oid());
         extension.name = name;
-        extension.schema = TRY(target_schema(control));
+        const bool is_in_catalog = package.built_in && !package.built_in->own_schema.empty() &&
+                                   (schema_.empty() || schema_ == "pg_catalog");
+        extension.schema = is_in_catalog ? kPgCatalogSchema : TRY(target_schema(control));
         extension.owner = context_.current_role();
         extension.comment = control.comment;
         return follow(package, std::move(extension), path);
@@ -203,9 +205,14 @@ class ExtensionInstaller {
                               context_.store().changes().size()};
         const ScopedValue running(context_.extension_script(), &state);
         if (package.built_in) {
-            TRY(create_native_types(*package.built_in, extension.schema, context_));
+            Oid schema = extension.schema;
+            if (const std::string_view own = package.built_in->own_schema; !own.empty()) {
+                TRY(context_.run_script("CREATE SCHEMA " + quoted_name(own)));
+                schema = context_.catalog().find_schema(own)->oid;
+            }
+            TRY(create_native_types(*package.built_in, schema, context_));
             TRY(context_.run_script(package.built_in->prologue));
-            TRY(create_native_functions(*package.built_in, extension.schema, context_));
+            TRY(create_native_functions(*package.built_in, schema, context_));
         }
         TRY(context_.run_script(script));
         return record_new_members(context_);

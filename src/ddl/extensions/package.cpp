@@ -179,7 +179,7 @@ Result<ExtensionPackage> find_package(std::string_view name, const std::string& 
         package.control = {.default_version = std::string(each.version),
                            .comment = std::string(each.comment),
                            .required = each.required,
-                           .relocatable = true,
+                           .relocatable = each.own_schema.empty(),
                            .trusted = each.trusted};
     }
     if (!package.control.default_version.empty()) {

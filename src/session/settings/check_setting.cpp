@@ -4,6 +4,7 @@
 #include "planner/rules/rule.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"
+#include "types/datetime/zone.h"
 #include "types/text/encoding.h"
 
 namespace aerolith {
@@ -48,6 +49,7 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
         return not_supported(fmt::format("log_destination = '{}'", value))
             .hint("Set log_destination to either stderr (plain text) or jsonlog.");
+    if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
     if (spec.name == "aerolith.disabled_fast_paths") TRY(parse_fast_paths(value));

@@ -1,0 +1,44 @@
+#pragma once
+
+#include <array>
+#include <bitset>
+#include <cstdint>
+#include <optional>
+#include <string_view>
+
+#include "types/datetime/zone.h"
+
+namespace aerolith {
+
+/// A schedule as pg_cron 1.6 accepts it: the five fields of Vixie cron's crontab(5), with names and with "$" for the
+/// last day of the month; an @ form; or "N seconds". Unlike CronSchedule, it applies in any time zone and need not
+/// match any date. Times are in seconds since 1970.
+class CrontabSchedule {
+  public:
+    /// Returns nullopt if the text is malformed. Like pg_cron, ignores text after the schedule.
+    static std::optional<CrontabSchedule> parse(std::string_view text);
+
+    /// Returns true for @reboot and @restart, which have no due times.
+    bool is_at_start() const { return is_at_start_; }
+    bool is_interval() const { return period_ > 0; }
+    /// Returns the latest due time in (after, until], or nullopt if there is none. An interval counts from `after`.
+    /// As in cron(8), a fixed time of day is due once on a day when the clocks change, and a schedule whose minute or
+    /// hour begins with "*" follows the clock.
+    std::optional<std::int64_t> last_due(std::int64_t after, std::int64_t until,
+                                         const Zone& zone) const;
+
+  private:
+    enum Field : std::uint8_t { kMinute, kHour, kDay, kMonth, kWeekday, kFieldCount };
+
+    static std::optional<CrontabSchedule> parse_fields(std::string_view text);
+    bool matches(std::int64_t local) const;
+    bool is_due_at(std::int64_t time, const Zone& zone) const;
+
+    std::int64_t period_ = 0;  // of "N seconds"
+    bool is_at_start_ = false;
+    std::array<std::bitset<60>, kFieldCount> values_;
+    std::bitset<kFieldCount> has_star_;
+    bool on_last_day_ = false;
+};
+
+}  // namespace aerolith
