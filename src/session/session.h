@@ -40,6 +40,8 @@ struct SessionOptions {
     std::string server_address;
     int server_port = -1;
     std::optional<SessionEncryption> encryption;
+    /// The value of SYSTEM_USER, as "method:identity". Empty if the client was not authenticated.
+    std::string system_user = {};
 };
 
 /// The transaction status byte of ReadyForQuery.

@@ -94,6 +94,9 @@ constexpr FunctionSpec kCatalogFunctions[] = {
                     strict_catalog_kernel<"has_schema_privilege">)),
     stable(internal(2269, "has_schema_privilege(name, oid, text) -> boolean",
                     strict_catalog_kernel<"has_schema_privilege">)),
+    stable(function(15860, "system_user() -> text", catalog_kernel<"system_user">,
+                    "Authentication method and identity of the client, or NULL if it was not "
+                    "authenticated.")),
     internal(3943, "acldefault(\"char\", oid) -> aclitem[]", strict_catalog_kernel<"acldefault">),
     stable(internal(2270, "has_schema_privilege(oid, text, text) -> boolean",
                     strict_catalog_kernel<"has_schema_privilege">)),

@@ -191,6 +191,11 @@ Result<Value> connection_port(Backend& session, const std::vector<Value>&) {
     const int number = session.process().options.*port;
     return number < 0 ? Value::null({type_oid::kInt4}) : Value::int4(number);
 }
+Result<Value> system_user(Backend& session, const std::vector<Value>&) {
+    const std::string& identity = session.process().options.system_user;
+    return identity.empty() ? no_text() : Value::text(identity);
+}
+
 template <std::string SessionOptions::*address>
 Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
     constexpr Type kInet{869};
@@ -293,6 +298,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"inet_client_port", connection_port<&SessionOptions::client_port>},
     {"inet_server_addr", connection_address<&SessionOptions::server_address>},
     {"inet_server_port", connection_port<&SessionOptions::server_port>},
+    {"system_user", system_user},
     {"pg_ls_tmpdir", temporary_files},
 };
 

@@ -102,9 +102,30 @@ Error no_rule(const Peer& peer, std::string_view user, std::string_view database
         peer.address().text, user, database, peer.tls() ? "SSL encryption" : "no encryption"));
 }
 
+std::string authenticated_identity(HbaMethod method, const Peer& peer, const std::string& user) {
+    switch (method) {
+        case HbaMethod::kPeer:
+            return "peer:" + system_user_name(peer.address().user_id);
+        case HbaMethod::kScram:
+            return "scram-sha-256:" + user;
+        case HbaMethod::kMd5:
+            return "md5:" + user;
+        case HbaMethod::kPassword:
+            return "password:" + user;
+        case HbaMethod::kCertificate:
+            return "cert:CN=" + user;
+        case HbaMethod::kLdap:
+            return "ldap:" + user;
+        case HbaMethod::kTrust:
+        case HbaMethod::kReject:
+            break;
+    }
+    return {};
+}
+
 }  // namespace
 
-Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked) {
+Result<std::string> authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked) {
     const std::string &user = asked.user, &database = asked.database;
     auto rules = shared.rules();
     const HbaRule* rule = rules->find({.is_local = peer.address().is_local,
@@ -129,7 +150,7 @@ Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked)
             return password_failed(user);
     }
     if (!role) return refused(fmt::format("role \"{}\" does not exist", user));
-    return {};
+    return authenticated_identity(rule->method, peer, user);
 }
 
 }  // namespace aerolith

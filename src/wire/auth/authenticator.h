@@ -8,7 +8,7 @@
 namespace aerolith {
 
 /// Finds the pg_hba.conf rule for the connection and authenticates the client with its method. Fails with the same
-/// errors as PostgreSQL.
-Status authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked);
+/// errors as PostgreSQL. Returns the value of SessionOptions::system_user.
+Result<std::string> authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked);
 
 }  // namespace aerolith

@@ -57,8 +57,6 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
             }
             return whole_row(context, *table.table, ref.location, true);
         }
-        if (column == "system_user" && !context.environment.variables)
-            return not_supported("SYSTEM_USER", ref.location);
         return no_such_column("", column, scope, ref.location);
     }
     if (ref.parts.size() > 3) {

@@ -252,6 +252,28 @@ Result<ExprPtr> bind_sql_value(BindContext& context, const ast::SqlValueFunction
     return context.recorder.verbatim(std::move(value), text);
 }
 
+Result<ExprPtr> bind_name(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,
+                          ExprPlace place) {
+    if (place == ExprPlace::kDefault)
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot use column reference in DEFAULT expression")
+            .at(ref.location);
+    return place == ExprPlace::kMergeWhen
+               ? bind_merge_column(context, ref, scope)
+               : bind_indirection(context, ref, {}, scope, place, ref.location);
+}
+
+/// SYSTEM_USER is not a key word in PostgreSQL 15, so a column or variable of that name hides it.
+Result<ExprPtr> bind_name_or_system_user(BindContext& context, const ast::ColumnRef& ref,
+                                         const Scope& scope, ExprPlace place) {
+    Result<ExprPtr> bound = bind_name(context, ref, scope, place);
+    if (bound.ok() || ref.star || ref.parts.size() != 1 || ref.parts[0] != "system_user" ||
+        (place != ExprPlace::kDefault && bound.error().state() != SqlState::kUndefinedColumn))
+        return bound;
+    return context.recorder.verbatim(TRY(call_builtin(context, "system_user", {}, ref.location)),
+                                     "SYSTEM_USER");
+}
+
 }  // namespace
 
 static Result<ExprPtr> bind_expr_of_kind(BindContext& context, const ast::Expr& expr,
@@ -259,14 +281,7 @@ static Result<ExprPtr> bind_expr_of_kind(BindContext& context, const ast::Expr& 
     TRY(check_stack_depth());
     switch (expr.kind) {
         case ast::ExprKind::kColumnRef:
-            if (place == ExprPlace::kDefault) {
-                return Error(SqlState::kFeatureNotSupported,
-                             "cannot use column reference in DEFAULT expression")
-                    .at(expr.location);
-            }
-            return place == ExprPlace::kMergeWhen
-                       ? bind_merge_column(context, expr.as<ast::ColumnRef>(), scope)
-                       : bind_indirection(context, expr, {}, scope, place, expr.location);
+            return bind_name_or_system_user(context, expr.as<ast::ColumnRef>(), scope, place);
         case ast::ExprKind::kConstant:
             return bind_constant(context, expr.as<ast::Constant>());
         case ast::ExprKind::kParam:
