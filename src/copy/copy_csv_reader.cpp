@@ -52,6 +52,8 @@ Result<bool> CsvCopyReader::read_row(Chunk& out, std::size_t row) {
                                            !options_.force_not_null.contains(name));
         if (is_null)
             out.columns[column].set_null(row);
+        else if (!field.quoted && field.text == options_.default_text)
+            TRY(set_default(out, row, column));
         else
             TRY(set_field(out, row, column, field.text));
     }

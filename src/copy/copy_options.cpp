@@ -62,6 +62,27 @@ Status check_error_handling(const CopyOptions& options) {
     return {};
 }
 
+Status check_default_marker(const CopyOptions& options, bool is_from) {
+    constexpr SqlState kState = SqlState::kFeatureNotSupported;
+    if (!options.default_text) return {};
+    const std::string& text = *options.default_text;
+    if (options.format == CopyFormat::kBinary || options.format == CopyFormat::kJson)
+        return error(SqlState::kSyntaxError, "cannot specify DEFAULT in {} mode",
+                     options.format == CopyFormat::kJson ? "JSON" : "BINARY");
+    if (text.find_first_of("\r\n") != text.npos)
+        return Error(SqlState::kInvalidParameterValue,
+                     "COPY default representation cannot use newline or carriage return");
+    if (!is_from) return Error(kState, "COPY DEFAULT cannot be used with COPY TO");
+    if (text.find(options.delimiter) != text.npos)
+        return Error(kState,
+                     "COPY delimiter character must not appear in the DEFAULT specification");
+    if (options.format == CopyFormat::kCsv && text.find(options.quote) != text.npos)
+        return Error(kState, "CSV quote character must not appear in the DEFAULT specification");
+    if (text == options.null_text)
+        return Error(kState, "NULL specification and DEFAULT specification cannot be the same");
+    return {};
+}
+
 Status check_csv_only(const CopyOptions& options, bool given, std::string_view what) {
     if (given && options.format != CopyFormat::kCsv)
         return error(SqlState::kFeatureNotSupported, "COPY {} available only in CSV mode", what);
@@ -136,7 +157,7 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
         else if (option.name == "reject_limit")
             options.reject_limit = TRY(read_reject_limit(option));
         else if (option.name == "default")
-            return not_supported("the COPY option DEFAULT", option.location);
+            options.default_text = option.text;
         else if (option.name == "freeze")
             options.freeze = TRY(boolean_option(option));
         else if (option.name == "encoding") {
@@ -155,6 +176,7 @@ Result<CopyOptions> read_copy_options(const ast::CopyStatement& statement,
     if (given.contains("on_error") && !statement.is_from)
         return Error(SqlState::kInvalidParameterValue, "COPY ON_ERROR cannot be used with COPY TO");
     TRY(check_error_handling(options));
+    TRY(check_default_marker(options, statement.is_from));
     const bool is_json = options.format == CopyFormat::kJson;
     if (options.format == CopyFormat::kBinary || is_json) {
         for (std::string_view name : {"delimiter", "null"}) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 
@@ -16,6 +17,7 @@ struct CopyOptions {
     CopyFormat format = CopyFormat::kText;
     char delimiter = '\t';
     std::string null_text = "\\N";
+    std::optional<std::string> default_text;  // a field that stands for the column's default
     bool header = false;
     bool header_match = false;
     bool force_array = false;  // JSON only: wrap all rows in one array

@@ -85,6 +85,16 @@ Status CopyReader::set_field(Chunk& out, std::size_t row, std::size_t column,
     return {};
 }
 
+Status CopyReader::set_default(Chunk& out, std::size_t row, std::size_t column) const {
+    if (!columns_[column].has_default)
+        return in_row(
+            Error(SqlState::kBadCopyFileFormat, "unexpected default marker in COPY data")
+                .detail(fmt::format("Column \"{}\" has no default value.", columns_[column].name)));
+    out.columns[column].set_null(row);
+    out.columns[columns_.size() + column].data<bool>()[row] = true;
+    return {};
+}
+
 Status CopyReader::skip_rest() {
     has_end_marker_ = true;
     do consume(buffered().size());
@@ -165,6 +175,9 @@ Status CopyReader::next(Chunk& out) {
         const std::int64_t skipped_before = skipped_;
         out = Chunk();
         for (const CopyColumn& column : columns_) out.columns.emplace_back(column.type);
+        for (std::size_t i = 0; options_.default_text && i < columns_.size(); ++i)
+            std::fill_n(out.columns.emplace_back(Type{type_oid::kBool}).data<bool>(), kVectorSize,
+                        false);
         TRY(read_rows(out));
         if (out.size > 0 || skipped_ == skipped_before) return {};
     }
@@ -174,6 +187,7 @@ Result<bool> CopyReader::keeps_row(const Chunk& out, std::size_t row) {
     TRY(skipping_->check_interrupts());
     for (std::size_t i = 0; i < columns_.size() && invalid_field_.empty(); ++i) {
         if (types_[i]->oid < kFirstCatalogType) continue;
+        if (options_.default_text && out.columns[columns_.size() + i].at(row).as<bool>()) continue;
         const Value value = out.columns[i].value(row);
         if (!TRY(domain_violation(value, *skipping_))) continue;
         std::string text;
@@ -334,6 +348,8 @@ class TextCopyReader final : public CopyReader {
             std::string_view raw = line_text_.substr(at, end - at);
             if (raw == options_.null_text)
                 out.columns[column].set_null(row);
+            else if (raw == options_.default_text)
+                TRY(set_default(out, row, column));
             else
                 TRY(set_field(out, row, column, escaped ? TRY(unescape(raw)) : raw));
             if (end >= line_text_.size()) break;

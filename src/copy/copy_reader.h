@@ -17,10 +17,12 @@ using CopyInput = std::function<Result<std::optional<std::string_view>>()>;
 struct CopyColumn {
     std::string name;
     Type type;
+    bool has_default = false;
 };
 
 /// Base class of the parsers that turn a COPY FROM stream into rows. Errors have PostgreSQL's context, such as "COPY t,
-/// line 3, column b".
+/// line 3, column b". With the option DEFAULT, a row has a second, Boolean column for each column, which is true if
+/// the field is the default marker.
 class CopyReader : public RowSource {
   public:
     CopyReader(CopyInput input, CopyOptions options, std::string table,
@@ -48,6 +50,8 @@ class CopyReader : public RowSource {
     std::string_view buffered() const { return std::string_view(buffer_).substr(at_); }
     void consume(std::size_t bytes) { at_ += bytes, consumed_ += bytes; }
     Status set_field(Chunk& out, std::size_t row, std::size_t column, std::string_view text);
+    /// Records that a field is the default marker. Fails with 22P04 if the column has no default.
+    Status set_default(Chunk& out, std::size_t row, std::size_t column) const;
     Error in_row(Error error, std::string_view column = {}) const;
 
     CopyInput input_;

@@ -146,9 +146,13 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
         ParameterTypes parameters({}, false);
         Binder binder(environment, parameters);
         std::vector<OutputColumn> inputs;
+        std::vector<std::int16_t> fields = numbers;
+        if (options.default_text)
+            for (std::int16_t number : numbers)
+                fields.push_back(static_cast<std::int16_t>(-number));
         BoundStatement bound;
         bound.plan =
-            TRY(binder.bind_copy_insert(table, numbers, inputs, bound.tables, statement.where));
+            TRY(binder.bind_copy_insert(table, fields, inputs, bound.tables, statement.where));
         bound.accesses = binder.accesses();
         return bound;
     };
@@ -161,8 +165,12 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     PhysicalPlanPtr plan = plan_query(std::move(bound.plan), bound.tables, session.eval());
     std::vector<CopyColumn> columns;
     columns.reserve(numbers.size());
-    for (std::int16_t number : numbers)
-        columns.push_back({table->column(number).name, table->column(number).type});
+    for (std::int16_t number : numbers) {
+        const ColumnDescriptor& column = table->column(number);
+        const TypePtr domain = session.catalog().types().find(column.type.oid);
+        columns.push_back(
+            {column.name, column.type, column.default_value || (domain && domain->default_value)});
+    }
     ProgressOfCopy client(statement, table->oid, peer, file, session);
     TRY(client.begin_copy_in(options.format == CopyFormat::kBinary, columns.size()));
     auto reader = make_copy_reader([&client] { return client.read_copy_data(); }, options,

@@ -5,6 +5,7 @@
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -42,12 +43,17 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
     insert->alias = table->name;
     context.uses.use_table(table, TableAccess::kWrite);
     context.uses.access(table->oid).needed |= privilege::kInsert;
-    context.uses.access(table->oid).inserted.insert(columns.begin(), columns.end());
     // An empty VALUES node is the placeholder for the rows of the COPY stream.
     auto source = std::make_unique<LogicalValues>();
-    for (std::int16_t number : columns)
+    for (std::int16_t number : columns) {
+        if (number < 0) {
+            source->columns.push_back(context.new_output("", {type_oid::kBool}));
+            continue;
+        }
+        context.uses.access(table->oid).inserted.insert(number);
         source->columns.push_back(
             context.new_output(table->column(number).name, table->column(number).type));
+    }
     inputs = source->columns;
     for (const ColumnDescriptor& column : table->columns) {
         if (column.dropped) continue;
@@ -55,6 +61,10 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
         for (std::size_t i = 0; i < columns.size(); ++i) {
             if (columns[i] == column.number)
                 value = with_domain_checks(make_column(inputs[i].id, inputs[i].type));
+            if (columns[i] == -column.number)
+                value = make_expr(ExprKind::kCase, column.type,
+                                  expr_list(make_column(inputs[i]),
+                                            TRY(bind_default(context, column)), std::move(value)));
         }
         if (!value) value = TRY(bind_default(context, column));
         insert->values.push_back({column.number, std::move(value)});
