@@ -105,6 +105,9 @@ JsonTree tree_of(const ExplainedNode& node, const ExplainOutput& output, bool is
     tree.members.insert(tree.members.end(), node.details.begin(), node.details.end());
     for (const std::string& note : node.notes) add_note(note, tree);
     if (is_top && output.buffers) add_buffers(*output.buffers, tree);
+    if (output.wal)
+        for (const char* name : {"WAL Records", "WAL FPI", "WAL Bytes"})
+            add_number(tree, name, 0, 0);
     if (node.children.empty()) return tree;
     JsonTree& plans = tree.members.emplace_back("Plans", JsonTree::array()).second;
     for (const ExplainedNode& child : node.children) plans.items.push_back(tree_of(child, output));
@@ -166,21 +169,70 @@ void write_xml(std::string tag, const JsonTree& value, const std::string& indent
     out += fmt::format("{}</{}>\n", value.is_scalar() ? "" : indent, tag);
 }
 
+std::uint64_t kilobytes_of(std::uint64_t bytes) {
+    return (bytes + 1023) / 1024;
+}
+
+void add_summary_lines(const ExplainOutput& output, Lines& lines) {
+    if (output.settings && !output.settings->empty()) {
+        std::string text;
+        for (const auto& [name, value] : *output.settings)
+            text += fmt::format("{}{} = '{}'", text.empty() ? "" : ", ", name, value);
+        lines.push_back("Settings: " + text);
+    }
+    if (output.planning_bytes) {
+        lines.emplace_back("Planning:");
+        lines.push_back(fmt::format("  Memory: used={0}kB  allocated={0}kB",
+                                    kilobytes_of(*output.planning_bytes)));
+    }
+    if (output.planning_time)
+        lines.push_back(fmt::format("Planning Time: {:.3f} ms", *output.planning_time));
+    if (const auto& rows = output.serialization)
+        lines.push_back(
+            fmt::format("Serialization: {}output={}kB  format={}",
+                        output.timing ? fmt::format("time={:.3f} ms  ", rows->time) : "",
+                        kilobytes_of(rows->bytes), rows->is_binary ? "binary" : "text"));
+    if (output.execution_time)
+        lines.push_back(fmt::format("Execution Time: {:.3f} ms", *output.execution_time));
+}
+
+void add_summary(const ExplainOutput& output, JsonTree& query) {
+    const auto group = [&](const char* name) -> JsonTree& {
+        return query.members.emplace_back(name, JsonTree::object()).second;
+    };
+    if (output.settings) {
+        JsonTree& settings = group("Settings");
+        for (const auto& [name, value] : *output.settings)
+            settings.members.emplace_back(name, JsonTree::string(value));
+    }
+    if (output.planning_bytes) {
+        JsonTree& planning = group("Planning");
+        for (const char* name : {"Memory Used", "Memory Allocated"})
+            add_number(planning, name, static_cast<double>(kilobytes_of(*output.planning_bytes)),
+                       0);
+    }
+    if (output.planning_time) add_number(query, "Planning Time", *output.planning_time, 3);
+    if (const auto& rows = output.serialization) {
+        JsonTree& tree = group("Serialization");
+        if (output.timing) add_number(tree, "Time", rows->time, 3);
+        add_number(tree, "Output Volume", static_cast<double>(kilobytes_of(rows->bytes)), 0);
+        tree.members.emplace_back("Format", JsonTree::string(rows->is_binary ? "binary" : "text"));
+    }
+    if (output.execution_time) add_number(query, "Execution Time", *output.execution_time, 3);
+}
+
 }  // namespace
 
 Lines format_plan(const ExplainedNode& plan, const ExplainOutput& output) {
-    JsonTree query = JsonTree::object();
-    if (output.format != ExplainFormat::kText)
-        query.members.emplace_back("Plan", tree_of(plan, output, true));
-    if (output.planning_time) add_number(query, "Planning Time", *output.planning_time, 3);
-    if (output.execution_time) add_number(query, "Execution Time", *output.execution_time, 3);
     if (output.format == ExplainFormat::kText) {
         Lines lines;
         add_lines(plan, output, 0, lines);
-        for (const auto& [name, time] : query.members)
-            lines.push_back(fmt::format("{}: {} ms", name, time.text));
+        add_summary_lines(output, lines);
         return lines;
     }
+    JsonTree query = JsonTree::object();
+    query.members.emplace_back("Plan", tree_of(plan, output, true));
+    add_summary(output, query);
     std::string text;
     if (output.format == ExplainFormat::kXml) {
         write_xml("Query", query, "  ", text);

@@ -11,11 +11,23 @@ struct ExplainedBuffers {
     std::uint64_t read = 0, temporary_read = 0, temporary_written = 0;
 };
 
+/// The cost of converting the result rows to the text or binary format.
+struct ExplainedSerialization {
+    bool is_binary = false;
+    double time = 0;  // milliseconds
+    std::uint64_t bytes = 0;
+};
+
 struct ExplainOutput {
     ExplainFormat format = ExplainFormat::kText;
     bool costs = true, timing = true;
     std::optional<double> planning_time, execution_time;  // milliseconds
     std::optional<ExplainedBuffers> buffers;
+    bool wal =
+        false;  // the counts are 0, because a transaction writes to the log only at its commit
+    std::optional<std::vector<std::pair<std::string, std::string>>> settings;  // names and values
+    std::optional<std::uint64_t> planning_bytes;
+    std::optional<ExplainedSerialization> serialization;
 };
 
 /// Returns the result rows of EXPLAIN in PostgreSQL's layout: one row per line for the text format, otherwise a single

@@ -15,6 +15,7 @@ namespace {
 struct ExplainRequest {
     ExplainOutput output;
     bool analyze = false, verbose = false, buffers = false, generic_plan = false;
+    bool settings = false, memory = false;
     std::optional<bool> summary;
 };
 
@@ -24,6 +25,16 @@ Result<ExplainFormat> read_format(const ast::Option& option) {
     if (format != std::end(kFormats)) return static_cast<ExplainFormat>(format - kFormats);
     return error(SqlState::kInvalidParameterValue,
                  "unrecognized value for EXPLAIN option \"format\": \"{}\"", option.text)
+        .at(option.location);
+}
+
+Result<std::optional<ExplainedSerialization>> read_serialize(const ast::Option& option) {
+    if (option.text == "none" || option.text == "off")
+        return std::optional<ExplainedSerialization>();
+    if (option.type == ast::Option::Type::kNone || option.text == "text" || option.text == "binary")
+        return std::optional(ExplainedSerialization{.is_binary = option.text == "binary"});
+    return error(SqlState::kInvalidParameterValue,
+                 "unrecognized value for EXPLAIN option \"serialize\": \"{}\"", option.text)
         .at(option.location);
 }
 
@@ -47,14 +58,21 @@ Result<ExplainRequest> read_request(const ast::ExplainStatement& statement) {
             request.summary = on;
         else if (option.name == "format")
             request.output.format = TRY(read_format(option));
-        else if (option.name != "wal" && option.name != "settings" && option.name != "memory" &&
-                 option.name != "serialize")
+        else if (option.name == "wal")
+            request.output.wal = on;
+        else if (option.name == "settings")
+            request.settings = on;
+        else if (option.name == "memory")
+            request.memory = on;
+        else if (option.name == "serialize")
+            request.output.serialization = TRY(read_serialize(option));
+        else
             return error(SqlState::kSyntaxError, "unrecognized EXPLAIN option \"{}\"", option.name)
                 .at(option.location);
-        else if (on || option.text == "text" || option.text == "binary")
-            return not_supported(fmt::format("EXPLAIN with the option {}", option.name),
-                                 option.location);
     }
+    if (!request.analyze && (request.output.wal || request.output.serialization))
+        return error(SqlState::kInvalidParameterValue, "EXPLAIN option {} requires ANALYZE",
+                     request.output.wal ? "WAL" : "SERIALIZE");
     if (request.generic_plan && request.analyze)
         return Error(SqlState::kInvalidParameterValue,
                      "EXPLAIN options ANALYZE and GENERIC_PLAN cannot be used together");
@@ -71,10 +89,73 @@ ExplainedBuffers buffers_of(IoCounts& counts) {
             blocks(IoSource::kTemporary, IoOperation::kWrite)};
 }
 
-/// Discards the rows of EXPLAIN ANALYZE.
+/// Returns the settings that affect planning and differ from their defaults.
+std::vector<std::pair<std::string, std::string>> planner_settings(Backend& session) {
+    constexpr std::string_view kOthers[] = {"aerolith.disabled_rules",
+                                            "aerolith.distributed_setup_cost",
+                                            "aerolith.distributed_tuple_cost",
+                                            "aerolith.enable_distributed",
+                                            "aerolith.min_distributed_scan_size",
+                                            "hash_mem_multiplier",
+                                            "max_parallel_workers",
+                                            "max_parallel_workers_per_gather",
+                                            "search_path",
+                                            "work_mem"};
+    const Settings defaults;
+    std::vector<std::pair<std::string, std::string>> changed;
+    for (const SettingSpec& spec : all_settings()) {
+        if (!spec.category.starts_with("Query Tuning") &&
+            std::ranges::count(kOthers, spec.name) == 0)
+            continue;
+        if (std::string value = session.settings().show(spec); value != defaults.show(spec))
+            changed.emplace_back(spec.name, std::move(value));
+    }
+    return changed;
+}
+
+/// Returns the memory that the session's statement holds, in bytes.
+std::int64_t statement_bytes(Backend& session) {
+    session.process().meter.settle();
+    return session.process().use.bytes.load();
+}
+
+/// Discards the rows of EXPLAIN ANALYZE. With SERIALIZE, first converts them as for DataRow messages.
 class DiscardTarget final : public RowSink {
   public:
-    Result<bool> push(Chunk&) override { return true; }
+    DiscardTarget(std::optional<ExplainedSerialization>& cost, const FormatSettings& format)
+        : cost_(cost), format_(format) {}
+
+    Result<bool> push(Chunk& chunk) override {
+        if (!cost_) return true;
+        const std::int64_t begin = system_clock().monotonic_nanos();
+        cost_->bytes +=
+            chunk.size * (sizeof(std::int16_t) + chunk.columns.size() * sizeof(std::int32_t));
+        for (const Vector& column : chunk.columns) TRY(serialize(column, chunk.size));
+        cost_->time += milliseconds(system_clock().monotonic_nanos() - begin);
+        return true;
+    }
+
+  private:
+    Status serialize(const Vector& column, std::size_t rows) {
+        const TypeInfo& type = type_info(column.type().oid);
+        if (cost_->is_binary && !type.send)
+            return error(SqlState::kUndefinedFunction,
+                         "no binary output function available for type {}", type.name);
+        std::string bytes;
+        for (std::size_t row = 0; row < rows; ++row) {
+            if (column.is_null(row)) continue;
+            bytes.clear();
+            if (cost_->is_binary)
+                type.send(column.at(row), bytes);
+            else
+                type.print(column.at(row), format_, bytes);
+            cost_->bytes += bytes.size();
+        }
+        return {};
+    }
+
+    std::optional<ExplainedSerialization>& cost_;
+    const FormatSettings& format_;
 };
 
 }  // namespace
@@ -95,6 +176,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     std::vector<Value> parameters(session.frame().parameters.begin(),
                                   session.frame().parameters.end());
     Embedding from = session.frame().embedding;
+    const std::int64_t bytes_before = statement_bytes(session);
     PreparedPtr prepared;
     if (const auto* execute = statement.statement->try_as<ast::ExecuteStatement>()) {
         prepared = TRY(session.prepared_statements().find(execute->name));
@@ -112,6 +194,10 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
     StatementRun run = TRY(StatementRun::begin(*prepared, session));
+    if (request.memory)
+        request.output.planning_bytes = static_cast<std::uint64_t>(
+            std::max<std::int64_t>(0, statement_bytes(session) - bytes_before));
+    if (request.settings) request.output.settings = planner_settings(session);
     PlanStatistics statistics;
     std::int64_t started = system_clock().monotonic_nanos();
     if (request.analyze) {
@@ -122,7 +208,7 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         // Hide the variables from the functions that the statement calls.
         const ScopedValue names(session.frame().embedding, Embedding{});
         if (!from.values || from.values->empty()) run.allow_workers();
-        DiscardTarget nowhere;
+        DiscardTarget nowhere(request.output.serialization, session.format());
         std::optional<StatementIo> io;
         if (request.buffers) io.emplace();
         TRY(run.run(nowhere));
