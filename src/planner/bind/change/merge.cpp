@@ -1,6 +1,5 @@
 #include "planner/bind/change/merge.h"
 
-#include "catalog/foreign_tables.h"
 #include "planner/bind/change/assignments.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/insert.h"
@@ -15,6 +14,7 @@
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/query/locking.h"
+#include "planner/bind/views/view_change.h"
 #include "planner/logical/make.h"
 
 namespace aerolith {
@@ -52,17 +52,40 @@ bool inserts(const LogicalMerge& merge) {
     });
 }
 
-Status check_merge_target(BindContext& context, const ast::RelationName& name) {
+MergeAction::Kind kind_of_action(const ast::MergeWhen& when) {
+    switch (when.action) {
+        case ast::MergeWhen::Action::kInsert:
+            return MergeAction::Kind::kInsert;
+        case ast::MergeWhen::Action::kUpdate:
+            return MergeAction::Kind::kUpdate;
+        case ast::MergeWhen::Action::kDelete:
+            return MergeAction::Kind::kDelete;
+        case ast::MergeWhen::Action::kNothing:
+            break;
+    }
+    return MergeAction::Kind::kNothing;
+}
+
+/// Returns the target, without the defaults that a view inherits for INSERT.
+Result<RelationPtr> find_merge_target(BindContext& context, const ast::MergeStatement& statement) {
+    const ast::RelationName& name = statement.relation->name;
     const RelationPtr relation = TRY(context.names.find_relation(name, true));
-    if (!relation || relation->kind == RelationKind::kTable) return {};
-    if (relation->kind == RelationKind::kForeignTable)
-        return no_handler(*relation, context.environment.catalog);
-    return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
-                 relation->name)
-        .detail(fmt::format("This operation is not supported for {}.",
-                            relation->kind == RelationKind::kView       ? "views"
-                            : relation->kind == RelationKind::kSequence ? "sequences"
-                                                                        : "materialized views"));
+    if (relation && (relation->sequence || relation->kind == RelationKind::kMaterializedView))
+        return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
+                     relation->name)
+            .detail(fmt::format("This operation is not supported for {}.",
+                                relation->sequence ? "sequences" : "materialized views"));
+    for (RelationPtr level = relation; level;) {
+        TRY(ViewChange::check_mergeable(*level));
+        if (level->kind != RelationKind::kView) break;
+        // Also reports a view that is not updatable, or that refers to itself.
+        const std::uint8_t event = ViewChange::event_of(kind_of_action(statement.when[0]));
+        TRY(ViewChange::as_target(level, event ? event : TriggerDescriptor::kDelete,
+                                  context.environment));
+        level = TRY(SimpleView::of(*level, context.environment)).base;
+    }
+    TRY(find_target(context, name, TriggerDescriptor::kDelete));
+    return relation;
 }
 
 Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
@@ -97,6 +120,7 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
         if (column.dropped) continue;
         const auto at =
             static_cast<std::size_t>(std::ranges::find(numbers, column.number) - numbers.begin());
+        if (at >= given.size() && table.kind == RelationKind::kView) continue;
         values.push_back({column.number, at < given.size() ? std::move(given[at])
                                                            : TRY(bind_default(context, column))});
     }
@@ -104,8 +128,13 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
 }
 
 Result<MergeAction> bind_merge_when(BindContext& context, const ast::MergeWhen& when,
-                                    const RelationDescriptor& table, const Scope& scope) {
+                                    const RelationPtr& relation, const Scope& scope) {
     MergeAction action;
+    action.kind = kind_of_action(when);
+    const std::uint8_t event = ViewChange::event_of(action.kind);
+    const RelationPtr target =
+        event ? TRY(ViewChange::as_target(relation, event, context.environment)) : relation;
+    const RelationDescriptor& table = *target;
     action.matched = when.matched;
     action.by_source = when.by_source;
     if (when.condition) {
@@ -117,18 +146,15 @@ Result<MergeAction> bind_merge_when(BindContext& context, const ast::MergeWhen& 
             context.uses.access(table.oid).needed |= privilege::kSelect;
             break;
         case ast::MergeWhen::Action::kInsert:
-            action.kind = MergeAction::Kind::kInsert;
             action.values = TRY(bind_merge_insert(context, when, table, scope));
             break;
         case ast::MergeWhen::Action::kUpdate:
-            action.kind = MergeAction::Kind::kUpdate;
             action.values = TRY(bind_assignments(context, when.assignments, table, scope));
             context.uses.access(table.oid).needed |= privilege::kUpdate;
             for (const AssignmentTarget& value : action.values)
                 context.uses.access(table.oid).updated.insert(value.number);
             break;
         case ast::MergeWhen::Action::kDelete:
-            action.kind = MergeAction::Kind::kDelete;
             context.uses.access(table.oid).needed |= privilege::kDelete;
             break;
     }
@@ -163,18 +189,27 @@ LogicalPtr with_source_marker(LogicalPtr source, const OutputColumn& marker) {
     return marked;
 }
 
+/// Adds the row locks, constraints and policies of the table that the statement changes.
+Status complete_merge(BindContext& context, LogicalMerge& merge, const ScopeTable& target,
+                      bool reads_target) {
+    merge.mark = target.family ? target.family->marks[0]
+                               : mark_target(context, target, RowLockStrength::kUpdate);
+    TRY(bind_checks(context, merge));
+    InheritanceBinder family(context);
+    TRY(family.route_rows(merge));
+    if (target.family) TRY(family.add_members(merge, target));
+    for (const ExprPtr& each : static_cast<const LogicalJoin&>(merge.child()).conditions)
+        (merge.has_source.empty() ? merge.recheck : merge.rejoin).push_back(each->clone());
+    return context.policies.secure_change(merge, &target, reads_target);
+}
+
 }  // namespace
 
 Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatement& statement) {
     TRY(check_reachable(statement.when));
-    TRY(check_merge_target(context, statement.relation->name));
     auto merge = std::make_unique<LogicalMerge>();
-    merge->table = TRY(find_target(context, statement.relation->name));
-    const RelationDescriptor& table = *merge->table;
-    if (!table.rules.empty())
-        return error(SqlState::kFeatureNotSupported, "cannot execute MERGE on relation \"{}\"",
-                     table.name)
-            .detail("MERGE is not supported for relations with rules.");
+    const RelationPtr relation = merge->table = TRY(find_merge_target(context, statement));
+    const RelationDescriptor& table = *relation;
     const bool has_members =
         !statement.relation->only && !context.environment.catalog.children(table.oid).empty();
     InheritanceBinder family(context);
@@ -183,8 +218,6 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
         TRY(has_members ? family.scan_target(merge->table, *statement.relation, target)
                         : bind_relation_ref(context, *statement.relation, target, table.oid));
     merge->alias = target.tables.front().alias;
-    merge->mark = has_members ? target.tables[0].family->marks[0]
-                              : mark_target(context, target.tables[0], RowLockStrength::kUpdate);
 
     Scope& source = context.new_scope();
     source.beside = &target;
@@ -201,7 +234,7 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
     target_only.append(target);
     target_only.beside = &source;
     for (const ast::MergeWhen& when : statement.when)
-        merge->actions.push_back(TRY(bind_merge_when(context, when, table,
+        merge->actions.push_back(TRY(bind_merge_when(context, when, relation,
                                                      when.by_source ? target_only
                                                      : when.matched ? both
                                                                     : source)));
@@ -213,12 +246,6 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
             make_expr(ExprKind::kIsNotNull, marker.type, expr_list(make_column(marker))));
     BoundStatement bound;
     TRY(bind_merge_returning(context, statement.returning, *merge, target, source, bound));
-    TRY(bind_checks(context, *merge));
-    TRY(family.route_rows(*merge));
-    if (has_members)
-        TRY(family.add_members(*merge, target.tables.front()));
-    else
-        complete_mark(merge->mark, target.tables.front());
 
     JoinKind kind = inserts(*merge) ? JoinKind::kLeft : JoinKind::kInner;
     if (by_source) {
@@ -227,14 +254,11 @@ Result<BoundStatement> bind_merge(BindContext& context, const ast::MergeStatemen
     }
     LogicalPtr joined = join_pair(kind, std::move(source_rows), std::move(target_rows));
     split_conjunction(std::move(condition), static_cast<LogicalJoin&>(*joined).conditions);
-    for (const ExprPtr& each : static_cast<LogicalJoin&>(*joined).conditions)
-        (by_source ? merge->rejoin : merge->recheck).push_back(each->clone());
-    const bool reads_target =
-        context.uses.reads_any(merge->row) ||
-        context.uses.reads_any(target.tables.front().stored_columns()) ||
-        std::ranges::count(merge->actions, MergeAction::Kind::kNothing, &MergeAction::kind) > 0;
-    TRY(context.policies.secure_change(*merge, &target.tables.front(), reads_target));
     merge->children.push_back(std::move(joined));
+    TRY(ViewChange(context, *merge, &target.tables.front(), nullptr)
+            .rewrite_merge([&](const ScopeTable& base, bool reads_target) {
+                return complete_merge(context, *merge, base, reads_target);
+            }));
     bound.plan = std::move(merge);
     return bound;
 }

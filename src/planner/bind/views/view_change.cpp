@@ -130,22 +130,27 @@ Status ViewChange::descend() {
     std::set<std::int16_t> selected = context_.uses.access(simple_.base->oid).selected;
     if (target_) TRY(move_scan());
     if (event_ != TriggerDescriptor::kDelete) TRY(replace_row(row, change_.row));
-    if (reads_target_) {
-        for (const ObjectUse& use : view_->query->uses)
-            if (use.object == simple_.base->oid && use.column > 0) selected.insert(use.column);
-    }
-    context_.uses.access(simple_.base->oid).selected = selected;
+    note_view_reads(std::move(selected));
 
     const std::string_view option = view_->option("check_option");
     checks_all_ |= option == "cascaded";
     if (event_ == TriggerDescriptor::kDelete || !simple_.query().where) return {};
-    const auto add_check = [&](RowCheck::Kind kind) -> Status {
-        ExprPtr condition = TRY(simple_.bind_where(change_.row, context_));
-        change_.checks.insert(change_.checks.begin(), {kind, view_->name, std::move(condition)});
-        return {};
-    };
-    if (conflict_ && conflict_->do_update) TRY(add_check(RowCheck::Kind::kViewOfOldRow));
-    return checks_all_ || !option.empty() ? add_check(RowCheck::Kind::kViewOption) : Status();
+    if (conflict_ && conflict_->do_update) TRY(add_view_check(RowCheck::Kind::kViewOfOldRow));
+    return checks_all_ || !option.empty() ? add_view_check(RowCheck::Kind::kViewOption) : Status();
+}
+
+void ViewChange::note_view_reads(std::set<std::int16_t> selected) {
+    if (reads_target_) {
+        for (const ObjectUse& use : view_->query->uses)
+            if (use.object == simple_.base->oid && use.column > 0) selected.insert(use.column);
+    }
+    context_.uses.access(simple_.base->oid).selected = std::move(selected);
+}
+
+Status ViewChange::add_view_check(RowCheck::Kind kind) {
+    ExprPtr condition = TRY(simple_.bind_where(change_.row, context_));
+    change_.checks.insert(change_.checks.begin(), {kind, view_->name, std::move(condition)});
+    return {};
 }
 
 Result<std::int16_t> ViewChange::written_column(std::int16_t number) const {
@@ -229,28 +234,27 @@ Status ViewChange::move_arbiters() {
     return {};
 }
 
-/// Returns the slot of the target's scan, which is always the leftmost leaf.
+/// Returns the slot of the target's scan, which is the leftmost leaf, for MERGE of the join's right side.
 LogicalPtr& ViewChange::place_of_scan() const {
     LogicalPtr* place = &change_.children.front();
+    if (change_.kind == LogicalKind::kMerge) place = &(*place)->children.at(1);
     while (place->get() != target_->scan) place = &(*place)->children.at(0);
     return *place;
 }
 
 Status ViewChange::move_scan() {
     Scope scope;
-    LogicalPtr rows = scan_table(context_, simple_.base, change_.alias, scope);
+    LogicalPtr rows = TRY(scan_base(scope));
     ScopeTable& base = scope.tables.front();
-    if (TRY(context_.policies.is_secured(*simple_.base)))
-        TRY(context_.policies.secure_scan(rows, base, true));
     if (simple_.query().where) {
         auto filter = std::make_unique<LogicalFilter>();
         filter->is_barrier = true;
-        split_conjunction(TRY(simple_.bind_where(base.scan->columns, context_)),
+        split_conjunction(TRY(simple_.bind_where(base.stored_columns(), context_)),
                           filter->conditions);
         filter->children.push_back(std::move(rows));
         rows = std::move(filter);
     }
-    TRY(replace_row(target_->scan->columns, base.scan->columns));
+    TRY(replace_row(target_->scan->columns, base.stored_columns()));
     place_of_scan() = std::move(rows);
     target_ = base;
     return {};

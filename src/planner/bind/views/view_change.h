@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Rewrites an INSERT, UPDATE or DELETE on a view. The statement is first bound as if the view were a table. This class
+/// Rewrites a data-modifying statement on a view. The statement is first bound as if the view were a table. This class
 /// then retargets it to the base relation, one view at a time, until it reaches a table or a view with INSTEAD OF
 /// triggers.
 class ViewChange {
@@ -26,7 +26,26 @@ class ViewChange {
     /// target is a table.
     Status rewrite();
 
+    /// Returns the TriggerDescriptor event of a MERGE action, or 0 for DO NOTHING.
+    static std::uint8_t event_of(MergeAction::Kind kind);
+    /// Fails with 0A000 if the relation has rules or INSTEAD OF triggers.
+    static Status check_mergeable(const RelationDescriptor& relation);
+    using MergeCompletion = std::function<Status(const ScopeTable& target, bool reads_target)>;
+    /// Replaces rewrite() for MERGE. Calls `complete` for the table, with the privileges that apply to it.
+    /// REQUIRES: for a view, the INSERT actions have values only for the columns that the statement names.
+    Status rewrite_merge(const MergeCompletion& complete);
+
   private:
+    // Defined in view_merge.cpp:
+    Status descend_merge(LogicalMerge& merge);
+    Status add_view_defaults(MergeAction& action);
+    Status move_action(MergeAction& action);
+    Result<LogicalPtr> scan_base(Scope& scope);
+
+    /// Sets the base columns that need SELECT: `selected`, and those that the view reads if the statement reads its
+    /// target.
+    void note_view_reads(std::set<std::int16_t> selected);
+    Status add_view_check(RowCheck::Kind kind);
     Status descend();
     Result<std::int16_t> written_column(std::int16_t number) const;
     Status move_assignments(std::vector<AssignmentTarget>& assignments);
@@ -41,13 +60,13 @@ class ViewChange {
 
     BindContext& context_;
     LogicalModify& change_;
-    const std::uint8_t event_;
+    std::uint8_t event_;  // for MERGE, that of the action being moved
     /// True if the statement reads the rows that it modifies. Other scans of the relation do not count.
     bool reads_target_;
     std::optional<ScopeTable> target_;
     std::optional<ast::OnConflict> conflict_;
     std::vector<ast::IndexElement> arbiters_;  // storage for conflict_->arbiter
-    RelationPtr view_;  // the view currently being rewritten
+    RelationPtr view_;                         // the view currently being rewritten
     SimpleView simple_;
     std::set<std::int16_t> defaulted_;
     bool checks_all_ = false;  // an outer view has CASCADED CHECK OPTION
