@@ -47,9 +47,11 @@ Answer without_trailing_zeros(Answer answer) {
     return answer;
 }
 
-/// What says nothing about the other server: there is no plan for it, or no proper error.
+/// What says nothing about the other server: there is no plan for it, or no proper error, or the result is an
+/// infinite interval, which PostgreSQL 15 lacks.
 bool is_no_answer(const Answer& answer) {
-    return answer.sqlstate == "0A000" || answer.sqlstate == "XX000";
+    return answer.sqlstate == "0A000" || answer.sqlstate == "XX000" ||
+           answer.message == "cannot subtract infinite timestamps";
 }
 
 /// PostgreSQL words this error differently if its planner meets the modifier first.

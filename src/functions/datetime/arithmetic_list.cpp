@@ -8,6 +8,7 @@
 #include "functions/vectorise.h"
 #include "types/datetime/datetime_text.h"
 #include "types/datetime/interval.h"
+#include "types/datetime/interval_infinity.h"
 
 namespace aerolith {
 namespace {
@@ -20,10 +21,11 @@ Error timestamp_range() {
 }
 
 Result<Interval> negated(const Interval& interval) {
+    if (const int sign = infinity_sign(interval)) return infinite_interval(-sign);
     if (interval.microseconds == INT64_MIN || interval.days == INT32_MIN ||
         interval.months == INT32_MIN)
         return Error(SqlState::kDatetimeFieldOverflow, "interval out of range");
-    return Interval{-interval.microseconds, -interval.days, -interval.months};
+    return finite_result({-interval.microseconds, -interval.days, -interval.months});
 }
 
 // date
@@ -107,8 +109,10 @@ Result<std::int64_t> interval_plus_timestamptz(EvalContext& context, Interval in
 }
 /// Returns the difference as 24-hour days plus the remaining time.
 Result<Interval> timestamp_difference(std::int64_t left, std::int64_t right) {
-    if (is_infinite_timestamp(left) || is_infinite_timestamp(right))
-        return Error(SqlState::kDatetimeFieldOverflow, "cannot subtract infinite timestamps");
+    if (is_infinite_timestamp(left) || is_infinite_timestamp(right)) {
+        if (left == right) return interval_out_of_range();
+        return infinite_interval(left > right ? 1 : -1);
+    }
     std::int64_t difference;
     if (__builtin_sub_overflow(left, right, &difference)) return interval_out_of_range();
     return Interval{difference % kMicrosPerDay,
@@ -116,26 +120,31 @@ Result<Interval> timestamp_difference(std::int64_t left, std::int64_t right) {
 }
 
 // time
-std::int64_t time_plus(std::int64_t time, Interval interval) {
+Result<std::int64_t> time_plus(std::int64_t time, Interval interval) {
+    if (infinity_sign(interval))
+        return Error(SqlState::kDatetimeFieldOverflow, "cannot add infinite interval to time");
     std::int64_t result = (time + interval.microseconds % kMicrosPerDay) % kMicrosPerDay;
     return result < 0 ? result + kMicrosPerDay : result;
 }
-std::int64_t time_minus(std::int64_t time, Interval interval) {
+Result<std::int64_t> time_minus(std::int64_t time, Interval interval) {
+    if (infinity_sign(interval))
+        return Error(SqlState::kDatetimeFieldOverflow,
+                     "cannot subtract infinite interval from time");
     return time_plus(time, {-(interval.microseconds % kMicrosPerDay), 0, 0});
 }
-std::int64_t interval_plus_time(Interval interval, std::int64_t time) {
+Result<std::int64_t> interval_plus_time(Interval interval, std::int64_t time) {
     return time_plus(time, interval);
 }
 /// The time zone offset is unchanged.
-Interval timetz_plus(Interval time, Interval interval) {
-    time.microseconds = time_plus(time.microseconds, interval);
+Result<Interval> timetz_plus(Interval time, Interval interval) {
+    time.microseconds = TRY(time_plus(time.microseconds, interval));
     return time;
 }
-Interval timetz_minus(Interval time, Interval interval) {
-    time.microseconds = time_minus(time.microseconds, interval);
+Result<Interval> timetz_minus(Interval time, Interval interval) {
+    time.microseconds = TRY(time_minus(time.microseconds, interval));
     return time;
 }
-Interval interval_plus_timetz(Interval interval, Interval time) {
+Result<Interval> interval_plus_timetz(Interval interval, Interval time) {
     return timetz_plus(time, interval);
 }
 Result<std::int64_t> date_and_timetz(std::int32_t date, Interval time) {
@@ -166,6 +175,11 @@ Result<Interval> interval_negate(Interval value) {
 }
 /// Fractional months carry into days (30 per month), and fractional days into the time field.
 Result<Interval> scale_interval(Interval value, auto scale) {
+    if (const int sign = infinity_sign(value)) {
+        const double scaled = scale(sign * HUGE_VAL);
+        if (std::isnan(scaled)) return interval_out_of_range();
+        return infinite_interval(scaled > 0 ? 1 : -1);
+    }
     double months = scale(value.months), days = scale(value.days);
     if (std::isnan(months) || std::abs(months) > 2147483647.0 || std::abs(days) > 2147483647.0)
         return interval_out_of_range();
@@ -197,6 +211,7 @@ std::int32_t days_of(std::int64_t hours_micros) {
     return static_cast<std::int32_t>(hours_micros / kMicrosPerDay);
 }
 Result<Interval> justify_hours(Interval value) {
+    if (infinity_sign(value)) return value;
     std::int32_t days = days_of(value.microseconds);
     Interval result{value.microseconds - days * kMicrosPerDay, value.days, value.months};
     if (__builtin_add_overflow(value.days, days, &result.days)) return interval_out_of_range();
@@ -207,6 +222,7 @@ Result<Interval> justify_hours(Interval value) {
     return result;
 }
 Result<Interval> justify_days(Interval value) {
+    if (infinity_sign(value)) return value;
     std::int32_t months = value.days / 30;
     Interval result{value.microseconds, value.days - months * 30, value.months};
     if (__builtin_add_overflow(value.months, months, &result.months))
@@ -219,6 +235,7 @@ Result<Interval> justify_days(Interval value) {
 }
 
 Result<Interval> justify_interval(Interval value) {
+    if (infinity_sign(value)) return value;
     // Months absorb days first where both have one sign, so that the days cannot overflow.
     std::int64_t days = value.days, months = value.months, micros = value.microseconds;
     if ((days > 0 && micros > 0) || (days < 0 && micros < 0)) {
@@ -253,6 +270,9 @@ Result<std::int64_t> date_bin(Interval stride, std::int64_t timestamp, std::int6
     if (is_infinite_timestamp(timestamp)) return timestamp;
     if (is_infinite_timestamp(origin))
         return Error(SqlState::kDatetimeFieldOverflow, "origin out of range");
+    if (infinity_sign(stride))
+        return Error(SqlState::kDatetimeFieldOverflow,
+                     "timestamps cannot be binned into infinite intervals");
     if (stride.months) {
         return Error(SqlState::kFeatureNotSupported,
                      "timestamps cannot be binned into intervals containing months or years");
@@ -324,8 +344,8 @@ bool finite_date(std::int32_t value) {
 bool finite_timestamp(std::int64_t value) {
     return !is_infinite_timestamp(value);
 }
-bool finite_interval(Interval) {
-    return true;
+bool finite_interval(Interval value) {
+    return infinity_sign(value) == 0;
 }
 
 constexpr FunctionSpec kDateTimeArithmetic[] = {
@@ -458,13 +478,14 @@ constexpr FunctionSpec kDateTimeArithmetic[] = {
     function(1389, "isfinite(timestamp with time zone) -> boolean", vectorise<finite_timestamp>,
              "Tests whether a timestamp is finite."),
     function(1390, "isfinite(interval) -> boolean", vectorise<finite_interval>,
-             "Tests whether an interval is finite, which is always true."),
+             "Tests whether an interval is finite."),
 };
 
 }  // namespace
 
 Result<std::int64_t> add_interval_in_zone(std::int64_t timestamp, Interval interval,
                                           const Zone& zone) {
+    if (infinity_sign(interval)) return timestamp_plus(timestamp, interval);
     if (is_infinite_timestamp(timestamp)) return timestamp;
     if (interval.months || interval.days) {
         auto local = add_interval(zone.to_local(timestamp), {0, interval.days, interval.months});
@@ -478,12 +499,14 @@ Result<std::int64_t> add_interval_in_zone(std::int64_t timestamp, Interval inter
 }
 
 Result<Interval> subtract_intervals(Interval left, Interval right) {
+    if (infinity_sign(left) || infinity_sign(right))
+        return infinite_sum(infinity_sign(left), -infinity_sign(right));
     Interval difference;
     if (__builtin_sub_overflow(left.months, right.months, &difference.months) ||
         __builtin_sub_overflow(left.days, right.days, &difference.days) ||
         __builtin_sub_overflow(left.microseconds, right.microseconds, &difference.microseconds))
         return interval_out_of_range();
-    return difference;
+    return finite_result(difference);
 }
 
 Result<Interval> multiply_interval(Interval value, double factor) {

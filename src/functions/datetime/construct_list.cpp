@@ -7,6 +7,7 @@
 #include "functions/typed_order.h"
 #include "types/datetime/datetime_text.h"
 #include "types/datetime/interval.h"
+#include "types/datetime/interval_infinity.h"
 
 namespace aerolith {
 namespace {
@@ -147,8 +148,8 @@ Result<std::int32_t> interval_offset(Interval interval) {
     if (interval.months || interval.days) {
         std::string text;
         print_interval(interval, IntervalStyle::kPostgres, text);
-        return error(SqlState::kInvalidParameterValue,
-                     "interval time zone \"{}\" must not include months or days", text);
+        return error(SqlState::kInvalidParameterValue, "interval time zone \"{}\" must {}", text,
+                     infinity_sign(interval) ? "be finite" : "not include months or days");
     }
     return static_cast<std::int32_t>(interval.microseconds / kMicrosPerSecond);
 }
@@ -227,7 +228,9 @@ std::optional<std::int64_t> timestamptz_to_time(EvalContext& context, std::int64
 Interval time_to_interval(std::int64_t time) {
     return {time, 0, 0};
 }
-std::int64_t interval_to_time(Interval interval) {
+Result<std::int64_t> interval_to_time(Interval interval) {
+    if (infinity_sign(interval))
+        return Error(SqlState::kDatetimeFieldOverflow, "cannot convert infinite interval to time");
     std::int64_t micros = interval.microseconds % kMicrosPerDay;
     return micros < 0 ? micros + kMicrosPerDay : micros;
 }

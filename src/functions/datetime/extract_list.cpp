@@ -6,6 +6,7 @@
 #include "functions/vectorise.h"
 #include "types/datetime/datetime_text.h"
 #include "types/datetime/interval.h"
+#include "types/datetime/interval_infinity.h"
 #include "types/numeric/numeric_math.h"
 
 namespace aerolith {
@@ -114,6 +115,8 @@ MaybeField interval_field_of(DateField field, const Interval& interval) {
     switch (field) {
         case kDay:
             return whole(interval.days);
+        case kWeek:
+            return whole(interval.days / 7);
         case kMonth:
             return whole(interval.months % 12);
         case kQuarter:
@@ -228,6 +231,9 @@ Result<Extracted> extract_interval(EvalContext&, std::string_view unit, Interval
     if (!field) return bad_date_field(unit, false, "interval");
     MaybeField result = interval_field_of(*field, value);
     if (!result) return bad_date_field(unit, true, "interval");
+    if (const int sign = infinity_sign(value))
+        return *field == kHour || *field == kDay ? Extracted{std::nullopt, sign}
+                                                 : of_infinite(*field, sign < 0);
     return Extracted{result};
 }
 
@@ -370,6 +376,7 @@ Result<std::int64_t> truncate_at_zone(std::string_view unit, std::int64_t value,
 Result<Interval> truncate_interval(std::string_view unit, Interval value) {
     auto field = find_date_field(unit);
     if (!field) return bad_date_field(unit, false, "interval");
+    if (infinity_sign(value) && *field <= kMillennium && *field != kWeek) return value;
     std::int32_t years = value.months / 12;
     auto cut = [&](std::int64_t size) {
         return Interval{value.microseconds / size * size, value.days, value.months};

@@ -1,5 +1,6 @@
 #include "functions/datetime/fields.h"
 
+#include "types/datetime/interval_infinity.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
@@ -105,6 +106,11 @@ IsoWeek iso_week(std::int64_t days) {
 }
 
 std::optional<std::int64_t> add_interval(std::int64_t timestamp, const Interval& interval) {
+    if (const int sign = infinity_sign(interval)) {
+        const std::int64_t end = sign > 0 ? kTimestampInfinity : kTimestampMinusInfinity;
+        if (is_infinite_timestamp(timestamp) && timestamp != end) return std::nullopt;
+        return end;
+    }
     if (is_infinite_timestamp(timestamp)) return timestamp;
     if (interval.months || interval.days) {
         TimestampFields fields = split_timestamp(timestamp);

@@ -7,6 +7,7 @@
 #include "functions/format/template_cache.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "types/datetime/interval_infinity.h"
 #include "types/datetime/zone.h"
 
 namespace aerolith {
@@ -312,6 +313,7 @@ Result<bool> timestamptz_to_char(EvalContext& context, std::int64_t value, std::
 }
 
 Result<bool> interval_to_char(const Interval& value, std::string_view format, std::string& out) {
+    if (infinity_sign(value)) return false;
     Moment moment;
     moment.is_interval = true;
     moment.year = value.months / 12;

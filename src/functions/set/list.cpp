@@ -7,6 +7,7 @@
 #include "functions/text/text_functions.h"
 #include "types/array/array.h"
 #include "types/datetime/datetime_text.h"
+#include "types/datetime/interval_infinity.h"
 #include "types/numeric/numeric_math.h"
 #include "types/range/multirange.h"
 #include "types/text/utf8.h"
@@ -105,6 +106,8 @@ class TimestampSeries final : public SetSource {
             static_cast<__int128>(step.months * std::int64_t{30} + step.days) * kMicrosPerDay +
             step.microseconds;
         if (span == 0) return zero_step();
+        if (infinity_sign(step))
+            return Error(SqlState::kInvalidParameterValue, "step size cannot be infinite");
         Zone zone = with_zone ? session_zone(context.format()) : Zone();
         if (arguments.size() > 3) zone = TRY(named_zone(arguments[3].as<std::string_view>()));
         return std::unique_ptr<SetSource>(new TimestampSeries(arguments[0].as<std::int64_t>(),

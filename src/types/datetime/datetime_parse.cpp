@@ -47,8 +47,8 @@ Status DateTimeReader::read_field(const DateTimeField& field) {
             if (label_) return labelled(field.text);
             return time_only_ ? time_number(field.text) : number(field.text);
         case FieldKind::kSpecial:
-            if (field.sign == '-' && !time_only_ && same_datetime_word("infinity", field.text))
-                return everything(minus_infinity_);
+            if (!time_only_ && same_datetime_word("infinity", field.text))
+                return everything(field.sign == '-' ? minus_infinity_ : infinity_);
             return syntax_error();
         case FieldKind::kWord:
             return read_word(field.text);

@@ -1,10 +1,12 @@
 #include "types/datetime/interval.h"
+#include "types/datetime/interval_infinity.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
 
 Interval fit_interval(Interval interval, std::int32_t typmod) {
     using namespace interval_field;
+    if (infinity_sign(interval)) return interval;
     int range = interval_range(typmod);
     if (range != kAll) {
         auto cut = [&](std::int64_t unit) {

@@ -5,6 +5,7 @@
 
 #include "types/datetime/datetime_fields.h"
 #include "types/datetime/interval.h"
+#include "types/datetime/interval_infinity.h"
 #include "types/datetime/interval_sum.h"
 #include "types/type_parts.h"
 
@@ -426,8 +427,17 @@ class IsoIntervalReader {
 
 }  // namespace
 
+/// Returns 1 or -1 if the text is the word "infinity" with an optional sign, and 0 otherwise.
+static int infinity_word_sign(std::string_view text) {
+    text = trim_spaces(text);
+    const int sign = text.starts_with('-') ? -1 : 1;
+    if (text.starts_with('-') || text.starts_with('+')) text = trim_spaces(text.substr(1));
+    return equals_ignoring_case(text, "infinity") ? sign : 0;
+}
+
 Result<Interval> parse_interval(std::string_view text, std::int32_t typmod,
                                 const FormatSettings& settings) {
+    if (const int sign = infinity_word_sign(text)) return infinite_interval(sign);
     std::optional<Interval> interval =
         TRY(IntervalReader(text, typmod, settings.interval_style).read());
     if (!interval) interval = TRY(IsoIntervalReader(text).read());
@@ -435,12 +445,14 @@ Result<Interval> parse_interval(std::string_view text, std::int32_t typmod,
 }
 
 Result<Interval> add_intervals(const Interval& left, const Interval& right) {
+    if (infinity_sign(left) || infinity_sign(right))
+        return infinite_sum(infinity_sign(left), infinity_sign(right));
     Interval sum;
     if (__builtin_add_overflow(left.months, right.months, &sum.months) ||
         __builtin_add_overflow(left.days, right.days, &sum.days) ||
         __builtin_add_overflow(left.microseconds, right.microseconds, &sum.microseconds))
         return interval_out_of_range();
-    return sum;
+    return finite_result(sum);
 }
 
 }  // namespace aerolith

@@ -1,4 +1,5 @@
 #include "types/datetime/interval.h"
+#include "types/datetime/interval_infinity.h"
 
 namespace aerolith {
 namespace {
@@ -141,6 +142,10 @@ void print_sql(const IntervalFields& fields, std::string& out) {
 }  // namespace
 
 void print_interval(const Interval& interval, IntervalStyle style, std::string& out) {
+    if (const int sign = infinity_sign(interval)) {
+        out += sign > 0 ? "infinity" : "-infinity";
+        return;
+    }
     IntervalFields fields(interval);
     switch (style) {
         case IntervalStyle::kPostgres:
