@@ -33,7 +33,7 @@ std::span<const BuiltInExtension> built_in_extensions();
 
 namespace fts {
 struct Template;
-extern const Template kUnaccentTemplate;
+extern const Template kIntegerTemplate, kUnaccentTemplate;
 }  // namespace fts
 
 }  // namespace aerolith

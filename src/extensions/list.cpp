@@ -34,7 +34,8 @@ std::vector<const NativeFunction*> extension_functions() {
 }
 
 std::span<const fts::Template* const> extension_templates() {
-    static constexpr const fts::Template* kAll[] = {&fts::kUnaccentTemplate};
+    static constexpr const fts::Template* kAll[] = {&fts::kIntegerTemplate,
+                                                    &fts::kUnaccentTemplate};
     return kAll;
 }
 

@@ -33,7 +33,22 @@ Status is_sampled(EvalContext&, std::span<const Vector> arguments, std::size_t c
     return {};
 }
 
+/// Validates the argument of SYSTEM_ROWS.
+Status sample_size(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                   Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        if (arguments[0].is_null(row))
+            return Error(SqlState::kInvalidTablesampleArgument,
+                         "TABLESAMPLE parameter cannot be null");
+        if (arguments[0].at(row).as<std::int64_t>() < 0)
+            return Error(SqlState::kInvalidTablesampleArgument, "sample size must not be negative");
+        out.set(row, arguments[0].at(row));
+    }
+    return {};
+}
+
 constexpr FunctionSpec kSampleFunctions[] = {
+    on_null(internal(15863, "aerolith_sample_size(bigint) -> bigint", sample_size)),
     on_null(internal(15940, "aerolith_is_sampled(real, double precision) -> boolean", is_sampled)),
     on_null(
         internal(15941, "aerolith_is_sampled(real, double precision, tid) -> boolean", is_sampled)),

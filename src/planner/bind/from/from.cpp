@@ -8,6 +8,7 @@
 #include "planner/bind/from/function_ref.h"
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
+#include "planner/bind/from/sample_rows.h"
 #include "planner/bind/json/json_binder.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
@@ -49,7 +50,12 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
                      "TABLESAMPLE clause can only be applied to tables and materialized views")
             .at(ref.location);
     const std::string_view method = sample.method.base();
-    if (method != "system" && method != "bernoulli")
+    const bool counts_rows = method == "system_rows" && has_system_rows(context);
+    if (counts_rows && sample.repeatable)
+        return Error(SqlState::kFeatureNotSupported,
+                     "tablesample method system_rows does not support REPEATABLE")
+            .at(sample.method.location);
+    if (method != "system" && method != "bernoulli" && !counts_rows)
         return error(SqlState::kUndefinedObject, "tablesample method {} does not exist", method)
             .at(sample.method.location);
     if (sample.arguments.size() != 1)
@@ -58,8 +64,9 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
                      sample.arguments.size())
             .at(sample.method.location);
     std::vector<ExprPtr> arguments;
-    for (const auto& [syntax, type] : {std::pair(sample.arguments[0], type_oid::kFloat4),
-                                       std::pair(sample.repeatable, type_oid::kFloat8)}) {
+    for (const auto& [syntax, type] :
+         {std::pair(sample.arguments[0], counts_rows ? type_oid::kInt8 : type_oid::kFloat4),
+          std::pair(sample.repeatable, type_oid::kFloat8)}) {
         if (!syntax) continue;
         ExprPtr value =
             TRY(bind_expr(context, *syntax, Scope(scope.parent), ExprPlace::kFunctionInFrom));
@@ -69,6 +76,8 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
             record->tables[&ref].values.push_back(arguments.back()->clone());
     }
     if (context.recorder.is_on()) return scan;
+    if (counts_rows)
+        return sample_rows(context, std::move(scan), std::move(arguments[0]), sample.location);
     arguments.push_back(
         TRY(sample.repeatable
                 ? bind_system_column(context, table, system_column(kCtidColumn), sample.location)
