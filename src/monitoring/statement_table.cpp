@@ -22,7 +22,7 @@ void StatementTable::make_room(Entries& entries, std::size_t capacity) {
 
 void StatementTable::add(Oid role, Oid database, const StatementShape& shape, std::string_view text,
                          Run run) {
-    const StatementRecord::Key key{role, database, shape.fingerprint};
+    const StatementRecord::Key key{role, database, shape.fingerprint, run.is_nested};
     Stripe& stripe = stripes_[(KeyHash()(key) * 0x9e3779b97f4a7c15 >> 32) % kStripes];
     const std::lock_guard lock(stripe.mutex);
     auto found = stripe.entries.find(key);

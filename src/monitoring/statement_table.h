@@ -18,13 +18,14 @@ struct StatementRecord {
     struct Key {
         Oid role = kInvalidOid, database = kInvalidOid;
         std::uint64_t fingerprint = 0;
+        bool is_nested = false;  ///< the statement ran inside a function; ignored by matches()
 
         bool operator==(const Key&) const = default;
         /// Returns whether this key matches `pattern`, in which a field of 0 is a wildcard.
         bool matches(const Key& pattern) const;
         template <class Archive>
         void fields(Archive& archive) {
-            archive(role, database, fingerprint);
+            archive(role, database, fingerprint, is_nested);
         }
     };
 
@@ -49,6 +50,7 @@ class StatementTable {
   public:
     struct Run {
         std::int64_t nanos = 0, rows = 0;
+        bool is_nested = false;
     };
 
     void set_capacity(std::size_t statements) { stripe_capacity_ = statements / kStripes; }

@@ -7,7 +7,7 @@ namespace aerolith {
 
 BuiltInExtension pg_stat_statements_extension() {
     constexpr std::string_view kAllNodes = R"(
-SELECT userid, dbid, true AS toplevel, min(queryid) AS queryid, CASE WHEN {} THEN min(query) END AS query,
+SELECT userid, dbid, toplevel, min(queryid) AS queryid, CASE WHEN {} THEN min(query) END AS query,
 0::bigint AS plans, 0::float8 AS total_plan_time, 0::float8 AS min_plan_time,
 0::float8 AS max_plan_time, 0::float8 AS mean_plan_time, 0::float8 AS stddev_plan_time,
 sum(calls)::bigint AS calls, sum(total_time) AS total_exec_time, min(min_time) AS min_exec_time,
@@ -24,7 +24,7 @@ END AS stddev_exec_time, sum(rows)::bigint AS rows,
 0::float8 AS jit_generation_time, 0::bigint AS jit_inlining_count, 0::float8 AS jit_inlining_time,
 0::bigint AS jit_optimization_count, 0::float8 AS jit_optimization_time,
 0::bigint AS jit_emission_count, 0::float8 AS jit_emission_time
-FROM aerolith.statements GROUP BY userid, dbid, statement)";
+FROM aerolith.statements GROUP BY userid, dbid, statement, toplevel)";
     BuiltInExtension extension{"pg_stat_statements", "1.10", extension_comment::pg_stat_statements};
     extension.trusted = false;
     extension.functions = {

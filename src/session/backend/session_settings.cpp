@@ -107,7 +107,10 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";
     if (spec.name == "client_encoding") hot_.client_encoding = find_encoding(value);
     if (spec.name == "track_counts") hot_.counts_tables = value == "on";
-    if (spec.name == "pg_stat_statements.track") hot_.counts_statements = value != "none";
+    if (spec.name == "pg_stat_statements.track") {
+        hot_.counts_statements = value != "none";
+        hot_.counts_nested_statements = value == "all";
+    }
     if (spec.name == "log_statement") hot_.logs_statements = value != "none";
     if (spec.name == "log_duration") hot_.logs_durations = value == "on";
     if (spec.name == "log_min_duration_statement") hot_.logged_statement_ms = std::stoll(value);

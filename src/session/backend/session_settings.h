@@ -30,7 +30,7 @@ struct HotSettings {
     bool row_security = true;
     bool caches_queries = true;
     bool strings_have_escapes = false;
-    bool counts_tables = true, counts_statements = true;
+    bool counts_tables = true, counts_statements = true, counts_nested_statements = false;
     // Whether log_statement is other than `none`, and whether log_duration is on.
     bool logs_statements = false, logs_durations = false;
     std::int64_t logged_statement_ms = -1, logged_plan_ms = -1;

@@ -28,6 +28,29 @@ class CountingTarget final : public PushTarget {
     PushTarget& target_;
 };
 
+/// Times a statement inside a function, if pg_stat_statements.track is all.
+class NestedStatement {
+  public:
+    NestedStatement(const Prepared& statement, Backend& backend)
+        : statement_(statement), backend_(backend) {
+        if (backend.settings().hot().counts_nested_statements)
+            begin_ = system_clock().monotonic_nanos();
+    }
+
+    /// Records that the statement has succeeded. The statements of a BEGIN ATOMIC body have no text.
+    void record(std::uint64_t rows) const {
+        if (!begin_ || !statement_.raw || statement_.text.empty()) return;
+        backend_.statistics().end_statement(
+            *statement_.raw, statement_.text,
+            {system_clock().monotonic_nanos() - *begin_, static_cast<std::int64_t>(rows), true});
+    }
+
+  private:
+    const Prepared& statement_;
+    Backend& backend_;
+    std::optional<std::int64_t> begin_;
+};
+
 }  // namespace
 
 Result<PreparedPtr> make_embedded(const RawStatement& raw, std::string_view sql,
@@ -57,6 +80,7 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
     ASSERT(statement.is_query);
     // The variables of an enclosing utility statement are not visible to the functions that it calls.
     const ScopedValue names(backend.frame().embedding, Embedding{});
+    const NestedStatement counter(statement, backend);
     const PreparedPtr narrow = plan_for_values(statement, variables, backend);
     Prepared& prepared = narrow ? *narrow : statement;
     StatementRun run = TRY(StatementRun::begin(prepared, backend));
@@ -74,8 +98,11 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
     if (rows) context->statement.ctes = *rows;
     CountingTarget counted(target);
     TRY(run.run(counted));
-    return prepared.kind == ast::StatementKind::kSelect ? counted.rows
-                                                        : context->statement.rows_affected;
+    const std::uint64_t count = prepared.kind == ast::StatementKind::kSelect
+                                    ? counted.rows
+                                    : context->statement.rows_affected;
+    counter.record(count);
+    return count;
 }
 
 Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Client& client,
@@ -99,7 +126,10 @@ Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Cli
         backend.frame(), StatementFrame{.is_multi_statement = !runs_on || outer.is_multi_statement,
                                         .is_sole_statement = runs_on && outer.is_sole_statement,
                                         .embedding = reads_variables ? from : Embedding{}});
-    return run_utility(*prepared.raw, prepared.text, client, backend);
+    const NestedStatement counter(prepared, backend);
+    std::string tag = TRY(run_utility(*prepared.raw, prepared.text, client, backend));
+    counter.record(0);
+    return tag;
 }
 
 Status end_transaction_of_procedure(bool commit, bool chain, Backend& backend) {

@@ -15,13 +15,14 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
     for (const auto& [node, records] :
          context.backend.parts().cluster_sessions.all_statements(context.session.cancel_token())) {
         for (const StatementRecord& record : records) {
-            const auto& [role, database, fingerprint] = record.key;
+            const auto& [role, database, fingerprint, is_nested] = record.key;
             row.set("node", node).set("userid", role).set("dbid", database);
             row.set("statement", numbers.emplace(fingerprint, numbers.size() + 1).first->second);
             if (rights.sees(role))
                 row.set("queryid", fingerprint).set("query", record.text);
             else
                 row.set("query", StatisticsPrivileges::kHidden);
+            row.set("toplevel", !is_nested);
             row.set("calls", record.calls).set("rows", record.rows);
             row.set("total_time", millis(record.total_nanos));
             row.set("min_time", millis(record.min_nanos)).set("max_time", millis(record.max_nanos));
