@@ -20,7 +20,7 @@ alterRelationAction
     | K_VALIDATE K_CONSTRAINT word
     | K_SET K_TABLESPACE word K_NOWAIT?
     | K_SET (K_LOGGED | K_UNLOGGED)
-    | K_SET K_ACCESS K_METHOD colId
+    | K_SET K_ACCESS K_METHOD (colId | K_DEFAULT)
     | K_SET K_WITHOUT (K_CLUSTER | K_OIDS)
     | (K_SET | K_RESET) optionList
     | K_CLUSTER K_ON word

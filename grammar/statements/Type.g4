@@ -22,9 +22,11 @@ attributeAction
     | K_DROP K_ATTRIBUTE ifExists? colId dropBehavior?
     | K_ALTER K_ATTRIBUTE colId (K_SET K_DATA)? K_TYPE typeName (K_COLLATE name)? dropBehavior?
     ;
+// ADD NOT NULL has no column name, unlike a table constraint, so the tokens after it decide.
 alterDomain
     : K_DOMAIN name
-      ( K_SET K_DEFAULT expr | K_DROP K_DEFAULT | (K_SET | K_DROP) K_NOT K_NULL | K_ADD tableConstraint
+      ( K_SET K_DEFAULT expr | K_DROP K_DEFAULT | (K_SET | K_DROP) K_NOT K_NULL
+      | K_ADD (tableConstraint | (K_CONSTRAINT word)? K_NOT K_NULL)
       | K_DROP K_CONSTRAINT ifExists? word dropBehavior? | K_VALIDATE K_CONSTRAINT word
       | K_RENAME (K_TO word | K_CONSTRAINT word K_TO word) | K_OWNER K_TO roleSpec | K_SET K_SCHEMA word )
     ;

@@ -68,6 +68,19 @@ Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor
     return {};
 }
 
+/// Returns whether two rows that conflict are always in the same partition.
+bool excludes_within_partitions(const ConstraintDescriptor& constraint,
+                                const RelationDescriptor& table) {
+    const std::vector<IndexColumn>& columns = table.find_index(constraint.index)->columns;
+    return std::ranges::all_of(table.partition_key->columns, [&](const IndexColumn& key) {
+        for (std::size_t i = 0; i < columns.size() && key.number != 0; ++i)
+            if (columns[i].number == key.number && columns[i].collation == key.collation &&
+                (constraint.operators.empty() || constraint.operators[i] == "="))
+                return true;
+        return false;
+    });
+}
+
 Status take_index(const IndexDescriptor& index, const RelationPtr& parent,
                   RelationDescriptor& partition, StatementContext& context) {
     if (!index.valid || partition_of_index(partition, index.oid)) return {};
@@ -175,9 +188,10 @@ Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& synt
 Status check_partitioned(const RelationDescriptor& table) {
     if (!table.partition_key) return {};
     for (const ConstraintDescriptor& constraint : table.constraints) {
-        if (constraint.kind == 'x')
+        if (constraint.kind == 'x' && !excludes_within_partitions(constraint, table))
             return Error(SqlState::kFeatureNotSupported,
-                         "exclusion constraints are not supported on partitioned tables");
+                         "exclusion constraints are not supported on partitioned tables")
+                .hint("Include every column of the partition key, with the operator =.");
         if (constraint.has_period && constraint.kind != 'f' &&
             std::ranges::count(table.partition_key->columns, constraint.columns.back(),
                                &IndexColumn::number) > 0)

@@ -207,7 +207,7 @@ void set_action(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
     } else if (c.accept(sql::K_ACCESS)) {
         command.kind = Kind::kSetAccessMethod;
         c.skip();
-        command.name = ident(b, c);
+        if (!c.accept(sql::K_DEFAULT)) command.name = ident(b, c);
     } else {
         c.skip();
         command.kind = c.is(sql::K_CLUSTER) ? Kind::kSetWithoutCluster : Kind::kSetWithoutOids;

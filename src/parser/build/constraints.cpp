@@ -244,10 +244,18 @@ void check_table_attributes(const ast::Constraint& constraint) {
         reject("DEFERRABLE");
     if (constraint.enforced && !may_be_unenforced(constraint))
         reject(*constraint.enforced ? "ENFORCED" : "NOT ENFORCED");
-    if (constraint.kind == kNotNull && (constraint.not_valid || constraint.no_inherit))
-        refuse(
-            not_supported("NOT VALID or NO INHERIT on a NOT NULL constraint", constraint.location)
-                .hint("Use CHECK (column IS NOT NULL) instead."));
+}
+
+// The catalog of PostgreSQL 15 cannot describe a NOT NULL constraint that is NOT VALID or NO INHERIT, but it can
+// describe the equivalent CHECK constraint. IS NOT NULL would also reject a composite value with a NULL field.
+void convert_to_check(BuildContext& b, ast::Constraint& constraint) {
+    const int location = constraint.location;
+    auto* column = b.make<ast::ColumnRef>(location);
+    column->parts = b.one(constraint.columns[0].name);
+    constraint.kind = ast::ConstraintKind::kCheck;
+    constraint.columns = {};
+    constraint.expr = make_operator(b, ast::OperatorKind::kDistinct, plain_name(b, "=", location),
+                                    column, b.make<ast::Constant>(location), location);
 }
 
 void constraint_attribute(Cursor c, ast::Constraint& constraint) {
@@ -315,6 +323,9 @@ ast::Constraint table_constraint(BuildContext& b, Cursor c) {
     table_constraint_body(b, c, constraint);
     constraint_attributes(b, c, constraint);
     check_table_attributes(constraint);
+    if (constraint.kind == ast::ConstraintKind::kNotNull &&
+        (constraint.not_valid || constraint.no_inherit))
+        convert_to_check(b, constraint);
     return constraint;
 }
 

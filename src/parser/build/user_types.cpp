@@ -96,7 +96,11 @@ ast::AlterTypeAction domain_action(BuildContext& b, Cursor& c) {
         return action;
     }
     if (c.accept(sql::K_NOT)) {
-        action.kind = word == sql::K_SET ? Kind::kSetNotNull : Kind::kDropNotNull;
+        action.kind = word == sql::K_DROP ? Kind::kDropNotNull : Kind::kSetNotNull;
+        return action;
+    }
+    if (word == sql::K_ADD && !c.is_rule(sql::RuleTableConstraint)) {
+        action.kind = Kind::kSetNotNull;
         return action;
     }
     if (word == sql::K_ADD) {
