@@ -247,7 +247,7 @@ Result<Type> Compiler::type(const Sql& text) {
     }
     std::string suffix = text.text.substr(percent + 1);
     for (char& c : suffix) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-    const bool is_array = suffix.ends_with("[]");
+    const bool is_array = suffix.ends_with(']') || suffix.ends_with("array");
     suffix = suffix.substr(0, suffix.find_first_of(" \t\n["));
     std::string_view before = std::string_view(text.text).substr(0, percent);
     while (before.ends_with(' ')) before.remove_suffix(1);
@@ -257,7 +257,12 @@ Result<Type> Compiler::type(const Sql& text) {
         if (parameter) return program_.variables[*parameter].type;
     }
     const auto name = TRY(parse(before));
-    if (suffix == "rowtype") return binder.bind_type_name(*name);
+    const auto with_brackets = [&](Type type) {
+        return is_array && !type_info(type.oid).is_array()
+                   ? Type{type_info(type.oid).array, type.typmod}
+                   : type;
+    };
+    if (suffix == "rowtype") return with_brackets(TRY(binder.bind_type_name(*name)));
     std::vector<std::string> parts(name->name.parts.begin(), name->name.parts.end());
     Type found;
     if (const std::uint32_t* variable = find(parts)) {
@@ -278,7 +283,7 @@ Result<Type> Compiler::type(const Sql& text) {
                          owner->name);
         found = column->type;
     }
-    return is_array ? Type{type_info(found.oid).array, found.typmod} : found;
+    return with_brackets(found);
 }
 
 }  // namespace aerolith::plpgsql

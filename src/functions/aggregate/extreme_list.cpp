@@ -273,6 +273,8 @@ constexpr AggregateSpec kExtremes[] = {
     aggregate(3526, "max(anyenum) -> anyenum", kMax, kMaxSummary),
     aggregate(15848, "min(bytea) -> bytea", kMin, kMinSummary),
     aggregate(15849, "max(bytea) -> bytea", kMax, kMaxSummary),
+    aggregate(15861, "min(record) -> record", kMin, kMinSummary),
+    aggregate(15862, "max(record) -> record", kMax, kMaxSummary),
     aggregate(15850, "any_value(anyelement) -> anyelement", Extreme<true, true>::kCode,
               "An arbitrary one of the non-null input values."),
     aggregate(2236, "bit_and(smallint) -> smallint", kFold<std::int16_t, Fold::kAnd>,

@@ -4,6 +4,7 @@
 
 #include "functions/format/format.h"
 #include "types/datetime/calendar.h"
+#include "types/datetime/zone.h"
 #include "types/text/utf8.h"
 #include "types/type_parts.h"
 
@@ -222,6 +223,36 @@ class TemplateReader {
         return {};
     }
 
+    Status zone_offset(const TemplatePart& part, std::size_t i) {
+        TRY(zone_sign());
+        TRY(whole(part, i, moment_.zone_hours, 2));
+        if (!rest_.starts_with(':')) return {};
+        rest_.remove_prefix(1);
+        return whole(part, i, moment_.zone_minutes, 2);
+    }
+
+    /// Reads the longest abbreviation at the start of the remaining text.
+    Status zone_abbreviation(const TemplatePart& part) {
+        constexpr std::size_t kMaxLength = 10;
+        std::string word(rest_.substr(0, kMaxLength));
+        for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
+        for (; !word.empty(); word.pop_back()) {
+            if (abbreviated_zone(word))
+                return not_supported("a time zone abbreviation whose offset has changed, with TZ");
+            const std::optional<std::int32_t> seconds = abbreviation_offset(word);
+            if (!seconds) continue;
+            rest_.remove_prefix(word.size());
+            moment_.has_zone = true;
+            moment_.zone_negative = *seconds < 0;
+            moment_.zone_hours = std::abs(*seconds) / 3600;
+            moment_.zone_minutes = std::abs(*seconds) / 60 % 60;
+            return {};
+        }
+        return error(SqlState::kInvalidDatetimeFormat, "invalid value \"{}\" for \"{}\"", rest_,
+                     part.name)
+            .detail("Time zone abbreviation is not recognized.");
+    }
+
     Status name(const TemplatePart& part, std::span<const std::string_view> names,
                 std::size_t length, std::int64_t& field) {
         return agree(part, field, static_cast<std::int64_t>(TRY(word(part, names, length))) + 1);
@@ -271,10 +302,12 @@ class TemplateReader {
             case kZoneMinutes:
                 moment_.has_zone = true;
                 return whole(part, i, moment_.zone_minutes, 2);
-            case kOffset:
             case kZone:
-                return error(SqlState::kFeatureNotSupported,
-                             "formatting field \"{}\" is only supported in to_char", part.name);
+                if (!rest_.empty() && std::isalpha(static_cast<unsigned char>(rest_[0])))
+                    return zone_abbreviation(part);
+                [[fallthrough]];
+            case kOffset:
+                return zone_offset(part, i);
             case kMonthName:
                 return name(part, month_names(), 0, moment_.month);
             case kMonthShort:
