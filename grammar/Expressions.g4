@@ -38,7 +38,7 @@ primary
       | (PARAM | parenthesis) indirection*
       | builtinType indirection* STRING?
       | K_INTERVAL (STRING intervalFields? | LP INTEGER RP STRING)? indirection*
-      | (kwXml | sqlFunction) indirection*
+      | sqlFunction indirection*
       | K_CASE expr? caseWhen+ (K_ELSE expr)? K_END
       | K_EXISTS (LP query RP)?
       | K_ROW (LP exprList? RP)? indirection*
@@ -76,11 +76,7 @@ sqlFunction
     | K_CURRENT_DATE | K_CURRENT_ROLE | K_CURRENT_USER | K_USER | K_SESSION_USER | K_CURRENT_CATALOG
     | K_CURRENT_SCHEMA (LP RP)?
     | jsonFunction
-    ;
-
-kwXml
-    : (K_XMLATTRIBUTES | K_XMLCONCAT | K_XMLELEMENT | K_XMLEXISTS | K_XMLFOREST | K_XMLNAMESPACES | K_XMLPARSE
-      | K_XMLPI | K_XMLROOT | K_XMLSERIALIZE | K_XMLTABLE) (LP anyTokens RP)?
+    | xmlFunction
     ;
 
 sortClause : K_ORDER K_BY sortItem (COMMA sortItem)* ;

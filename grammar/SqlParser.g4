@@ -4,7 +4,7 @@ parser grammar SqlParser;
 
 options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
-import Keywords, Names, Types, Expressions, SqlJson, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
+import Keywords, Names, Types, Expressions, SqlJson, SqlXml, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
        Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Job, Collation, Statistics, Unsupported;
 

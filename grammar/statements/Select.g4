@@ -66,13 +66,13 @@ tablePrimary
       (STAR | callArguments (WITH_LA K_ORDINALITY)?)? tableAlias? tableSample?
     | kwTypeFunction callArguments (WITH_LA K_ORDINALITY)? tableAlias?
     | K_ONLY (name | LP name RP) tableAlias? tableSample?
-    | (sqlFunction | kwXml) (WITH_LA K_ORDINALITY)? tableAlias?
+    | sqlFunction (WITH_LA K_ORDINALITY)? tableAlias?
     | K_LATERAL (LP query RP | functionTable) tableAlias?
     | rowsFrom (WITH_LA K_ORDINALITY)? tableAlias?
     | LP (nestedQuery | tableRef queryTail?) RP tableAlias?
     ;
 functionTable
-    : ((IDENT | kwUnreserved | kwUnreservedAs | kwColumnType | kwTypeFunction) (DOT colLabel)* callArguments | sqlFunction | kwXml
+    : ((IDENT | kwUnreserved | kwUnreservedAs | kwColumnType | kwTypeFunction) (DOT colLabel)* callArguments | sqlFunction
       | rowsFrom)
       (WITH_LA K_ORDINALITY)?
     ;

@@ -6,6 +6,7 @@
 #include "parser/ast/merge.h"
 #include "parser/ast/notify.h"
 #include "parser/ast/select.h"
+#include "parser/ast/xml.h"
 
 // The fields of each syntax node that tree_codec.cpp stores, in their stored order.
 namespace aerolith::tree_fields {
@@ -57,6 +58,11 @@ FIELDS(JsonBehavior, n.kind, n.value)
 FIELDS(JsonQuery, n.function, n.document, n.path, n.passing, n.returning, n.wrapper, n.quotes,
        n.on_empty, n.on_error, n.column)
 FIELDS(JsonTablePath, n.path, n.name, n.columns, n.nested)
+
+FIELDS(XmlExpr, n.form, n.name, n.items, n.arguments, n.is_document, n.preserves_whitespace,
+       n.indents, n.standalone, n.type)
+FIELDS(XmlTableColumn, n.name, n.type, n.path, n.default_value, n.not_null)
+FIELDS(XmlTable, n.alias, n.namespaces, n.row_path, n.document, n.columns, n.lateral)
 
 FIELDS(Alias, n.name, n.columns)
 FIELDS(TableSample, n.method, n.arguments, n.repeatable)
@@ -111,12 +117,12 @@ struct Derived<ast::Expr> {
                    ast::MinMaxExpr, ast::FunctionCall, ast::SqlValueFunction, ast::SubLink,
                    ast::RowExpr, ast::ArrayExpr, ast::Indirection, ast::CollateExpr,
                    ast::GroupingExpr, ast::SetToDefault, ast::MultiAssign, ast::CurrentOf,
-                   ast::JsonQuery, ast::JsonCall>;
+                   ast::JsonQuery, ast::JsonCall, ast::XmlExpr>;
 };
 template <>
 struct Derived<ast::TableRef> {
     using Types = std::tuple<ast::RelationRef, ast::SubqueryRef, ast::FunctionRef, ast::JoinRef,
-                             ast::JsonTable>;
+                             ast::JsonTable, ast::XmlTable>;
 };
 template <>
 struct Derived<ast::Statement> {

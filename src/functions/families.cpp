@@ -54,6 +54,9 @@ Families all_families() {
         mac_functions(),
         money_functions(),
         xml_functions(),
+        xml_constructor_functions(),
+        xml_mapping_functions(),
+        xpath_functions(),
         bit_string_functions(),
         point_functions(),
         box_functions(),
@@ -86,15 +89,25 @@ Families all_families() {
     };
 
     families.aggregates = {
-        sum_aggregates(),        json_aggregates(),        array_aggregates(),
-        extreme_aggregates(),    ordered_set_aggregates(), regression_aggregates(),
-        bit_string_aggregates(), range_aggregates(),
+        sum_aggregates(),         json_aggregates(),
+        array_aggregates(),       extreme_aggregates(),
+        ordered_set_aggregates(), regression_aggregates(),
+        bit_string_aggregates(),  range_aggregates(),
+        xml_aggregates(),
     };
     families.sets = {
-        json_set_functions(),        json_path_set_functions(), json_record_set_functions(),
-        json_text_set_functions(),   partition_set_functions(), option_set_functions(),
-        catalog_row_set_functions(), client_set_functions(),    set_functions(),
-        full_text_set_functions(),   input_set_functions(),
+        json_set_functions(),
+        json_path_set_functions(),
+        json_record_set_functions(),
+        json_text_set_functions(),
+        partition_set_functions(),
+        option_set_functions(),
+        catalog_row_set_functions(),
+        client_set_functions(),
+        set_functions(),
+        full_text_set_functions(),
+        input_set_functions(),
+        xml_set_functions(),
     };
     return families;
 }

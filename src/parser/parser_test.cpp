@@ -207,7 +207,6 @@ TEST_CASE("errors have PostgreSQL's texts and places") {
         {"merge into t using s on a when not matched then insert values (1), (2)",
          "42601 65 syntax error at or near \",\""},
         {"create role public", "42939 12 role name \"public\" is reserved"},
-        {"select xmlelement(name a)", "0A000 7 XMLELEMENT is not supported yet"},
     };
     for (auto [sql, expected] : kCases) {
         CAPTURE(sql);

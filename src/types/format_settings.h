@@ -23,7 +23,9 @@ struct FormatSettings {
     ByteaOutput bytea_output = ByteaOutput::kHex;
     int extra_float_digits = 1;
     bool array_nulls = true;  // array_nulls: an unquoted NULL in array input is a null element
-    bool quotes_all_names = false;  // quote_all_identifiers: applies to generated SQL
+    bool quotes_all_names = false;   // quote_all_identifiers: applies to generated SQL
+    bool xml_is_document = false;    // xmloption: xml input must be a document
+    bool xml_binary_is_hex = false;  // xmlbinary: bytea is mapped to XML as hex instead of base64
     std::string time_zone_name = "UTC";
     /// The session time zone, or nullptr for a fixed offset of `fixed_offset_seconds` east of UTC.
     const date::time_zone* time_zone = nullptr;

@@ -40,7 +40,7 @@ constexpr const char* kCallables = R"(
       AND prorettype NOT IN ('internal'::regtype, 'cstring'::regtype)
       AND (proretset OR prorettype <> 'record'::regtype)
       -- These ask the catalog or the session.
-      AND proname !~ '^(pg_|has_|lo_|to_reg|reg|current_|format_type|row_security|oidvector|acl)|(description|validator)$'
+      AND proname !~ '^(pg_|has_|lo_|to_reg|reg|current_|format_type|row_security|oidvector|acl)|(description|validator|makeaclitem)$|_to_xml'
       -- PostgreSQL makes texts of this that are none: with a zero, or half a character.
       AND NOT (proname = 'bpchar' AND proargtypes[0] = '"char"'::regtype)
       -- These have a syntax of their own.

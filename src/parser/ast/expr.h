@@ -30,6 +30,7 @@ enum class ExprKind : std::uint8_t {
     kCurrentOf,
     kJsonQuery,
     kJsonCall,
+    kXml,
 };
 
 /// Base class of all expression nodes. Check `kind` or is<T>() before downcasting with as<T>(), or use try_as<T>(),

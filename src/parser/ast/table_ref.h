@@ -8,7 +8,14 @@ namespace aerolith::ast {
 struct SelectStatement;
 struct FunctionCall;
 
-enum class TableRefKind : std::uint8_t { kRelation, kSubquery, kFunction, kJoin, kJsonTable };
+enum class TableRefKind : std::uint8_t {
+    kRelation,
+    kSubquery,
+    kFunction,
+    kJoin,
+    kJsonTable,
+    kXmlTable,
+};
 
 struct Alias {
     std::string_view name;  ///< Empty if there is no alias.

@@ -10,6 +10,7 @@
 #include "parser/build/select.h"
 #include "parser/build/sql_functions.h"
 #include "parser/build/types.h"
+#include "parser/build/xml.h"
 
 namespace aerolith::build {
 
@@ -125,9 +126,7 @@ void rows_from(BuildContext& b, Cursor c, ast::FunctionRef& ref) {
 ast::FunctionRef* function_table(BuildContext& b, Cursor& c, bool lateral) {
     auto* ref = b.make<ast::FunctionRef>(b.place(c.token()));
     ref->lateral = lateral;
-    if (c.is_rule(sql::RuleKwXml)) {
-        refuse(not_supported(upper(b.raw(c.token())), b.place(c.token())));
-    } else if (c.is_rule(sql::RuleRowsFrom)) {
+    if (c.is_rule(sql::RuleRowsFrom)) {
         rows_from(b, c.enter(), *ref);
     } else if (c.is_rule(sql::RuleSqlFunction)) {
         ref->functions = b.one(ast::TableFunction{sql_function(b, c.enter()), {}});
@@ -196,6 +195,12 @@ const ast::TableRef* table_primary(BuildContext& b, Cursor c) {
             return table;
         }
         Cursor function = c.enter();
+        if (is_xml_table(function)) {
+            ast::XmlTable* table = xml_table(b, function);
+            table->lateral = true;
+            alias(b, c, *table);
+            return table;
+        }
         ast::FunctionRef* ref = function_table(b, function, true);
         ref->location = location;
         alias(b, c, *ref);
@@ -206,10 +211,13 @@ const ast::TableRef* table_primary(BuildContext& b, Cursor c) {
         alias(b, c, *table);
         return table;
     }
-    if ((c.is_rule(sql::RuleSqlFunction) || c.is_rule(sql::RuleKwXml)) && is_bare_name(c.peek()))
-        return named_table(b, c);
-    if (c.is_rule(sql::RuleSqlFunction) || c.is_rule(sql::RuleKwXml) ||
-        c.is_rule(sql::RuleRowsFrom)) {
+    if (is_xml_table(c)) {
+        ast::XmlTable* table = xml_table(b, c);
+        alias(b, c, *table);
+        return table;
+    }
+    if (c.is_rule(sql::RuleSqlFunction) && is_bare_name(c.peek())) return named_table(b, c);
+    if (c.is_rule(sql::RuleSqlFunction) || c.is_rule(sql::RuleRowsFrom)) {
         ast::FunctionRef* ref = function_table(b, c, false);
         alias(b, c, *ref);
         return ref;

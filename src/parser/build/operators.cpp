@@ -6,6 +6,7 @@
 #include "parser/build/json.h"
 #include "parser/build/names.h"
 #include "parser/build/primary.h"
+#include "parser/build/xml.h"
 
 namespace aerolith::build {
 
@@ -215,7 +216,10 @@ const ast::Expr* is_test(BuildContext& b, Cursor& c, const ast::Expr* left, bool
         return make_operator(b, kind, plain_name(b, "=", location), left,
                              climb(b, c, kIs + 1, restricted), location);
     }
-    if (c.is(sql::K_DOCUMENT)) refuse(not_supported("IS DOCUMENT", location));
+    if (c.accept(sql::K_DOCUMENT)) {
+        const ast::Expr* test = xml_document_test(b, left, location);
+        return negated ? make_not(b, test, location) : test;
+    }
     if (c.is(sql::K_TRUE) || c.is(sql::K_FALSE) || c.is(sql::K_UNKNOWN)) {
         using Kind = ast::BooleanTestKind;
         auto* test = b.make<ast::BooleanTest>(location);

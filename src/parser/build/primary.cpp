@@ -276,12 +276,6 @@ const ast::Expr* primary_head(BuildContext& b, Cursor& c) {
                 if (c.is_rule(sql::RuleIndirection)) b.syntax_error(c.token());
                 return value;
             }
-            case sql::RuleKwXml: {
-                Cursor peeked = c.peek();
-                peeked.skip();
-                if (peeked.done()) return named(b, c);
-                refuse(not_supported(upper(b.raw(token)), location));
-            }
             default:
                 return named(b, c);
         }

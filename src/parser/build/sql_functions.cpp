@@ -10,6 +10,7 @@
 #include "parser/build/operators.h"
 #include "parser/build/primary.h"
 #include "parser/build/types.h"
+#include "parser/build/xml.h"
 
 namespace aerolith::build {
 
@@ -178,6 +179,7 @@ const ast::Expr* trim(BuildContext& b, Cursor& c, int location) {
 
 const ast::Expr* sql_function(BuildContext& b, Cursor c) {
     if (c.is_rule(sql::RuleJsonFunction)) return json_function(b, c.enter());
+    if (c.is_rule(sql::RuleXmlFunction)) return xml_function(b, c.enter());
     int location = b.place(c.token());
     std::uint32_t word = c.symbol();
     c.skip();

@@ -9,6 +9,7 @@
 #include "planner/deparse/change_record.h"
 #include "planner/deparse/json_syntax.h"
 #include "planner/deparse/query_record.h"
+#include "planner/deparse/xml_syntax.h"
 #include "types/format_settings.h"
 
 namespace aerolith {
@@ -68,6 +69,8 @@ class Deparser {
     void put_field(const Expr& expr);
     void put_call(const Expr& expr, bool show_implicit);
     void put_function(const Expr& expr);
+    XmlSyntax xml_syntax();
+    void put_xml(const Expr& expr);
     void put_name(const Signature& function, const Routine* routine = nullptr);
     /// Prints the aggregate's name and arguments, without the closing parenthesis.
     void put_aggregate_head(const AggregateFunction& function, const Expr& expr, bool distinct);

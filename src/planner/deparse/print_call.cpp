@@ -1,4 +1,5 @@
 #include "functions/text/text_functions.h"
+#include "functions/xml/sql_xml.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
@@ -41,11 +42,31 @@ void Deparser::put_aggregate_head(const AggregateFunction& function, const Expr&
     }
 }
 
+XmlSyntax Deparser::xml_syntax() {
+    return {[this](const Expr& expr, bool show_implicit) {
+                return text_of([&] { put(expr, show_implicit); });
+            },
+            [this](Type type) { return shown_type(type); }};
+}
+
+void Deparser::put_xml(const Expr& expr) {
+    XmlSyntax syntax = xml_syntax();
+    if (expr.call().function->spec->oid == xml_function::kIsDocument) {
+        syntax.value = [&, value = syntax.value](const Expr& operand, bool show_implicit) {
+            const std::string text = value(operand, show_implicit);
+            return pretty_ ? '(' + text + ')' : text;
+        };
+    }
+    const std::string text = syntax.call(expr);
+    out_ += text;
+}
+
 void Deparser::put_function(const Expr& expr) {
     const FunctionCall& call = expr.call();
     std::string_view name = call.function->signature.name;
     if (call.sql_syntax && put_sql_syntax(expr, name)) return;
     if (put_json(expr)) return;
+    if (XmlSyntax::covers(expr)) return put_xml(expr);
     put_name(call.function->signature, call.function->routine);
     out_ += '(';
     std::size_t last = expr.children.size() - 1;
@@ -107,6 +128,11 @@ bool Deparser::put_sql_syntax(const Expr& expr, std::string_view name) {
             quote_identifier(field, out_, true);
         out_ += " FROM ";
         put(*arguments[1], false);
+        out_ += ')';
+        return true;
+    }
+    if (name == "xmlexists") {
+        clauses("XMLEXISTS(", {"(", ") PASSING ("});
         out_ += ')';
         return true;
     }

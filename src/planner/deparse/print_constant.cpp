@@ -2,6 +2,7 @@
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
+#include "types/xml/xml.h"
 
 namespace aerolith {
 namespace {
@@ -42,7 +43,7 @@ void Deparser::put_constant(const Value& value, TypeLabel label) {
             text = names_.text_search(type.oid, *object);
     }
     // The xml output function omits the XML declaration, which a cast to text would show.
-    if (constexpr Oid kXml = 142; type.oid == kXml) text = value.as<std::string_view>();
+    if (type.oid == kXmlType) text = value.as<std::string_view>();
     if (text.empty()) type_info(type.oid).print(value.datum(), format_, text);
     bool needed = true;
     if (type.oid == type_oid::kInt4) {

@@ -39,6 +39,13 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
         if (references_sibling_tables(query, table)) out_ += "LATERAL ";
         put_json_table(table, *json);
         if (ref.alias.name.empty() && aliases_[&table] == "json_table") return;
+    } else if (const auto* xml = ref.try_as<ast::XmlTable>()) {
+        if (xml->lateral || references_sibling_tables(query, table)) out_ += "LATERAL ";
+        const std::string text = xml_syntax().table(*xml, table.functions.front(), table.values);
+        out_ += text;
+        if (ref.alias.name.empty() && aliases_[&table] == "xmltable" &&
+            !with_renamed_columns_.contains(&table))
+            return;
     } else {
         const auto& relation = ref.as<ast::RelationRef>();
         if (relation.only) out_ += "ONLY ";

@@ -3,6 +3,7 @@
 #include "catalog/routine.h"
 #include "types/full_text/languages.h"
 #include "types/type_info.h"
+#include "types/xml/xml.h"
 
 namespace aerolith {
 namespace {
@@ -53,8 +54,8 @@ bool node_runs_anywhere(const Expr& node) {
         }
         case ExprKind::kAnyAll:
             return !node.get<AnyAllCall>().comparison->routine;
-        case ExprKind::kInOut:
-            return converts_anywhere(node);
+        case ExprKind::kInOut:  // other nodes do not receive xmloption
+            return converts_anywhere(node) && type_info(node.type.oid).element != kXmlType;
         case ExprKind::kParameter:
             return node.get<ParameterRef>().index < kFirstCorrelation;
         case ExprKind::kSubquery:

@@ -1,4 +1,5 @@
 #include "planner/deparse/json_syntax.h"
+#include "planner/deparse/xml_syntax.h"
 #include "planner/physical/explain.h"
 #include "types/type_info.h"
 
@@ -29,6 +30,9 @@ class ExprPrinter {
     std::string print(const Expr& expr) const {
         auto child = [&](std::size_t i) { return print(*expr.children[i]); };
         if (!JsonSyntax::function_of(expr).empty()) return print_json(expr);
+        if (XmlSyntax::covers(expr))
+            return XmlSyntax{[this](const Expr& part, bool) { return print(part); }, format_type}
+                .call(expr);
         switch (expr.kind) {
             case ExprKind::kConstant:
                 return print_constant(expr.value());

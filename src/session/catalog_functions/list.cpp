@@ -12,17 +12,29 @@ using CallByName = std::map<std::string_view, decltype(CatalogFunction::call)>;
 const CallByName& calls() {
     static const CallByName instance = [] {
         CallByName all;
-        for (auto family : {definition_functions(), routine_definition_functions(),
-                            cron_calls(),           cursor_calls(),
-                            event_trigger_calls(),  visibility_functions(),
-                            privilege_functions(),  comment_functions(),
-                            sequence_functions(),   node_functions(),
-                            signal_functions(),     advisory_lock_calls(),
-                            lookup_functions(),     index_property_functions(),
-                            cluster_calls(),        digest_calls(),
-                            failure_calls(),        statistics_calls(),
-                            large_object_calls(),   partition_calls(),
-                            expiry_calls(),         inverted_index_calls()}) {
+        for (auto family : {definition_functions(),
+                            routine_definition_functions(),
+                            cron_calls(),
+                            cursor_calls(),
+                            event_trigger_calls(),
+                            visibility_functions(),
+                            privilege_functions(),
+                            comment_functions(),
+                            sequence_functions(),
+                            node_functions(),
+                            signal_functions(),
+                            advisory_lock_calls(),
+                            lookup_functions(),
+                            index_property_functions(),
+                            cluster_calls(),
+                            digest_calls(),
+                            failure_calls(),
+                            statistics_calls(),
+                            large_object_calls(),
+                            partition_calls(),
+                            expiry_calls(),
+                            inverted_index_calls(),
+                            xml_mapping_calls()}) {
             for (const CatalogFunction& function : family)
                 all.emplace(function.name, function.call);
         }

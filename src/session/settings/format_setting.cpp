@@ -108,6 +108,8 @@ Status apply_format_setting(const SettingSpec& spec, std::string_view value,
         format.extra_float_digits = std::stoi(std::string(value));
     if (spec.name == "array_nulls") format.array_nulls = value == "on";
     if (spec.name == "quote_all_identifiers") format.quotes_all_names = value == "on";
+    if (spec.name == "xmloption") format.xml_is_document = value == "document";
+    if (spec.name == "xmlbinary") format.xml_binary_is_hex = value == "hex";
     if (spec.name == "bytea_output")
         format.bytea_output = value == "hex" ? ByteaOutput::kHex : ByteaOutput::kEscape;
     if (spec.name == "IntervalStyle") {

@@ -6,34 +6,41 @@
 #include <memory>
 
 #include "common/stop_point.h"
+#include "common/unmetered.h"
+#include "types/xml/tree.h"
 #include "types/xml/xml.h"
 
 namespace aerolith {
 namespace {
 
-/// Checks well-formedness with libxml2's streaming parser. It builds no tree, so memory use does not grow with the
-/// input, and the statement can be canceled between reads.
+/// Checks well-formedness with libxml2's streaming parser. The statement can be canceled between reads. Without a
+/// `use`, it builds no tree, so memory use does not grow with the input.
 class XmlChecker {
   public:
-    explicit XmlChecker(std::string_view text) : text_(text) {
-        [[maybe_unused]] static const bool is_ready = (xmlInitParser(), true);
+    explicit XmlChecker(std::string_view text, std::optional<XmlTreeUse> use = {})
+        : text_(text), is_strict_(use == XmlTreeUse::kXPath) {
+        initialize_libxml();
         xmlSAXHandler events{};
         xmlSAXVersion(&events, 2);
-        events.startElementNs = nullptr;
-        events.endElementNs = nullptr;
-        events.reference = nullptr;
-        events.characters = nullptr;
-        events.ignorableWhitespace = nullptr;
-        events.cdataBlock = nullptr;
-        events.comment = nullptr;
-        events.processingInstruction = nullptr;
+        if (!use) {
+            events.startElementNs = nullptr;
+            events.endElementNs = nullptr;
+            events.reference = nullptr;
+            events.characters = nullptr;
+            events.ignorableWhitespace = nullptr;
+            events.cdataBlock = nullptr;
+            events.comment = nullptr;
+            events.processingInstruction = nullptr;
+        }
         events.resolveEntity = nullptr;
         events.serror = note_error;
         parser_.reset(xmlCreateIOParserCtxt(&events, nullptr, read_more, nullptr, this,
                                             XML_CHAR_ENCODING_UTF8));
         if (!parser_) throw std::bad_alloc();
         parser_->_private = this;
-        xmlCtxtUseOptions(parser_.get(), XML_PARSE_NONET | XML_PARSE_IGNORE_ENC);
+        xmlCtxtUseOptions(parser_.get(),
+                          XML_PARSE_NONET | XML_PARSE_IGNORE_ENC |
+                              (use == XmlTreeUse::kIndentation ? XML_PARSE_NOBLANKS : 0));
     }
 
     std::string check_document() {
@@ -44,9 +51,11 @@ class XmlChecker {
         start_content();
         xmlParseContent(parser_.get());
         if (problems_.empty() && *parser_->input->cur == '<')
-            note(1, "chunk is not well balanced", parser_->input);
+            note(problems_, 1, "chunk is not well balanced", parser_->input);
         return finish();
     }
+    XmlTree take_tree() { return XmlTree(std::exchange(parser_->myDoc, nullptr)); }
+    const std::string& warnings() const { return warnings_; }
 
   private:
     struct Release {
@@ -88,42 +97,55 @@ class XmlChecker {
         return std::move(problems_);
     }
 
-    /// Records only parser errors. Namespace errors and warnings do not affect well-formedness.
+    /// Namespace errors, warnings and entities that an external DTD may declare do not affect well-formedness.
     static void note_error(void* context, xmlErrorPtr error) {
         auto* parser = static_cast<xmlParserCtxtPtr>(context);
-        if (error->level < XML_ERR_ERROR || error->domain != XML_FROM_PARSER) return;
-        static_cast<XmlChecker*>(parser->_private)
-            ->note(error->line, error->message, parser->input);
+        auto& self = *static_cast<XmlChecker*>(parser->_private);
+        const bool is_error = error->level >= XML_ERR_ERROR;
+        // Running out of memory, or into a size limit, leaves the tree incomplete.
+        const bool affects_result =
+            error->domain == XML_FROM_PARSER || error->code == XML_ERR_NO_MEMORY;
+        if (error->code == XML_WAR_UNDECLARED_ENTITY ||
+            !(self.is_strict_ || (is_error && affects_result)))
+            return;
+        const Unmetered no_exceptions_through_c;
+        self.note(is_error ? self.problems_ : self.warnings_, error->line,
+                  error->message ? error->message : "", parser->input);
     }
-    void note(int line, std::string_view message, const xmlParserInput* input) {
+    void note(std::string& report, int line, std::string_view message,
+              const xmlParserInput* input) const {
+        constexpr std::size_t kMaxReportBytes = 64 * 1024;
+        if (report.size() > kMaxReportBytes) return;
         while (message.ends_with('\n')) message.remove_suffix(1);
-        if (!problems_.empty()) problems_ += '\n';
-        problems_ += fmt::format("line {}: {}\n", line, message);
+        if (!report.empty()) report += '\n';
+        report += fmt::format("line {}: {}\n", line, message);
         const std::size_t read =
             input->consumed + static_cast<std::size_t>(input->cur - input->base);
-        show_place(std::min(read, text_.size()));
+        show_place(std::min(read, text_.size()), report);
     }
     /// Appends the offending line, and below it a caret at position `at`.
-    void show_place(std::size_t at) {
+    void show_place(std::size_t at, std::string& report) const {
         constexpr std::size_t kWidth = 80;
         std::size_t start = at;
         while (start > 0 && at - start < kWidth && text_[start - 1] != '\n') --start;
         const std::string_view line =
             text_.substr(start, std::min(text_.find('\n', at), start + kWidth) - start);
-        problems_ += line;
-        problems_ += '\n';
-        for (char c : line.substr(0, at - start)) problems_ += c == '\t' ? '\t' : ' ';
-        problems_ += '^';
+        report += line;
+        report += '\n';
+        for (char c : line.substr(0, at - start)) report += c == '\t' ? '\t' : ' ';
+        report += '^';
     }
 
     std::string_view text_;
+    bool is_strict_;
     std::size_t given_ = 0;
     std::exception_ptr stopped_;
-    std::string problems_;
+    std::string problems_, warnings_;
     std::unique_ptr<xmlParserCtxt, Release> parser_;
 };
 
-/// Returns true if a DOCTYPE follows any leading comments, processing instructions and whitespace.
+}  // namespace
+
 bool has_document_type(std::string_view text) {
     for (;;) {
         const std::size_t start = text.find_first_not_of(" \t\r\n");
@@ -138,7 +160,20 @@ bool has_document_type(std::string_view text) {
     }
 }
 
-}  // namespace
+Result<XmlTree> parse_xml_tree(std::string_view text, XmlTreeUse use, std::string& warnings) {
+    // The declaration is skipped, because libxml2 warns about any version but 1.0.
+    const XmlDeclaration declaration = TRY(read_xml_declaration(text));
+    XmlChecker parser(text.substr(declaration.size), use);
+    std::string problems = parser.check_document();
+    XmlTree tree = parser.take_tree();
+    if (!problems.empty() || !xmlDocGetRootElement(tree.get()))
+        return Error(SqlState::kInvalidXmlDocument, "could not parse XML document")
+            .detail(std::move(problems));
+    warnings += parser.warnings();
+    constexpr std::size_t kMaxGrowth = 10, kAlwaysAllowed = 10'000'000;
+    TRY(check_entity_expansion(*tree, std::max(kMaxGrowth * text.size(), kAlwaysAllowed)));
+    return tree;
+}
 
 Status check_xml(std::string_view text, XmlForm form) {
     const XmlDeclaration declaration = TRY(read_xml_declaration(text));

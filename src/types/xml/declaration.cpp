@@ -77,19 +77,23 @@ Result<XmlDeclaration> read_xml_declaration(std::string_view text) {
     return DeclarationReader(text).read();
 }
 
+bool print_xml_declaration(std::string_view version, std::optional<bool> standalone,
+                           std::string& out) {
+    if (version.empty()) version = kDefaultVersion;
+    if (version == kDefaultVersion && !standalone) return false;
+    out.append("<?xml version=\"").append(version) += '"';
+    if (standalone) out.append(" standalone=\"").append(*standalone ? "yes" : "no") += '"';
+    out += "?>";
+    return true;
+}
+
 void print_xml(std::string_view value, std::string& out) {
     const Result<XmlDeclaration> read = read_xml_declaration(value);
     const XmlDeclaration declaration = read.ok() ? *read : XmlDeclaration();
     value.remove_prefix(declaration.size);
-    if (declaration.size > 0 &&
-        (declaration.version != kDefaultVersion || declaration.standalone)) {
-        out.append("<?xml version=\"").append(declaration.version) += '"';
-        if (declaration.standalone)
-            out.append(" standalone=\"").append(*declaration.standalone ? "yes" : "no") += '"';
-        out += "?>";
-    } else if (declaration.size > 0 && value.starts_with('\n')) {
+    if (!print_xml_declaration(declaration.version, declaration.standalone, out) &&
+        value.starts_with('\n'))
         value.remove_prefix(1);
-    }
     out += value;
 }
 

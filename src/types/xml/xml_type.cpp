@@ -6,9 +6,9 @@
 namespace aerolith {
 namespace {
 
-Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings&,
+Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings& settings,
                     std::string& bytes) {
-    TRY(check_xml(text, XmlForm::kContent));
+    TRY(check_xml(text, settings.xml_is_document ? XmlForm::kDocument : XmlForm::kContent));
     bytes += text;
     return Datum();
 }

@@ -5,6 +5,7 @@
 #include "parser/ast/expressions.h"
 #include "parser/ast/json.h"
 #include "parser/ast/select.h"
+#include "parser/ast/xml.h"
 #include "planner/logical/operators.h"
 
 namespace aerolith {
@@ -108,6 +109,11 @@ Name name_of(const ast::Expr& expr, const Expr* bound) {
             static constexpr std::string_view kNames[] = {"json_exists", "json_value",
                                                           "json_query"};
             return Name::strong(kNames[static_cast<int>(expr.as<ast::JsonQuery>().function)]);
+        }
+        case ast::ExprKind::kXml: {
+            const auto form = expr.as<ast::XmlExpr>().form;
+            if (form == ast::XmlExpr::Form::kIsDocument) return {};
+            return Name::strong(ast::xml_form_name(form));
         }
         case ast::ExprKind::kSubLink:
             return name_of_sublink(expr.as<ast::SubLink>(), bound);

@@ -15,6 +15,7 @@
 #include "planner/bind/literal_parameters.h"
 #include "planner/bind/query/current_of.h"
 #include "planner/bind/resolve.h"
+#include "planner/bind/xml/xml.h"
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -323,6 +324,8 @@ static Result<ExprPtr> bind_expr_of_kind(BindContext& context, const ast::Expr& 
         case ast::ExprKind::kSetToDefault:
             return error(SqlState::kSyntaxError, "DEFAULT is not allowed in this context")
                 .at(expr.location);
+        case ast::ExprKind::kXml:
+            return bind_xml_expr(context, expr.as<ast::XmlExpr>(), scope, place);
         case ast::ExprKind::kRow:
             return bind_row(context, expr.as<ast::RowExpr>(), scope, place);
         case ast::ExprKind::kGrouping:

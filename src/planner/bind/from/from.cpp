@@ -12,6 +12,7 @@
 #include "planner/bind/json/json_binder.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
+#include "planner/bind/xml/xml.h"
 #include "runtime/stack_depth.h"
 
 namespace aerolith {
@@ -155,6 +156,9 @@ Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref
         case ast::TableRefKind::kJsonTable:
             plan = TRY(JsonBinder(context, scope, ExprPlace::kFunctionInFrom)
                            .bind(ref.as<ast::JsonTable>(), scope));
+            break;
+        case ast::TableRefKind::kXmlTable:
+            plan = TRY(bind_xml_table(context, ref.as<ast::XmlTable>(), scope));
             break;
         case ast::TableRefKind::kJoin:
             return bind_join(context, ref.as<ast::JoinRef>(), scope);
