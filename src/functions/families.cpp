@@ -93,7 +93,7 @@ Families all_families() {
         array_aggregates(),       extreme_aggregates(),
         ordered_set_aggregates(), regression_aggregates(),
         bit_string_aggregates(),  range_aggregates(),
-        xml_aggregates(),
+        xml_aggregates(),         hypothetical_set_aggregates(),
     };
     families.sets = {
         json_set_functions(),

@@ -82,6 +82,7 @@ std::span<const FunctionSpec> xml_mapping_functions();
 std::span<const FunctionSpec> xpath_functions();
 std::span<const AggregateSpec> xml_aggregates();
 std::span<const SetFunctionSpec> xml_set_functions();
+std::span<const AggregateSpec> hypothetical_set_aggregates();
 std::span<const FunctionSpec> record_functions();
 std::span<const FunctionSpec> collation_functions();
 std::span<const FunctionSpec> hash_partition_functions();

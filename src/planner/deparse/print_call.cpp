@@ -1,3 +1,4 @@
+#include "functions/aggregate/hypothetical.h"
 #include "functions/text/text_functions.h"
 #include "functions/xml/sql_xml.h"
 #include "planner/deparse/deparser.h"
@@ -184,8 +185,9 @@ void Deparser::put_aggregate(const Expr& expr) {
         out_ += '(';
         // The sorted arguments are the last ones.
         std::size_t direct = expr.children.size() - call.order.size();
-        for (std::size_t i = 0; i < direct; ++i) {
-            if (i > 0) out_ += ", ";
+        const std::size_t first = is_hypothetical_set(*call.function) ? 1 : 0;
+        for (std::size_t i = first; i < direct; ++i) {
+            if (i > first) out_ += ", ";
             put(*expr.children[i], true);
         }
         out_ += ") WITHIN GROUP (ORDER BY ";

@@ -1,3 +1,4 @@
+#include "functions/aggregate/hypothetical.h"
 #include "functions/registry.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
@@ -18,7 +19,14 @@ void set_method(RowBuilder& row, const std::string& prefix, const AggregateMetho
 }
 
 Status emit_aggregate(RowBuilder& row, Oid oid, const AggregateDefinition& aggregate) {
-    row.set("aggfnoid", oid).set("aggkind", 'n');
+    const AggregateFunction* built_in = Registry::instance().aggregate(oid);
+    const bool is_ordered = built_in && built_in->spec->ordered_set;
+    const bool is_hypothetical = is_ordered && is_hypothetical_set(*built_in);
+    row.set("aggfnoid", oid).set("aggkind", is_hypothetical ? 'h' : is_ordered ? 'o' : 'n');
+    if (is_ordered)
+        row.set(
+            "aggnumdirectargs",
+            static_cast<std::int16_t>(is_hypothetical || built_in->signature.arguments.size() > 1));
     set_method(row, "agg", aggregate.plain);
     set_method(row, "aggm", aggregate.moving);
     return row.set("aggminvtransfn", aggregate.moving.inverse)

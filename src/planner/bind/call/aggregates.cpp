@@ -1,11 +1,13 @@
 #include "planner/bind/call/aggregates.h"
 
+#include "functions/aggregate/hypothetical.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/query/sort_items.h"
 #include "planner/bind/resolve.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -91,6 +93,32 @@ Result<ExprPtr> make_aggregate(BindContext& context, const ast::FunctionCall& ca
     return place_aggregate(context, std::move(bound), scope, place);
 }
 
+/// Coerces each of the `direct` hypothetical values and its sort key to their common type.
+Status match_hypothetical_row(BindContext& context, const ast::FunctionCall& call,
+                              std::size_t direct, std::vector<ExprPtr>& arguments) {
+    if (direct != call.order_by.size()) {
+        std::string types;
+        for (const ExprPtr& argument : arguments)
+            types += (types.empty() ? "" : ", ") + format_type({argument->type.oid});
+        return error(SqlState::kUndefinedFunction, "function {}({}) does not exist",
+                     call.name.base(), types)
+            .hint(
+                fmt::format("To use the hypothetical-set aggregate {}, the number of hypothetical "
+                            "direct arguments (here {}) must match the number of ordering "
+                            "columns (here {}).",
+                            call.name.base(), direct, call.order_by.size()))
+            .at(call.location);
+    }
+    for (std::size_t i = 0; i < direct; ++i) {
+        const Expr* pair[] = {arguments[direct + i].get(), arguments[i].get()};
+        const Oid type = TRY(context.coercer.common_type(pair, "WITHIN GROUP"));
+        for (const std::size_t at : {i, direct + i})
+            arguments[at] = TRY(
+                context.coercer.coerce_to_common(std::move(arguments[at]), type, "WITHIN GROUP"));
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& call,
@@ -164,12 +192,22 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
             .at(call.location);
     AggregateCall aggregate;
     aggregate.function = resolved.aggregate;
-    arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
+    const bool is_hypothetical = is_hypothetical_set(*aggregate.function);
+    if (is_hypothetical)
+        TRY(match_hypothetical_row(context, call, direct, arguments));
+    else
+        arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
     TRY(check_no_inner_aggregates(arguments));
     for (std::size_t i = 0; i < call.order_by.size(); ++i) {
         TRY(check_ordered_type(*arguments[direct + i], call.order_by[i].expr->location));
         aggregate.order.push_back(
             TRY(make_sort_key(call.order_by[i], arguments[direct + i]->clone())));
+    }
+    if (is_hypothetical) {
+        std::string orders;
+        for (const SortKey& key : aggregate.order)
+            orders += HypotheticalOrder{key.descending, key.nulls_first}.encode();
+        arguments.insert(arguments.begin(), make_constant(Value::text(orders)));
     }
     TRY(reject_set_calls_in(arguments, "aggregate"));
     return make_aggregate(context, call, resolved.result, std::move(aggregate),
