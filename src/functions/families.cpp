@@ -63,6 +63,10 @@ Families all_families() {
         circle_functions(),
         position_functions(),
         path_functions(),
+        line_functions(),
+        type_hash_functions(),
+        support_functions(),
+        system_information_functions(),
         range_functions(),
         range_difference_functions(),
         advisory_lock_functions(),
@@ -108,6 +112,7 @@ Families all_families() {
         full_text_set_functions(),
         input_set_functions(),
         xml_set_functions(),
+        system_information_set_functions(),
     };
     return families;
 }

@@ -73,6 +73,15 @@ void NotificationHub::unlisten_all(const Mailbox& mailbox, const std::set<std::s
     std::erase_if(channels_, [](const auto& entry) { return entry.second.empty(); });
 }
 
+std::vector<std::string> NotificationHub::channels_of(const Mailbox& mailbox) {
+    std::lock_guard lock(mutex_);
+    std::vector<std::string> names;
+    for (const auto& [channel, listeners] : channels_)
+        for (const std::shared_ptr<Mailbox>& listener : listeners)
+            if (listener.get() == &mailbox) names.push_back(channel.second);
+    return names;
+}
+
 void NotificationHub::publish(std::string_view bytes) {
     FieldReader reader(bytes);
     NotificationBatch batch;

@@ -80,6 +80,8 @@ class NotificationHub {
     void unlisten(Oid database, const std::string& channel, const Mailbox& mailbox);
     /// Unsubscribes `mailbox` from all channels except those in `but`.
     void unlisten_all(const Mailbox& mailbox, const std::set<std::string>& but = {});
+    /// Returns the channels to which `mailbox` is subscribed, ordered by name.
+    std::vector<std::string> channels_of(const Mailbox& mailbox);
     /// Delivers a serialized NotificationBatch, committed on any node, to the local listeners. Ignores a corrupt batch.
     void publish(std::string_view batch);
 

@@ -12,21 +12,22 @@ double distance(Point a, Point b) {
     return std::max(x, y) * std::sqrt(1 + share * share);
 }
 
-namespace {
-
 bool is_on(Point at, const LineSegment& segment) {
     return are_close(distance(at, segment.from) + distance(at, segment.to),
                      distance(segment.from, segment.to));
 }
 
-/// A zero-length segment is treated as vertical.
-std::optional<Point> crossing(const LineSegment& segment, Line other) {
-    Line one = Line::through(segment.from, segment.to);
+std::optional<Point> crossing(Line one, Line other) {
     if (are_close(one.b, 0.0)) std::swap(one, other);
     if (are_close(one.b, 0.0) || are_close(other.a, one.a * (other.b / one.b))) return std::nullopt;
     const double x = (one.b * other.c - other.b * one.c) / (one.a * other.b - other.a * one.b);
-    const Point at{x + 0.0, -(one.a * x + one.c) / one.b + 0.0};  // no -0
-    if (!is_on(at, segment)) return std::nullopt;
+    return Point{x + 0.0, -(one.a * x + one.c) / one.b + 0.0};  // no -0
+}
+
+std::optional<Point> crossing(const LineSegment& segment, Line other) {
+    const std::optional<Point> found = crossing(Line::through(segment.from, segment.to), other);
+    if (!found || !is_on(*found, segment)) return std::nullopt;
+    const Point at = *found;
     return are_close(at, segment.from) ? segment.from : are_close(at, segment.to) ? segment.to : at;
 }
 
@@ -37,8 +38,6 @@ Line perpendicular(const LineSegment& segment, Point through) {
     const double slope = (from.x - to.x) / (to.y - from.y);
     return {slope, -1, through.y - slope * through.x};
 }
-
-}  // namespace
 
 // A vector projection would be simpler, but its result differs from PostgreSQL's in the last digits.
 double distance(const LineSegment& segment, Point point) {

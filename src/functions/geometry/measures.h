@@ -19,6 +19,12 @@ double distance(const LineSegment& segment, Point point);
 Point middle(Point a, Point b);
 /// Returns the intersection point of two segments, or nullopt if they do not intersect or are parallel.
 std::optional<Point> crossing(const LineSegment& a, const LineSegment& b);
+/// A zero-length segment is treated as vertical.
+std::optional<Point> crossing(const LineSegment& segment, Line other);
+std::optional<Point> crossing(Line one, Line other);
+bool is_on(Point at, const LineSegment& segment);
+/// Returns the line through a point that is perpendicular to `segment`.
+Line perpendicular(const LineSegment& segment, Point through);
 
 Point add_points(Point a, Point b);
 Point subtract_points(Point a, Point b);

@@ -281,23 +281,13 @@ Result<Value> describe_object(StatementContext& session, const std::vector<Value
     return Value::text(object_of(object, session).text());
 }
 
-/// Returns an empty address if the object does not exist.
-ObjectAddress find_address(const ObjectAddress& wanted, const Catalog& catalog) {
-    std::vector<Oid> wholes{wanted.oid};
-    for (const auto& [oid, relation] : catalog.relations()) wholes.push_back(oid);
-    for (const auto& [oid, type] : catalog.types()) wholes.push_back(oid);
-    for (Oid whole : wholes)
-        for (const ObjectAddress& address : addresses_of(whole, catalog))
-            if (address.is(wanted)) return address;
-    return {};
-}
-
 /// Produces one row. See SessionRows for the calling convention.
 Result<Value> identify_object(CatalogView& session, const std::vector<Value>& arguments) {
     if (arguments.size() == 3) return Value::int8(1);
+    const ObjectAddress wanted{oid_at(arguments, 0), oid_at(arguments, 1),
+                               arguments[2].as<std::int32_t>()};
     const ObjectAddress address =
-        find_address({oid_at(arguments, 0), oid_at(arguments, 1), arguments[2].as<std::int32_t>()},
-                     session.catalog());
+        find_address(session.catalog(), [&](const ObjectAddress& each) { return each.is(wanted); });
     auto name = [&](const std::string& text) { return text.empty() ? text : quoted_name(text); };
     // A column has the name of its table.
     const std::string row[] = {address.type, name(address.schema),

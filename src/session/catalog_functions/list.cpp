@@ -16,6 +16,8 @@ const CallByName& calls() {
                             routine_definition_functions(),
                             cron_calls(),
                             cursor_calls(),
+        xml_mapping_calls(),
+        system_information_calls(),
                             event_trigger_calls(),
                             visibility_functions(),
                             privilege_functions(),

@@ -50,6 +50,7 @@ std::span<const CatalogFunction> routine_definition_functions();
 std::span<const CatalogFunction> cron_calls();
 std::span<const CatalogFunction> cursor_calls();
 std::span<const CatalogFunction> xml_mapping_calls();
+std::span<const CatalogFunction> system_information_calls();
 std::span<const CatalogFunction> event_trigger_calls();
 std::span<const CatalogFunction> visibility_functions();
 std::span<const CatalogFunction> privilege_functions();

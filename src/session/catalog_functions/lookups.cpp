@@ -106,6 +106,8 @@ constexpr CatalogFunction kLookupFunctions[] = {
     {"to_regproc", look_up<type_oid::kRegproc>},
     {"to_regprocedure", look_up<type_oid::kRegprocedure>},
     {"to_regoper", look_up<type_oid::kRegoper>},
+    {"to_regoperator", look_up<2204>},
+    {"to_regcollation", look_up<4191>},
     {"to_regtypemod", look_up_type_modifier},
     {"to_regrole", look_up<type_oid::kRegrole>},
     {"to_regnamespace", look_up<type_oid::kRegnamespace>},

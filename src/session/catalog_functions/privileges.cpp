@@ -8,6 +8,7 @@
 #include "types/array/array.h"
 #include "types/oid/object_names.h"
 #include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -268,6 +269,41 @@ Result<Value> has_tablespace_privilege(CatalogView& session, const std::vector<V
                      split);
 }
 
+template <class Descriptor, AclKind kind>
+Result<Value> has_foreign_privilege(CatalogView& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const Value& name = split.rest[0];
+    const Descriptor* found = nullptr;
+    for (const auto& [oid, object] : session.catalog().objects<Descriptor>())
+        if (is_oid(name) ? oid == oid_of(name) : object->name == name.as<std::string_view>())
+            found = object.get();
+    return answer_on(found, kind, Descriptor::kWords, SqlState::kUndefinedObject, session, split);
+}
+
+/// Privileges on parameters cannot be granted, so only superusers have them.
+Result<Value> has_parameter_privilege(CatalogView& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    constexpr std::string_view kNames[] = {"set", "alter system", "set with grant option",
+                                           "alter system with grant option"};
+    for (const std::string_view name : split_names(split.rest[1].as<std::string_view>()))
+        if (std::ranges::none_of(
+                kNames, [&](std::string_view known) { return equals_ignoring_case(name, known); }))
+            return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"",
+                         name);
+    return Value::boolean(authority(session).is_superuser(split.role));
+}
+
+Result<Value> make_acl_item(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto name = arguments[2].as<std::string_view>();
+    const Privileges granted = privilege_from_name(name);
+    if (!granted)
+        return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"", name);
+    const std::string text =
+        authority(session).item_text({oid_of(arguments[0]), oid_of(arguments[1]), granted,
+                                      arguments[3].as<bool>() ? granted : Privileges{0}});
+    return Value::of<std::string_view>({type_oid::kAclItem}, text);
+}
+
 Result<Value> has_role(CatalogView& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 2));
     Oid group = TRY(role_named(session, split.rest[0]));
@@ -343,6 +379,12 @@ constexpr CatalogFunction kPrivilegeFunctions[] = {
     {"has_any_column_privilege", has_any_column_privilege},
     {"has_column_privilege", has_column_privilege},
     {"has_database_privilege", has_database_privilege},
+    {"has_foreign_data_wrapper_privilege",
+     has_foreign_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>},
+    {"has_server_privilege",
+     has_foreign_privilege<ForeignServerDescriptor, AclKind::kForeignServer>},
+    {"has_parameter_privilege", has_parameter_privilege},
+    {"makeaclitem", make_acl_item},
     {"has_function_privilege", has_function_privilege},
     {"has_language_privilege", has_language_privilege},
     {"has_schema_privilege", has_schema_privilege},

@@ -192,4 +192,16 @@ std::vector<ObjectAddress> addresses_of(Oid oid, const Catalog& catalog) {
     return std::move(addresses.all);
 }
 
+ObjectAddress find_address(const Catalog& catalog,
+                           const std::function<bool(const ObjectAddress&)>& matches) {
+    std::vector<Oid> wholes;
+    for (const auto& [oid, schema] : catalog.schemas()) wholes.push_back(oid);
+    for (const auto& [oid, relation] : catalog.relations()) wholes.push_back(oid);
+    catalog.for_each_object([&](const auto& object) { wholes.push_back(object.oid); });
+    for (Oid whole : wholes)
+        for (const ObjectAddress& address : addresses_of(whole, catalog))
+            if (matches(address)) return address;
+    return {};
+}
+
 }  // namespace aerolith

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <functional>
+
 #include "catalog/catalog.h"
 
 namespace aerolith {
@@ -9,9 +11,9 @@ struct ObjectAddress {
     Oid catalog = kInvalidOid;  // the system catalog that contains the object
     Oid oid = kInvalidOid;
     std::int32_t column = 0;
-    std::string type;  // the object type, such as "table column"
-    std::string schema;  // empty if the object has no schema
-    std::string name;  // empty if the name alone does not identify the object
+    std::string type;      // the object type, such as "table column"
+    std::string schema;    // empty if the object has no schema
+    std::string name;      // empty if the name alone does not identify the object
     std::string identity;  // the qualified name, such as "public.t.a"
     std::vector<std::string> names, arguments;  // arguments of pg_get_object_address()
     /// Whether this is a sub-object of another object, such as a table's index, constraint or trigger.
@@ -26,5 +28,8 @@ struct ObjectAddress {
 /// Returns the address of a schema, a relation or an object of catalog/object_kinds.h, followed by the addresses of its
 /// sub-objects. Returns an empty list if the object does not exist.
 std::vector<ObjectAddress> addresses_of(Oid oid, const Catalog& catalog);
+/// Returns the first user-defined object or sub-object that `matches`, or an empty address if there is none.
+ObjectAddress find_address(const Catalog& catalog,
+                           const std::function<bool(const ObjectAddress&)>& matches);
 
 }  // namespace aerolith

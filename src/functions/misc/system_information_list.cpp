@@ -1,0 +1,171 @@
+// System information functions. Those that need the session are implemented in
+// session/catalog_functions/system_information.cpp and privileges.cpp.
+#include "functions/families.h"
+#include "functions/misc/catalog_kernel.h"
+#include "functions/set/session_rows.h"
+#include "functions/set/value_rows.h"
+#include "types/array/array.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+/// Prints the time as DateStyle "Postgres, MDY" does, but always with six fractional digits.
+void time_of_day(EvalContext& context, std::string& out) {
+    FormatSettings format = context.format();
+    format.date_style = DateStyle::kPostgres;
+    format.date_order = DateOrder::kMdy;
+    type_info(type_oid::kTimestamptz).print(Datum::of(context.clock_time()), format, out);
+    const std::size_t point = out.find(':') + 6, end = out.find(' ', point);
+    out.insert(end, std::string_view(".000000").substr(end - point));
+}
+
+/// Monitoring tools apply age() to relfrozenxid and related columns, which are 0 here, to measure the risk of a
+/// wraparound. There is none. Other transaction IDs are local to a node, and have no order.
+Result<std::int32_t> age_of_xid(std::int32_t xid) {
+    if (xid == 0) return 0;
+    return Error(SqlState::kFeatureNotSupported, "the age of a transaction ID is not supported")
+        .detail("Transaction IDs do not reflect the order of transactions, and need no freezing.");
+}
+
+template <class T>
+Result<T> outside_recovery() {
+    return Error(SqlState::kObjectNotInPrerequisiteState, "recovery is not in progress")
+        .hint("Recovery control functions can only be executed during recovery.");
+}
+
+std::optional<std::int32_t> max_character_bytes(std::int32_t encoding) {
+    constexpr std::string_view kByNumber = "133343441111111111111111111111111112222432";
+    if (encoding < 0 || encoding >= std::ssize(kByNumber)) return std::nullopt;
+    return kByNumber[static_cast<std::size_t>(encoding)] - '0';
+}
+
+Result<std::unique_ptr<SetSource>> open_listening_channels(EvalContext& context,
+                                                           std::span<const Value>) {
+    const Value channels = TRY(context.catalog_function("pg_listening_channels", {}));
+    const ArrayView names(channels.as<std::string_view>());
+    PendingRows rows;
+    for (ArrayView::Cursor name = names.elements(); name.next();)
+        rows.push_back({Value::text(name.datum().as<std::string_view>())});
+    return listed_rows(std::move(rows));
+}
+
+Result<std::unique_ptr<SetSource>> open_tablespace_databases(EvalContext& context,
+                                                             std::span<const Value> arguments) {
+    PendingRows rows =
+        TRY(query_rows(context, fmt::format("SELECT oid FROM pg_catalog.pg_database WHERE "
+                                            "dattablespace OPERATOR(pg_catalog.=) '{}'",
+                                            static_cast<Oid>(arguments[0].as<std::int32_t>()))));
+    return listed_rows(std::move(rows));
+}
+
+constexpr FunctionSpec kSystemInformationFunctions[] = {
+    volatile_(function(274, "timeofday() -> text", vectorise<time_of_day>,
+                       "Current date and time, like clock_timestamp(), as text.",
+                       {"SELECT timeofday() ~ ':[0-9]{2}[.][0-9]{6} [0-9]{4} '", "t"})),
+    stable(function(1181, "age(xid) -> integer", vectorise<age_of_xid>,
+                    "Returns 0 for relfrozenxid and datfrozenxid, because rows need no freezing.")),
+    stable(function(3939, "mxid_age(xid) -> integer", vectorise<age_of_xid>,
+                    "Returns 0 for relminmxid and datminmxid, because rows need no freezing.")),
+    volatile_(internal(3330, "pg_current_wal_flush_lsn() -> pg_lsn",
+                       strict_catalog_kernel<"pg_current_wal_lsn">)),
+    volatile_(internal(2852, "pg_current_wal_insert_lsn() -> pg_lsn",
+                       strict_catalog_kernel<"pg_current_wal_lsn">)),
+    volatile_(internal(3071, "pg_wal_replay_pause() -> void",
+                       vectorise<outside_recovery<std::string_view>>)),
+    volatile_(internal(3072, "pg_wal_replay_resume() -> void",
+                       vectorise<outside_recovery<std::string_view>>)),
+    volatile_(internal(1137, "pg_get_wal_replay_pause_state() -> text",
+                       vectorise<outside_recovery<std::string_view>>)),
+    function(2319, "pg_encoding_max_length(integer) -> integer", vectorise<max_character_bytes>,
+             "Maximum length in bytes of a character in an encoding.",
+             {"SELECT pg_encoding_max_length(pg_char_to_encoding('UTF8'))", "4"}),
+    stable(internal(3476, "to_regoperator(text) -> regoperator",
+                    strict_catalog_kernel<"to_regoperator">)),
+    stable(internal(4195, "to_regcollation(text) -> regcollation",
+                    strict_catalog_kernel<"to_regcollation">)),
+    stable(
+        function(1365, "makeaclitem(oid, oid, text, boolean) -> aclitem",
+                 strict_catalog_kernel<"makeaclitem">,
+                 "Creates an access control list item from a grantee, a grantor and a privilege.")),
+    stable(function(3454, "pg_filenode_relation(oid, oid) -> regclass",
+                    strict_catalog_kernel<"pg_filenode_relation">,
+                    "Relation that has the given tablespace and pg_relation_filenode().")),
+    volatile_(internal(3952, "brin_summarize_new_values(regclass) -> integer",
+                       strict_catalog_kernel<"brin_summarize">)),
+    volatile_(internal(3999, "brin_summarize_range(regclass, bigint) -> integer",
+                       strict_catalog_kernel<"brin_summarize">)),
+    stable(internal(3000, "has_foreign_data_wrapper_privilege(name, text, text) -> boolean",
+                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
+    stable(internal(3001, "has_foreign_data_wrapper_privilege(name, oid, text) -> boolean",
+                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
+    stable(internal(3002, "has_foreign_data_wrapper_privilege(oid, text, text) -> boolean",
+                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
+    stable(internal(3003, "has_foreign_data_wrapper_privilege(oid, oid, text) -> boolean",
+                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
+    stable(internal(3004, "has_foreign_data_wrapper_privilege(text, text) -> boolean",
+                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
+    stable(internal(3005, "has_foreign_data_wrapper_privilege(oid, text) -> boolean",
+                    strict_catalog_kernel<"has_foreign_data_wrapper_privilege">)),
+    stable(internal(3006, "has_server_privilege(name, text, text) -> boolean",
+                    strict_catalog_kernel<"has_server_privilege">)),
+    stable(internal(3007, "has_server_privilege(name, oid, text) -> boolean",
+                    strict_catalog_kernel<"has_server_privilege">)),
+    stable(internal(3008, "has_server_privilege(oid, text, text) -> boolean",
+                    strict_catalog_kernel<"has_server_privilege">)),
+    stable(internal(3009, "has_server_privilege(oid, oid, text) -> boolean",
+                    strict_catalog_kernel<"has_server_privilege">)),
+    stable(internal(3010, "has_server_privilege(text, text) -> boolean",
+                    strict_catalog_kernel<"has_server_privilege">)),
+    stable(internal(3011, "has_server_privilege(oid, text) -> boolean",
+                    strict_catalog_kernel<"has_server_privilege">)),
+    stable(internal(6205, "has_parameter_privilege(name, text, text) -> boolean",
+                    strict_catalog_kernel<"has_parameter_privilege">)),
+    stable(internal(6206, "has_parameter_privilege(oid, text, text) -> boolean",
+                    strict_catalog_kernel<"has_parameter_privilege">)),
+    stable(internal(6207, "has_parameter_privilege(text, text) -> boolean",
+                    strict_catalog_kernel<"has_parameter_privilege">)),
+};
+
+constexpr std::pair<std::string_view, Oid> kAddressColumns[] = {
+    {"type", type_oid::kText},
+    {"object_names", type_oid::kTextArray},
+    {"object_args", type_oid::kTextArray}};
+constexpr std::pair<std::string_view, Oid> kObjectIdColumns[] = {
+    {"classid", type_oid::kOid}, {"objid", type_oid::kOid}, {"objsubid", type_oid::kInt4}};
+
+constexpr SetFunctionSpec kSystemInformationSets[] = {
+    {.oid = 3035,
+     .signature = "pg_listening_channels() -> setof text",
+     .summary = "Lists the channels on which the session listens.",
+     .volatility = Volatility::kStable,
+     .open = open_listening_channels},
+    {.oid = 2556,
+     .signature = "pg_tablespace_databases(oid) -> setof oid",
+     .summary = "Lists the databases whose default tablespace is the given one.",
+     .volatility = Volatility::kStable,
+     .open = open_tablespace_databases},
+    {.oid = 3382,
+     .signature = "pg_identify_object_as_address(oid, oid, integer) -> setof record",
+     .summary = "Type, names and argument types of a user-defined object.",
+     .columns = kAddressColumns,
+     .volatility = Volatility::kStable,
+     .open = SessionRows<"pg_identify_object_as_address">::open},
+    {.oid = 3954,
+     .signature = "pg_get_object_address(text, text[], text[]) -> setof record",
+     .summary = "Reverses pg_identify_object_as_address. The names must be schema-qualified.",
+     .columns = kObjectIdColumns,
+     .volatility = Volatility::kStable,
+     .open = SessionRows<"pg_get_object_address">::open},
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> system_information_functions() {
+    return kSystemInformationFunctions;
+}
+std::span<const SetFunctionSpec> system_information_set_functions() {
+    return kSystemInformationSets;
+}
+
+}  // namespace aerolith
