@@ -6,7 +6,8 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, SqlXml, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
-       Prepare, Cursor, Notify, Call, Foreign, TextSearch, Backup, Job, Collation, Statistics, Unsupported;
+       Prepare, Cursor, Notify, Call, Foreign, Tablespace, Publication, OperatorClass, Conversion,
+       TextSearch, Backup, Job, Collation, Statistics, Unsupported;
 
 @parser::postinclude {
 #include "parser/antlr/parser_base.h"
@@ -61,7 +62,9 @@ statement
     ;
 
 createStatement
-    : K_CREATE ( createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
+    : K_CREATE ( createUserMapping | createTablespace | createPublication | createOperatorClass | createOperatorFamily
+               | createConversion
+               | createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
                | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch
@@ -69,7 +72,8 @@ createStatement
     ;
 
 alterStatement
-    : K_ALTER ( alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
+    : K_ALTER ( alterUserMapping | alterTablespace | alterPublication | alterOperatorClass | alterConversion
+              | alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
               | alterSystem | alterTextSearch | alterExtension | alterStatistics | alterCollation | unsupportedAlter )
@@ -77,5 +81,5 @@ alterStatement
 
 dropStatement
     : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | dropOperators | dropCast
-             | unsupportedDrop )
+             | dropUserMapping | dropOperatorClass | unsupportedDrop )
     ;

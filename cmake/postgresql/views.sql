@@ -35,6 +35,9 @@ CREATE TABLE imported_views AS SELECT * FROM unnest('{
         pg_statio_all_indexes, pg_statio_all_sequences, pg_statio_all_tables, pg_statio_sys_indexes,
         pg_statio_sys_sequences, pg_statio_sys_tables, pg_statio_user_indexes, pg_statio_user_sequences,
         pg_statio_user_tables,
+        _pg_foreign_data_wrappers, _pg_foreign_servers, _pg_foreign_table_columns, _pg_foreign_tables,
+        _pg_user_mappings, column_options, foreign_data_wrapper_options, foreign_data_wrappers, foreign_server_options,
+        foreign_servers, foreign_table_options, foreign_tables, user_mapping_options, user_mappings, pg_user_mappings,
         pg_roles, pg_shadow, pg_user, pg_group, pg_tables, pg_policies, pg_views, pg_matviews, pg_indexes, pg_sequences
     }'::regclass[]) WITH ORDINALITY AS list (oid, position);
 RESET search_path;

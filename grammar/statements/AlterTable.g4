@@ -3,9 +3,11 @@ parser grammar AlterTable;
 // ALTER TABLE, INDEX, VIEW, MATERIALIZED VIEW and FOREIGN TABLE. ALTER SEQUENCE is in Sequence.g4.
 alterTable
     : (K_TABLE | K_INDEX | K_VIEW | K_MATERIALIZED K_VIEW | K_FOREIGN K_TABLE) ifExists? relation
-      (alterRelationAction (COMMA alterRelationAction)* | K_DEPENDS anyTokens | K_NO K_DEPENDS anyTokens)
+      (alterRelationAction (COMMA alterRelationAction)* | dependsOnExtension)
     | (K_TABLE | K_INDEX | K_MATERIALIZED K_VIEW) K_ALL K_IN anyTokens
     ;
+
+dependsOnExtension : K_NO? K_DEPENDS K_ON K_EXTENSION colId ;
 
 alterRelationAction
     : K_RENAME (K_TO word | K_CONSTRAINT word K_TO word | K_COLUMN? colId K_TO colId)
@@ -28,6 +30,7 @@ alterRelationAction
     | K_NO? K_INHERIT name
     | K_OF name
     | K_NOT K_OF
+    | foreignOptions
     | K_ENABLE (K_ALWAYS | K_REPLICA)? (K_TRIGGER | K_RULE) (word | K_ALL | K_USER)
     | K_DISABLE (K_TRIGGER | K_RULE) (word | K_ALL | K_USER)
     | (K_ENABLE | K_DISABLE | K_FORCE | K_NO K_FORCE) K_ROW K_LEVEL K_SECURITY
@@ -48,6 +51,7 @@ alterColumnAction
     | (K_SET (K_GENERATED (K_ALWAYS | K_BY K_DEFAULT) | sequenceOption) | K_RESTART (K_WITH? signedNumber)?)+
     | K_DROP K_IDENTITY ifExists?
     | K_SET K_STATISTICS (signedInteger | K_DEFAULT)
+    | foreignOptions
     | K_SET K_STORAGE (colId | K_DEFAULT)
     | K_SET K_COMPRESSION (colId | K_DEFAULT)
     | (K_SET | K_RESET) optionList

@@ -24,8 +24,8 @@ likeOption
 
 // The type is absent in typed tables and in CREATE TABLE t (a, b) AS.
 columnDefinition
-    : colId (K_WITH K_OPTIONS | typeName (K_STORAGE (colId | K_DEFAULT))?)? (K_COMPRESSION (colId | K_DEFAULT))?
-      columnConstraint*
+    : colId (K_WITH K_OPTIONS | typeName foreignOptions? (K_STORAGE (colId | K_DEFAULT))?)?
+      (K_COMPRESSION (colId | K_DEFAULT))? columnConstraint*
     ;
 columnConstraint
     : (K_CONSTRAINT word)?

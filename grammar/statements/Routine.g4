@@ -37,6 +37,6 @@ atomicStatement : queryStatement | K_RETURN expr ;
 
 alterRoutine
     : (K_FUNCTION | K_PROCEDURE | K_ROUTINE) functionReference
-      ( K_RENAME K_TO word | K_OWNER K_TO roleSpec | K_SET K_SCHEMA word | K_NO? K_DEPENDS anyTokens
+      ( K_RENAME K_TO word | K_OWNER K_TO roleSpec | K_SET K_SCHEMA word | dependsOnExtension
       | routineOption+ K_RESTRICT? )
     ;

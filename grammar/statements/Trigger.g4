@@ -10,7 +10,7 @@ triggerEvent : K_INSERT | K_DELETE | K_UPDATE (K_OF colIdList)? | K_TRUNCATE ;
 transitionTable : (K_OLD | K_NEW) (K_TABLE | K_ROW) K_AS? colId ;
 triggerArgument : STRING | signedNumber | colLabel ;
 
-alterTrigger : K_TRIGGER word K_ON name (K_RENAME K_TO word | K_NO? K_DEPENDS anyTokens) ;
+alterTrigger : K_TRIGGER word K_ON name (K_RENAME K_TO word | dependsOnExtension) ;
 
 createEventTrigger
     : K_EVENT K_TRIGGER word K_ON colLabel (K_WHEN eventFilter (K_AND eventFilter)*)?

@@ -7,17 +7,8 @@ unsupportedCreate
     : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? (unsupportedObject | K_TRANSFORM | K_ACCESS K_METHOD) anyTokens
     ;
 unsupportedAlter : (unsupportedObject | K_PROCEDURAL K_LANGUAGE) anyTokens ;
-unsupportedDrop
-    : ( K_OPERATOR (K_CLASS | K_FAMILY) | K_TRANSFORM | K_SUBSCRIPTION | K_TABLESPACE
-      | K_USER K_MAPPING ) anyTokens
-    ;
-unsupportedObject
-    : K_DEFAULT? K_CONVERSION
-    | K_LANGUAGE | K_OPERATOR (K_CLASS | K_FAMILY)
-    | K_PUBLICATION | K_SUBSCRIPTION
-    | K_TABLESPACE | K_TEXT K_SEARCH (K_PARSER | K_TEMPLATE)
-    | K_USER K_MAPPING
-    ;
+unsupportedDrop : (K_TRANSFORM | K_SUBSCRIPTION) anyTokens ;
+unsupportedObject : K_LANGUAGE | K_SUBSCRIPTION | K_TEXT K_SEARCH (K_PARSER | K_TEMPLATE) ;
 
 // Matches up to the end of the statement. A semicolon inside parentheses or BEGIN ATOMIC ... END does not end it.
 anyTokens : (~(LP | RP | SEMI | K_ATOMIC | BAD) | LP anyTokens (SEMI anyTokens)* RP | K_ATOMIC atomicBody)* ;

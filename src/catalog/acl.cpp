@@ -8,9 +8,9 @@
 namespace aerolith {
 namespace {
 
-constexpr std::string_view kPrivilegeNames[] = {"INSERT",   "SELECT",     "UPDATE",    "DELETE",
-                                                "TRUNCATE", "REFERENCES", "TRIGGER",   "EXECUTE",
-                                                "USAGE",    "CREATE",     "TEMPORARY", "CONNECT"};
+constexpr std::string_view kPrivilegeNames[] = {
+    "INSERT",  "SELECT", "UPDATE", "DELETE",    "TRUNCATE", "REFERENCES", "TRIGGER",
+    "EXECUTE", "USAGE",  "CREATE", "TEMPORARY", "CONNECT",  "SET",        "ALTER SYSTEM"};
 
 }  // namespace
 
@@ -40,6 +40,8 @@ Privileges all_privileges(AclKind kind) {
             return privilege::kSelect | privilege::kUpdate;
         case AclKind::kTablespace:
             return privilege::kCreate;
+        case AclKind::kParameter:
+            return privilege::kSet | privilege::kAlterSystem;
     }
     return 0;
 }

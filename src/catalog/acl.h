@@ -16,9 +16,10 @@ namespace privilege {
 inline constexpr Privileges kInsert = 1 << 0, kSelect = 1 << 1, kUpdate = 1 << 2, kDelete = 1 << 3,
                             kTruncate = 1 << 4, kReferences = 1 << 5, kTrigger = 1 << 6,
                             kExecute = 1 << 7, kUsage = 1 << 8, kCreate = 1 << 9,
-                            kTemporary = 1 << 10, kConnect = 1 << 11;
+                            kTemporary = 1 << 10, kConnect = 1 << 11, kSet = 1 << 12,
+                            kAlterSystem = 1 << 13;
 }
-inline constexpr std::string_view kAclLetters = "arwdDxtXUCTc";
+inline constexpr std::string_view kAclLetters = "arwdDxtXUCTcsA";
 
 /// The privileges that one role granted to another (PostgreSQL's aclitem).
 struct AclItem {
@@ -45,6 +46,7 @@ enum class AclKind : std::uint8_t {
     kTablespace,
     kForeignDataWrapper,
     kForeignServer,
+    kParameter,
 };
 
 /// The initial privileges of the objects of one kind that a role creates (ALTER DEFAULT PRIVILEGES): a row of

@@ -206,11 +206,13 @@ class DescriptorMapper {
     void map(ExtensionDescriptor& d, catalog_proto::ExtensionDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(schema), VALUE(owner), VALUE(comment), LIST(members);
         VALUE(version), VALUE(relocatable), LIST(required), LIST(configuration);
+        LIST(dependents);
     }
 
     void map(DatabaseDescriptor& d, catalog_proto::DatabaseDescriptor& m) {
         VALUE(oid), VALUE(name), VALUE(owner), VALUE(allow_connections), VALUE(is_template);
         VALUE(connection_limit), OPTIONAL_MESSAGE(acl), VALUE(comment), LIST(settings);
+        VALUE(tablespace);
         OPTIONAL_VALUE(plpgsql), LIST(default_acls), LIST(extensions);
         OPTIONAL_MESSAGE(locale);
     }
@@ -254,7 +256,7 @@ class DescriptorMapper {
         VALUE(identity), VALUE(generated), VALUE(default_oid), TREE(default_value);
         OPTIONAL_VALUE(missing_value), OPTIONAL_MESSAGE(acl), VALUE(comment);
         VALUE(statistics_target), VALUE(storage), VALUE(compression), VALUE(is_local);
-        VALUE(collation), LIST(options);
+        VALUE(collation), LIST(options), LIST(foreign_options), VALUE(not_null_name);
     }
 
     void map(IndexColumn& d, catalog_proto::IndexColumn& m) {
@@ -267,7 +269,7 @@ class DescriptorMapper {
         VALUE(oid), VALUE(storage), VALUE(name), VALUE(unique), VALUE(primary);
         VALUE(nulls_not_distinct), VALUE(constraint), LIST(columns), LIST(included);
         VALUE(stores_included), TREE(predicate), LIST(options), VALUE(comment), VALUE(method);
-        VALUE(valid), VALUE(parent), VALUE(clustered), LIST(attribute_names);
+        VALUE(valid), VALUE(parent), VALUE(clustered), LIST(attribute_names), VALUE(tablespace);
     }
 
     void map(ConstraintDescriptor& d, catalog_proto::ConstraintDescriptor& m) {
@@ -335,7 +337,8 @@ class DescriptorMapper {
         OPTIONAL_MESSAGE(sequence), VALUE(temporary), VALUE(on_commit), VALUE(triggers_disabled);
         VALUE(next_column), LIST(parents), VALUE(server), OPTIONAL_MESSAGE(partition_key);
         OPTIONAL_MESSAGE(partition_bound), VALUE(detach_pending), TREE(expiry);
-        VALUE(replica_identity), VALUE(identity_index);
+        VALUE(replica_identity), VALUE(identity_index), VALUE(of_type), VALUE(tablespace);
+        VALUE(unlogged);
     }
 
     void map(LargeObjectDescriptor& d, catalog_proto::LargeObjectDescriptor& m) {
@@ -361,6 +364,15 @@ class DescriptorMapper {
 
     void map(DomainCheck& d, catalog_proto::DomainCheck& m) {
         VALUE(oid), VALUE(name), TREE(condition), VALUE(validated), VALUE(comment);
+    }
+
+    void map(RangeDefinition& d, catalog_proto::RangeDefinition& m) {
+        VALUE(range), VALUE(subtype), VALUE(multirange), VALUE(collation), VALUE(difference);
+        LIST(parts);
+    }
+
+    void map(FamilyMember& d, catalog_proto::FamilyMember& m) {
+        VALUE(oid), VALUE(is_function), VALUE(number), VALUE(left), VALUE(right), VALUE(object);
     }
 
     void map(OperatorName& d, catalog_proto::OperatorName& m) {

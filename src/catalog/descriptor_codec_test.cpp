@@ -37,10 +37,10 @@ MEMBERS(DefaultAcl, d.oid, d.role, d.schema, d.object_type, d.acl)
 MEMBERS(BuiltInAcl, d.kind, d.object, d.column, d.acl)
 MEMBERS(ExtensionConfiguration, d.table, d.condition)
 MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.members, d.version,
-        d.relocatable, d.required, d.configuration)
+        d.relocatable, d.required, d.configuration, d.dependents)
 MEMBERS(DatabaseLocale, d.provider, d.lc_collate, d.lc_ctype, d.locale, d.version, d.collation)
 MEMBERS(DatabaseDescriptor, d.oid, d.name, d.owner, d.allow_connections, d.is_template,
-        d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.default_acls, d.extensions,
+        d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.tablespace, d.default_acls, d.extensions,
         d.locale)
 MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment, d.built_in_acls)
 MEMBERS(Membership, d.role, d.grantor, d.admin, d.inherit, d.no_set)
@@ -52,12 +52,13 @@ MEMBERS(ObjectHead, d.oid, d.schema, d.name, d.owner, d.acl, d.comment)
 MEMBERS(Type, d.oid, d.typmod)
 MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.identity, d.generated,
         d.default_oid, d.default_value, d.missing_value, d.acl, d.comment, d.statistics_target,
-        d.storage, d.compression, d.is_local, d.collation, d.options)
+        d.storage, d.compression, d.is_local, d.collation, d.options, d.foreign_options,
+        d.not_null_name)
 MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first, d.operator_class,
         d.collation, d.form, d.sort_collation, d.collation_version, d.statistics_target)
 MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_not_distinct,
         d.constraint, d.columns, d.included, d.attribute_names, d.stores_included, d.predicate,
-        d.options, d.comment, d.method, d.valid, d.parent, d.clustered, not_stored)
+        d.options, d.comment, d.method, d.valid, d.parent, d.clustered, d.tablespace, not_stored)
 MEMBERS(ConstraintDescriptor, d.oid, d.name, d.kind, d.columns, d.check, d.index, d.no_inherit,
         d.validated, d.referenced_table, d.referenced_columns, d.match_type, d.on_update,
         d.on_delete, d.set_columns, d.deferrable, d.deferred, d.comment, d.is_local, d.parent,
@@ -88,7 +89,7 @@ MEMBERS(RelationDescriptor, static_cast<ObjectHead&>(d), d.kind, d.row_type, d.r
         d.sharding, d.copy, d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated,
         d.sequence, d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents,
         d.server, d.partition_key, d.partition_bound, d.detach_pending, not_stored,
-        d.replica_identity, d.identity_index)
+        d.replica_identity, d.identity_index, d.of_type, d.tablespace, d.unlogged)
 MEMBERS(LargeObjectDescriptor, d.oid, d.owner, d.acl, d.comment)
 MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_value)
 MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d.final_extra,
@@ -99,8 +100,10 @@ MEMBERS(FunctionDescriptor, static_cast<ObjectHead&>(d), d.kind, d.language, d.p
         d.rows, d.settings, d.body, d.standard_body, d.statements, d.aggregate)
 MEMBERS(EnumLabel, d.oid, d.name, d.place)
 MEMBERS(DomainCheck, d.oid, d.name, d.condition, d.validated, d.comment)
+MEMBERS(RangeDefinition, d.range, d.subtype, d.multirange, d.collation, d.difference, d.parts)
 MEMBERS(TypeDescriptor, static_cast<ObjectHead&>(d), d.kind, d.array, d.labels, d.relation,
-        d.attributes, d.base, d.not_null, d.default_value, d.checks, d.implementation, d.collation)
+        d.attributes, d.base, d.not_null, d.default_value, d.checks, d.implementation, d.collation,
+        d.range, d.not_null_name)
 MEMBERS(OperatorName, d.schema, d.name)
 MEMBERS(OperatorDescriptor, static_cast<ObjectHead&>(d), d.left, d.right, d.result, d.function,
         d.commutator, d.negator, d.restriction, d.join, d.hashes, d.merges)
@@ -110,6 +113,20 @@ MEMBERS(EventTriggerDescriptor, static_cast<ObjectHead&>(d), d.event, d.function
 MEMBERS(ForeignWrapperDescriptor, static_cast<ObjectHead&>(d), d.options)
 MEMBERS(ForeignServerDescriptor, static_cast<ObjectHead&>(d), d.wrapper, d.type, d.version,
         d.options)
+MEMBERS(UserMappingDescriptor, static_cast<ObjectHead&>(d), d.server, d.options)
+MEMBERS(TablespaceDescriptor, static_cast<ObjectHead&>(d), d.location, d.options)
+MEMBERS(PublicationDescriptor, static_cast<ObjectHead&>(d), d.all_tables, d.events, d.via_root,
+        d.generated_columns)
+MEMBERS(PublicationTableDescriptor, static_cast<ObjectHead&>(d), d.publication, d.table, d.columns,
+        d.filter)
+MEMBERS(PublicationSchemaDescriptor, static_cast<ObjectHead&>(d), d.publication, d.published)
+MEMBERS(FamilyMember, d.oid, d.is_function, d.number, d.left, d.right, d.object)
+MEMBERS(OperatorFamilyDescriptor, static_cast<ObjectHead&>(d), d.method, d.members)
+MEMBERS(OperatorClassDescriptor, static_cast<ObjectHead&>(d), d.method, d.family, d.type,
+        d.key_type, d.is_default, d.members)
+MEMBERS(ConversionDescriptor, static_cast<ObjectHead&>(d), d.source, d.target, d.function,
+        d.is_default)
+MEMBERS(ParameterAclDescriptor, static_cast<ObjectHead&>(d))
 MEMBERS(fts::DictionaryOption, d.name, d.value, d.is_number)
 MEMBERS(fts::DictionaryFile, d.name, d.content)
 MEMBERS(fts::DictionarySource, d.kind, d.options, d.files, d.inner)

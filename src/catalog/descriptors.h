@@ -36,6 +36,8 @@ struct ExtensionDescriptor {
     bool relocatable = false;
     std::vector<std::string> required;  // names of the extensions that this one depends on
     std::vector<ExtensionConfiguration> configuration;
+    /// The objects that are dropped with the extension (DEPENDS ON EXTENSION). Some may no longer exist.
+    std::vector<Oid> dependents = {};
 };
 
 /// The locale of a database, which defines its default collation. Only `version` ever changes.
@@ -60,6 +62,7 @@ struct DatabaseDescriptor {
     std::vector<std::string> settings;  // defaults for new sessions, as "name=value"
     /// The comment on the extension plpgsql, or nullopt if the extension was dropped.
     std::optional<std::string> plpgsql = "PL/pgSQL procedural language";
+    Oid tablespace = kInvalidOid;  // kInvalidOid: pg_default
     std::vector<DefaultAcl> default_acls;
     std::vector<ExtensionDescriptor> extensions;
     std::optional<DatabaseLocale> locale;  // nullopt: the defaults of DatabaseLocale
@@ -142,6 +145,8 @@ struct ColumnDescriptor {
     bool is_local = true;                   // false if the column is only inherited
     std::string collation = {};             // Collation::name; empty means the type's default
     std::vector<std::string> options = {};  // n_distinct and n_distinct_inherited, as "name=value"
+    std::vector<std::string> foreign_options = {};  // OPTIONS of a foreign table's column
+    std::string not_null_name = {};  // of CONSTRAINT name NOT NULL; meaningless unless `not_null`
 };
 
 /// A key column of an index or a partition key.
@@ -192,8 +197,9 @@ struct IndexDescriptor {
     /// pg_index.indisvalid. False while CREATE INDEX CONCURRENTLY builds the index, and after that has failed. Writers
     /// maintain an invalid index, but queries do not read it.
     bool valid = true;
-    Oid parent = kInvalidOid;  // the partitioned index that this index is a partition of
-    bool clustered = false;    // CLUSTER uses this index when none is specified
+    Oid parent = kInvalidOid;      // the partitioned index that this index is a partition of
+    bool clustered = false;        // CLUSTER uses this index when none is specified
+    Oid tablespace = kInvalidOid;  // kInvalidOid: that of the database
     /// True if the transaction's snapshot is older than the index's entries, so that the transaction cannot use the
     /// index. Not persisted.
     bool too_new = false;
@@ -432,6 +438,9 @@ struct RelationDescriptor : ObjectHead {
     /// shown and dumped.
     char replica_identity = 0;
     Oid identity_index = kInvalidOid;  // of REPLICA IDENTITY USING INDEX; may have been dropped
+    Oid of_type = kInvalidOid;         // the composite type of a typed table
+    Oid tablespace = kInvalidOid;      // kInvalidOid: that of the database
+    bool unlogged = false;             // only shown and dumped: all changes are logged
 
     bool has_rows() const {
         return kind == RelationKind::kTable || kind == RelationKind::kMaterializedView;

@@ -38,4 +38,27 @@ struct ForeignServerDescriptor : ObjectHead {
     }
 };
 
+/// Returns the name under which the catalog indexes a user mapping.
+inline std::string user_mapping_name(Oid server, Oid role) {
+    return std::to_string(server) + " " + std::to_string(role);
+}
+
+/// A user mapping. `owner` is the mapped role, or kInvalidOid for PUBLIC. The options often include a password.
+struct UserMappingDescriptor : ObjectHead {
+    // Identifies this kind of object in storage keys; never change it
+    static constexpr char kClass = 'U';
+    static constexpr Oid kCatalog = 1418;  // pg_user_mapping
+    static constexpr std::string_view kWords = "user mapping";
+
+    Oid server = kInvalidOid;
+    std::vector<std::string> options;
+
+    std::vector<Oid> needs() const { return {server}; }
+    void visit_oids(auto&& visit) {
+        visit(server);
+        name = user_mapping_name(server, owner);
+    }
+    void map_fields(auto& mapper) { STORED_FIELD(server), STORED_FIELD(options); }
+};
+
 }  // namespace aerolith

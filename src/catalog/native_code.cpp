@@ -3,6 +3,7 @@
 #include <map>
 
 #include "catalog/extension_points.h"
+#include "catalog/range_constructors.h"
 #include "common/name_list.h"
 #include "types/behaviours.h"
 
@@ -29,7 +30,12 @@ Oid representation_named(std::string_view name) {
 const NativeEntry* find_native_entry(std::string_view declaration) {
     static const auto* const entries = [] {
         auto all = std::make_unique<std::map<std::string_view, NativeEntry>>();
-        for (const NativeFunction* function : extension_functions()) {
+        std::vector<const NativeFunction*> functions = extension_functions();
+        const RangeConstructors& ranges = range_constructors();
+        functions.insert(functions.end(),
+                         {&ranges.of_bounds, &ranges.of_bounds_and_flags, &ranges.of_no_range,
+                          &ranges.of_one_range, &ranges.of_ranges});
+        for (const NativeFunction* function : functions) {
             NativeEntry& entry = (*all)[function->declaration];
             ASSERT(!entry.function);
             entry.function = function;

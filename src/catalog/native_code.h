@@ -7,7 +7,7 @@
 #include "types/user_defined/user_defined_type.h"
 
 // The C++ types and functions of extensions. They have no fixed OIDs: CREATE EXTENSION stores a descriptor that refers
-// to the code by name, and no other statement can create such a descriptor.
+// to the code by name, as CREATE TYPE does for the constructors of a range type. No other statement can.
 namespace aerolith {
 
 /// A base type of an extension.

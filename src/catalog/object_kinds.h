@@ -4,12 +4,17 @@
 
 #include "catalog/cast_descriptor.h"
 #include "catalog/collation_descriptor.h"
+#include "catalog/conversion_descriptor.h"
 #include "catalog/event_trigger_descriptor.h"
 #include "catalog/foreign_descriptors.h"
 #include "catalog/object_table.h"
 #include "catalog/operator_descriptor.h"
+#include "catalog/operator_family_descriptors.h"
+#include "catalog/parameter_acl_descriptor.h"
+#include "catalog/publication_descriptors.h"
 #include "catalog/routine.h"
 #include "catalog/statistics_descriptor.h"
+#include "catalog/tablespace_descriptor.h"
 #include "catalog/text_search_descriptors.h"
 #include "catalog/type_descriptor.h"
 
@@ -26,6 +31,15 @@ namespace aerolith {
     X(EventTriggerDescriptor, EventTriggerDescriptor, event_trigger_descriptor)       \
     X(ForeignWrapperDescriptor, ForeignWrapperDescriptor, foreign_wrapper_descriptor) \
     X(ForeignServerDescriptor, ForeignServerDescriptor, foreign_server_descriptor)    \
+    X(UserMappingDescriptor, UserMappingDescriptor, user_mapping_descriptor)          \
+    X(TablespaceDescriptor, TablespaceDescriptor, tablespace_descriptor)              \
+    X(PublicationDescriptor, PublicationDescriptor, publication_descriptor)           \
+    X(PublicationTableDescriptor, PublicationTableDescriptor, publication_table)      \
+    X(PublicationSchemaDescriptor, PublicationSchemaDescriptor, publication_schema)   \
+    X(OperatorFamilyDescriptor, OperatorFamilyDescriptor, operator_family_descriptor) \
+    X(OperatorClassDescriptor, OperatorClassDescriptor, operator_class_descriptor)    \
+    X(ConversionDescriptor, ConversionDescriptor, conversion_descriptor)              \
+    X(ParameterAclDescriptor, ParameterAclDescriptor, parameter_acl_descriptor)       \
     X(UserDictionary, DictionaryDescriptor, dictionary_descriptor)                    \
     X(ConfigurationDescriptor, ConfigurationDescriptor, configuration_descriptor)     \
     X(StatisticsDescriptor, StatisticsDescriptor, statistics_descriptor)              \
@@ -42,6 +56,12 @@ using ObjectTables =
 template <class Descriptor>
 concept ObjectDescriptor = requires {
     Descriptor::kClass;
+};
+
+/// An object that is dropped automatically with each schema or object in `dropped_with()`.
+template <class Descriptor>
+concept SubordinateDescriptor = requires(const Descriptor& object) {
+    object.dropped_with();
 };
 
 /// An object that is dropped automatically with its `table`, and with each column in `table_columns()`.

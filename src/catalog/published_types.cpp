@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "catalog/native_code.h"
+#include "types/range/user_range.h"
 #include "types/text/collation.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -70,15 +71,18 @@ class Publisher {
         drafts.by_oid.erase(type.oid);
         if (!is_news(type.oid, now, is_committed)) {
             if (type.kind == 'c') add_draft(type.oid, type.array, now, drafts);
+            if (type.kind == 'e' && !is_committed) add_enum_draft(type, std::move(now), drafts);
             return;
         }
-        publish_type(type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
-                     : type.kind == 'b'
-                         ? make_native_type(type.oid, type.name, type.array, type.implementation)
-                     : type.kind == 'c'
-                         ? make_row_type(type.oid, type.name, type.array, now.fields)
-                         : make_domain_type(type.oid, type.name, type.array, type.base,
-                                            find_collation(type.collation)));
+        publish_type(
+            type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
+            : type.range
+                ? make_range_type(type.oid, type.name, type.array,
+                                  {type.range->range, type.range->subtype, type.range->multirange})
+            : type.kind == 'b'
+                ? make_native_type(type.oid, type.name, type.array, type.implementation)
+            : type.kind == 'c' ? make_row_type(type.oid, type.name, type.array, now.fields)
+                               : make_domain_type(type.oid, type.name, type.array, type.base, find_collation(type.collation)));
         publish_type(make_array_type(type.array, type_info(type.oid)));
     }
 
@@ -91,6 +95,23 @@ class Publisher {
         if (draft == made.end())
             draft = made.insert(draft, draft_type(make_row_type(oid, now.name, array, now.fields)));
         drafts.by_oid[oid] = draft->get();
+    }
+
+    /// The draft has the renamed labels, but not the added ones, which may be used only after the commit.
+    void add_enum_draft(const TypeDescriptor& type, Known now, DraftTypes& drafts) {
+        const Known& committed = known_.at(type.oid);
+        std::erase_if(now.labels, [&](const EnumLabelValue& label) {
+            return std::ranges::count(committed.labels, label.place, &EnumLabelValue::place) == 0;
+        });
+        if (same(committed, now)) return;
+        auto& made = drafts_[type.oid];
+        auto draft = std::ranges::find_if(made, [&](const auto& each) {
+            return same({std::string(each->name), enum_labels(*each), {}, {}}, now);
+        });
+        if (draft == made.end())
+            draft = made.insert(
+                draft, draft_type(make_enum_type(type.oid, now.name, type.array, now.labels)));
+        drafts.by_oid[type.oid] = draft->get();
     }
 
     bool is_news(Oid oid, const Known& now, bool is_committed) {

@@ -30,6 +30,7 @@ References references_of(Oid object, const Catalog& catalog) {
     if (const RelationPtr relation = catalog.relation(object)) {
         found.required.insert(relation->schema);
         add_referenced_columns(relation->columns, found);
+        add_referenced_type(relation->of_type, found);
         found.others.insert(relation->parents.begin(), relation->parents.end());
         for (const OwnedTree& owned : trees_of(*relation)) add_tree_uses(owned.tree, found);
         for (const IndexDescriptor& index : relation->indexes)
@@ -52,6 +53,8 @@ References references_of(Oid object, const Catalog& catalog) {
             for (const FunctionParameter& parameter : descriptor.parameters)
                 add_referenced_type(parameter.type, found);
         }
+        if constexpr (SubordinateDescriptor<Descriptor>)
+            for (Oid whole : descriptor.dropped_with()) found.others.insert(whole);
         if constexpr (AttachedDescriptor<Descriptor>) found.required.insert(descriptor.table);
         if constexpr (requires { descriptor.trees(); })
             for (const StoredTree& tree : descriptor.trees()) add_tree_uses(tree, found);

@@ -21,13 +21,22 @@ struct DomainCheck {
     std::string comment;
 };
 
-/// A user-defined type: an enum, a composite type, a domain or an extension's base type.
+/// The definition of a range type. Its multirange type has a copy without `parts`.
+struct RangeDefinition {
+    Oid range = kInvalidOid, subtype = kInvalidOid, multirange = kInvalidOid;
+    Oid collation = kInvalidOid;   // a built-in collation that orders bytewise, for strings
+    Oid difference = kInvalidOid;  // subtype_diff; only shown and dumped
+    /// The multirange type, the constructor functions and the cast, which exist exactly as long as the range type.
+    std::vector<Oid> parts;
+};
+
+/// A user-defined type: an enum, a composite type, a domain, a range, a multirange or an extension's base type.
 struct TypeDescriptor : ObjectHead {
     // Identifies this kind of object in storage keys; never change it
     static constexpr char kClass = 'y';
     static constexpr Oid kCatalog = 1247;  // pg_type
 
-    char kind = 'e';          // pg_type.typtype: e, c, d, b
+    char kind = 'e';          // pg_type.typtype: e, c, d, b, r, m
     Oid array = kInvalidOid;  // its array type
     // Enums only:
     std::vector<EnumLabel> labels;  // in sort order
@@ -41,10 +50,13 @@ struct TypeDescriptor : ObjectHead {
     std::vector<DomainCheck> checks;
     /// For an extension's base type, the name of its NativeType. Renaming the type does not change it.
     std::string implementation;
-    std::string
-        collation;  // a domain's Collation::name; empty means that of its built-in base type
+    /// A domain's Collation::name; empty means that of its built-in base type.
+    std::string collation;
+    std::optional<RangeDefinition> range;
+    std::string not_null_name;  // of a domain's CONSTRAINT name NOT NULL
 
     std::vector<Oid> needs() const {
+        if (kind == 'r') return {range->subtype, range->difference};
         const Oid own = user_collation_oid(collation);
         return own == kInvalidOid ? std::vector<Oid>() : std::vector{own};
     }
@@ -56,12 +68,15 @@ struct TypeDescriptor : ObjectHead {
     }
     void visit_oids(auto&& visit) {
         visit(array, labels, relation, attributes, base, default_value, checks);
+        if (range)
+            visit(range->range, range->subtype, range->multirange, range->difference, range->parts);
     }
     void map_fields(auto& mapper) {
         STORED_FIELD(kind), STORED_FIELD(array), STORED_FIELD(labels);
         STORED_FIELD(relation), STORED_FIELD(attributes), STORED_FIELD(base);
         STORED_FIELD(not_null), STORED_FIELD(default_value), STORED_FIELD(checks);
-        STORED_FIELD(implementation), STORED_FIELD(collation);
+        STORED_FIELD(implementation), STORED_FIELD(collation), STORED_FIELD(range);
+        STORED_FIELD(not_null_name);
     }
 };
 

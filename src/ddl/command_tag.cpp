@@ -42,7 +42,8 @@ constexpr std::string_view kOtherTags[] = {"ALTER DEFAULT PRIVILEGES",
 /// Commands on shared objects and on event triggers themselves do not fire event triggers.
 bool has_events(ObjectType type) {
     return type != ObjectType::kDatabase && type != ObjectType::kRole &&
-           type != ObjectType::kTablespace && type != ObjectType::kEventTrigger;
+           type != ObjectType::kTablespace && type != ObjectType::kEventTrigger &&
+           type != ObjectType::kParameter;
 }
 
 std::string tag_of(std::string_view verb, ObjectType type) {
@@ -68,6 +69,8 @@ std::string event_tag(const ast::Statement& statement) {
     if (const auto* alter = statement.try_as<ast::AlterTableStatement>())
         return tag_of("ALTER", alter->object_type);
     if (const auto* alter = statement.try_as<ast::AlterRoutineStatement>())
+        return tag_of("ALTER", alter->object_type);
+    if (const auto* alter = statement.try_as<ast::AlterDependsStatement>())
         return tag_of("ALTER", alter->object_type);
     if (const auto* alter = statement.try_as<ast::AlterOwnerStatement>())
         return tag_of("ALTER", alter->object_type);

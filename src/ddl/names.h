@@ -41,6 +41,12 @@ Result<RelationPtr> lock_other_table(const ast::RelationName& name, RelationLock
 /// PostgreSQL's CheckTableNotInUse.
 Status require_unused(const RelationDescriptor& table, std::string_view command,
                       StatementContext& context);
+/// Fails with 25001 inside a transaction block.
+inline Status outside_block(std::string_view command, StatementContext& context) {
+    if (!context.in_transaction_block()) return {};
+    return error(SqlState::kActiveSqlTransaction, "{} cannot run inside a transaction block",
+                 command);
+}
 /// Converts the object name of a statement such as DROP or COMMENT to a relation name.
 ast::RelationName relation_name(const ast::ObjectName& name);
 /// Generates a name of the form first_second_label, such as "t_a_key", of at most 63 bytes that differs from all

@@ -75,6 +75,8 @@ class StatementContext : public CatalogView {
     virtual void discard_sequence_on_commit(Oid sequence, std::uint32_t generation) = 0;
     /// Validates a SET or RESET statement without applying it to this session. Fails as executing it would.
     virtual Result<SettingChange> read_setting(const ast::SetStatement& statement) = 0;
+    /// Returns whether the server has a built-in setting with this name.
+    virtual bool is_setting(std::string_view name) = 0;
     /// Sets CURRENT_USER to `role` until the next call.
     virtual void become(Oid role) = 0;
     /// Returns the kind of operation that forbids the session to change its role, as worded in errors (e.g.

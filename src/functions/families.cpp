@@ -71,6 +71,7 @@ Families all_families() {
         range_difference_functions(),
         advisory_lock_functions(),
         catalog_functions(),
+        restored_statistics_functions(),
         large_object_functions(),
         statistics_functions(),
         client_functions(),

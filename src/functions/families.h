@@ -42,6 +42,7 @@ std::span<const FunctionSpec> regex_functions();
 std::span<const FunctionSpec> regex_search_functions();
 std::span<const FunctionSpec> advisory_lock_functions();
 std::span<const FunctionSpec> catalog_functions();
+std::span<const FunctionSpec> restored_statistics_functions();
 std::span<const FunctionSpec> large_object_functions();
 std::span<const FunctionSpec> sample_functions();
 std::span<const FunctionSpec> session_functions();

@@ -217,9 +217,9 @@ TEST_CASE("errors have PostgreSQL's texts and places") {
 TEST_CASE("what is not built yet is known by name") {
     Parser parser;
     constexpr std::pair<std::string_view, std::string_view> kCases[] = {
-        {"create operator family f using btree", "CREATE OPERATOR FAMILY"},
-        {"create publication p for table t", "CREATE PUBLICATION"},
-        {"drop tablespace a", "DROP TABLESPACE"},
+        {"create text search parser p (start = s)", "CREATE TEXT SEARCH PARSER"},
+        {"create subscription s connection 'c' publication p", "CREATE SUBSCRIPTION"},
+        {"drop subscription a", "DROP SUBSCRIPTION"},
     };
     for (auto [sql, name] : kCases) {
         CAPTURE(sql);

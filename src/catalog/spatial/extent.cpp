@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "common/bytes.h"
 #include "types/geometry/shapes.h"
 #include "types/network/network_address.h"
 #include "types/range/multirange.h"
@@ -32,8 +33,20 @@ Coordinate numeric_coordinate(Datum value) {
     return bits & kSignBit ? ~bits : bits | kSignBit;
 }
 
+/// Maps a value to the first bytes of its index key, which preserves order. Different values may share a coordinate.
+Coordinate key_coordinate(Oid type, Datum value) {
+    std::string key;
+    type_info(type).encode_key(value, key);
+    key.resize(sizeof(std::uint64_t));
+    return load_big<std::uint64_t>(key.data());
+}
+
 Coordinate element_coordinate(Oid type, Datum value) {
-    if (type == type_oid::kNumeric) return numeric_coordinate(value);
+    using namespace type_oid;
+    if (type == kNumeric) return numeric_coordinate(value);
+    if (type != kInt4 && type != kInt8 && type != kDate && type != kTimestamp &&
+        type != kTimestamptz)
+        return key_coordinate(type, value);
     return signed_coordinate(physical_of_type(type) == Physical::kInt32 ? value.as<std::int32_t>()
                                                                         : value.as<std::int64_t>());
 }
@@ -153,6 +166,9 @@ std::optional<SpatialTest> spatial_test(std::string_view name, std::size_t side,
     const RangeTypeInfo* range = find_range_type(base_type({indexed}).oid);
     if (!family || (spatial_family(operand) != family &&
                     !(range && range->element == base_type({operand}).oid)))
+        return std::nullopt;
+    // extent_of() would not map such an operand as a bound of the range.
+    if (range && range->element == base_type({operand}).oid && spatial_family(operand))
         return std::nullopt;
     // For shapes, = compares areas.
     if (name == "=") return family == SpatialFamily::kShape ? std::nullopt : std::optional(kWithin);

@@ -1,7 +1,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
-#include "ddl/objects/objects.h"
+#include "ddl/objects/object_kind.h"
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
@@ -69,6 +69,8 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
                      object.head.name)
             .hint(fmt::format("The owner of {} {} must be a superuser.", is_trigger ? "an" : "a",
                               object.kind));
+    if (const auto check = find_object_kind(statement.object_type)->check_new_owner)
+        TRY(check(object, owner, context));
     TRY(change_head(
         object,
         [&](ObjectHead& head) {

@@ -1,6 +1,7 @@
 #include "parser/ast/grant.h"
 
 #include "catalog/maintain_privilege.h"
+#include "catalog/parameter_acl.h"
 #include "ddl/access/acl_change.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
@@ -9,7 +10,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/large_object.h"
-#include "ddl/objects/objects.h"
+#include "ddl/objects/object_kind.h"
 
 namespace aerolith {
 namespace {
@@ -80,6 +81,8 @@ class Grant {
                                  object.name.base());
                 return on_whole(*database, AclKind::kDatabase, "database");
             }
+            case ast::ObjectType::kParameter:
+                return on_parameter(parameter_acl_name(written_name(object.name)));
             case ast::ObjectType::kLargeObject:
                 return on_large_object(TRY(lock_large_object(object, context_)));
             default: {
@@ -262,11 +265,14 @@ class Grant {
     }
 
     Status on_object(const SchemaObject& object) {
-        const AclKind kind = object.object_class == ObjectClass::kFunction ? AclKind::kFunction
-                             : object.object_class == ObjectClass::kType   ? AclKind::kType
-                             : statement_.object_type == ast::ObjectType::kForeignServer
-                                 ? AclKind::kForeignServer
-                                 : AclKind::kForeignDataWrapper;
+        const AclKind kind =
+            object.object_class == ObjectClass::kFunction       ? AclKind::kFunction
+            : object.object_class == ObjectClass::kType         ? AclKind::kType
+            : object.object_class == ObjectClass::kTablespace   ? AclKind::kTablespace
+            : object.object_class == ObjectClass::kParameterAcl ? AclKind::kParameter
+            : statement_.object_type == ast::ObjectType::kForeignServer
+                ? AclKind::kForeignServer
+                : AclKind::kForeignDataWrapper;
         const Privileges wanted = TRY(whole_privileges(kind, object.kind));
         std::optional<Acl> acl = object.head.acl;
         TRY(change_acl(acl, kind, object.head.owner, effective_acl(acl, kind, object.head.owner),
@@ -275,6 +281,22 @@ class Grant {
                              object.kind, object.head.name)));
         return change_head(
             object, [&](ObjectHead& head) { head.acl = acl; }, context_);
+    }
+
+    Status on_parameter(const std::string& name) {
+        if (const auto known =
+                context_.catalog().objects<ParameterAclDescriptor>().find(kInvalidOid, name))
+            return on_object(object_of(*known, context_));
+        if (!statement_.is_grant) return {};
+        if (name.find('.') == name.npos && !context_.is_setting(name))
+            return error(SqlState::kInvalidName, "invalid parameter name \"{}\"", name);
+        ParameterAclDescriptor parameter;
+        parameter.name = name;
+        parameter.owner = kBootstrapRole;
+        if (!TRY(put_new_object(parameter, context_)))
+            return Error(SqlState::kSerializationFailure,
+                         "could not serialize access due to concurrent update");
+        return on_object(object_of(parameter, context_));
     }
 
     Status on_built_in(const std::vector<BuiltInObject>& objects) {
@@ -372,6 +394,10 @@ class Grant {
 };
 
 }  // namespace
+
+std::vector<ObjectKind> kinds_of(std::type_identity<ParameterAclDescriptor>) {
+    return {};
+}
 
 Result<std::string> execute_grant(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::GrantStatement>();

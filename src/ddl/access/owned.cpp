@@ -103,7 +103,7 @@ class Owned {
             names.push_back(plan.describe(*relation));
         }
         for (const SchemaObject& object : all_objects(context_)) {
-            if (!roles_.contains(object.head.owner)) continue;
+            if (!roles_.contains(object.head.owner) || is_shared(object.object_class)) continue;
             plan.add_object(object);
             names.push_back(object.text());
         }
@@ -182,6 +182,8 @@ class Owned {
         }
         TRY(context_.catalog_changed());
         for (SchemaObject& object : all_objects(context_)) {
+            if (object.object_class == ObjectClass::kUserMapping)
+                continue;  // it stays with its role
             if (TRY(changes(object.head.owner, object.head.acl)))
                 TRY(change_head(
                     object, [&](ObjectHead& head) { head = object.head; }, context_));

@@ -34,7 +34,8 @@ class RoleDependents {
             add(entry.oid, entry.role, entry.acl, [&] { return describe(entry, catalog); });
         for (const ExtensionDescriptor& extension : database.extensions)
             add(extension.oid, extension.owner, {}, [&] { return "extension " + extension.name; });
-        catalog.for_each_object([&](const ObjectHead& object) {
+        catalog.for_each_object([&](const auto& object) {
+            if (is_shared(class_of(object)) && database_ != context_.database()) return;
             add(object, [&] { return object_of(object.oid, context_).text(); });
         });
         LargeObjectStore large_objects(context_, database_);

@@ -209,6 +209,7 @@ Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
 Status TableAlteration::set_not_null(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (command.constraint) column->not_null_name = command.constraint->name;
     column->not_null = true;
     return save(changed);
 }
@@ -232,6 +233,7 @@ Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {
         return error(SqlState::kInvalidTableDefinition,
                      "column \"{}\" is in index used as replica identity", column->name);
     column->not_null = false;
+    column->not_null_name.clear();
     return save(changed);
 }
 

@@ -12,7 +12,8 @@
 namespace aerolith {
 
 Status TableAlteration::rewrite_or_validate_rows() {
-    TRY(writes_rows_ ? write_rows() : check_rows());
+    if (table_->kind != RelationKind::kForeignTable)
+        TRY(writes_rows_ ? write_rows() : check_rows());
     TRY(verify_references());
     before_ = table_;
     values_.clear();

@@ -1,5 +1,6 @@
 #include "parser/ast/alter_table.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/online_alter_table.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/handlers.h"
@@ -10,6 +11,7 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/typed_table.h"
 #include "ddl/tables/view_options.h"
 #include "types/large_value.h"
 #include "types/user_defined/user_defined_type.h"
@@ -193,6 +195,7 @@ Status TableAlteration::check_row_type_unused() const {
 
 Status TableAlteration::apply(const ast::AlterTableCommand& command) {
     using Kind = ast::AlterTableKind;
+    if (context_.role_restriction() != kCascadedDrop) TRY(check_keeps_table_type(*table_, command));
     if (command.kind == Kind::kDropColumn || command.kind == Kind::kAlterColumnType)
         TRY(check_row_type_unused());
     switch (command.kind) {
@@ -283,17 +286,20 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
             return set_row_security(command);
         case ast::AlterTableKind::kReplicaIdentity:
             return set_replica_identity(command);
-        // Every table is logged and has no OIDs, and there is one tablespace and one access method.
+        case ast::AlterTableKind::kOf:
+        case ast::AlterTableKind::kNotOf:
+            return set_table_type(command);
+        case ast::AlterTableKind::kForeignOptions:
+            return set_foreign_options(command);
         case ast::AlterTableKind::kSetTablespace:
-            return check_tablespace(command.name);
+            return set_tablespace(command);
+        case ast::AlterTableKind::kSetLogged:
+        case ast::AlterTableKind::kSetUnlogged:
+            return set_logged(command);
+        // No table has OIDs, and there is one access method.
         case ast::AlterTableKind::kSetAccessMethod:
             TRY(table_storage({{}, {}, command.name}, context_));
             return {};
-        case ast::AlterTableKind::kSetLogged:
-            if (!table_->temporary) return {};
-            return error(SqlState::kInvalidTableDefinition,
-                         "cannot change logged status of table \"{}\" because it is temporary",
-                         table_->name);
         case ast::AlterTableKind::kSetWithoutOids:
             return {};
         default:
@@ -378,6 +384,59 @@ bool suits_materialized_views(const ast::AlterTableCommand& command) {
         command.kind);
 }
 
+bool suits_foreign_tables(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    const auto is_check = [](const ast::Constraint& constraint) {
+        return !is_key(constraint) && constraint.kind != ast::ConstraintKind::kForeignKey;
+    };
+    if (command.kind == kAddColumn)
+        return std::ranges::all_of(command.definition->constraints, is_check);
+    if (command.kind == kAddConstraint) return is_check(*command.constraint);
+    return std::ranges::count(
+        std::array{kDropColumn, kAlterColumnType, kSetDefault, kDropDefault, kSetNotNull,
+                   kDropNotNull, kSetStatistics, kSetStorage, kSetColumnOptions,
+                   kResetColumnOptions, kDropConstraint, kValidateConstraint, kChangeOwner,
+                   kForeignOptions, kSetWithoutOids},
+        command.kind);
+}
+
+Error unsupported_for_foreign_table(const ast::AlterTableStatement& statement) {
+    using enum ast::ConstraintKind;
+    const auto command = std::ranges::find_if_not(statement.commands, suits_foreign_tables);
+    if (command->kind != ast::AlterTableKind::kAddConstraint)
+        return not_supported("this change of a foreign table");
+    const ast::ConstraintKind kind = command->constraint->kind;
+    return error(SqlState::kFeatureNotSupported,
+                 "{} constraints are not supported on foreign tables",
+                 kind == kPrimaryKey   ? "primary key"
+                 : kind == kUnique     ? "unique"
+                 : kind == kForeignKey ? "foreign key"
+                                       : "exclusion");
+}
+
+bool suits_sequences(const ast::AlterTableCommand& command) {
+    using enum ast::AlterTableKind;
+    return std::ranges::count(std::array{kSetLogged, kSetUnlogged, kChangeOwner}, command.kind);
+}
+
+/// Returns the statement with each DROP CONSTRAINT of a named NOT NULL constraint as DROP NOT NULL. The result refers to
+/// `commands` and `table`.
+ast::AlterTableStatement with_not_null_columns(ast::AlterTableStatement statement,
+                                               const RelationDescriptor& table,
+                                               std::vector<ast::AlterTableCommand>& commands) {
+    commands.assign(statement.commands.begin(), statement.commands.end());
+    for (ast::AlterTableCommand& command : commands) {
+        const ColumnDescriptor* column = not_null_column(table, command.name);
+        if (command.kind != ast::AlterTableKind::kDropConstraint || !column ||
+            table.find_constraint(command.name))
+            continue;
+        command.kind = ast::AlterTableKind::kDropNotNull;
+        command.name = column->name;
+    }
+    statement.commands = commands;
+    return statement;
+}
+
 bool suits_views(const ast::AlterTableCommand& command) {
     using enum ast::AlterTableKind;
     return std::ranges::count(
@@ -408,10 +467,13 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
                       statement.commands[0].kind == ast::AlterTableKind::kChangeOwner;
     const bool for_views = std::ranges::all_of(statement.commands, suits_views),
                says_view = statement.object_type == ast::ObjectType::kView;
+    const bool for_sequences = std::ranges::all_of(statement.commands, suits_sequences),
+               for_foreign_tables = std::ranges::all_of(statement.commands, suits_foreign_tables);
     const bool for_materialized_views =
         std::ranges::all_of(statement.commands, suits_materialized_views);
     if (statement.object_type != ast::ObjectType::kTable && !only_owner &&
-        !(says_view && for_views) &&
+        !(says_view && for_views) && statement.object_type != ast::ObjectType::kForeignTable &&
+        !(statement.object_type == ast::ObjectType::kSequence && for_sequences) &&
         !(statement.object_type == ast::ObjectType::kMaterializedView && for_materialized_views))
         return not_supported("this form of ALTER");
     RelationPtr relation = TRY(find_relation(statement.relation, context, statement.if_exists));
@@ -422,6 +484,11 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
     TRY(require_owner(*relation, context));  // before a lock request can block others
     if (says_view && relation->kind != RelationKind::kView)
         return error(SqlState::kWrongObjectType, "\"{}\" is not a view", relation->name);
+    if (statement.object_type == ast::ObjectType::kForeignTable &&
+        relation->kind != RelationKind::kForeignTable)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a foreign table", relation->name);
+    if (statement.object_type == ast::ObjectType::kSequence && !relation->sequence)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a sequence", relation->name);
     TRY(require_unused(*relation, "ALTER TABLE", context));
     if (may_alter_online(statement, *relation, context) &&
         TRY(OnlineAlterTable(statement, context).run()))
@@ -432,18 +499,21 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         TRY(require_owner(*relation, context));
         relation = TRY(
             lock_table_or_view(statement.relation, RelationLockMode::kAccessExclusive, context));
-    } else if (relation->kind == RelationKind::kMaterializedView && for_materialized_views) {
+    } else if ((relation->kind == RelationKind::kMaterializedView && for_materialized_views) ||
+               (relation->kind == RelationKind::kForeignTable && for_foreign_tables) ||
+               (relation->sequence && for_sequences && !only_owner)) {
         TRY(context.transaction().lock_relation(relation->oid, lock_of(statement)));
         TRY(context.refresh_catalog());
         relation = TRY(find_relation(statement.relation, context));
-    } else if (relation->kind == RelationKind::kForeignTable && !only_owner) {
-        return not_supported("this change of a foreign table");
+    } else if (relation->kind == RelationKind::kForeignTable) {
+        return unsupported_for_foreign_table(statement);
     } else if (statement.object_type == ast::ObjectType::kTable && !only_owner) {
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
     }
     TRY(require_owner(*relation, context));
     TableAlteration alteration(relation, context);
-    TRY(alteration.apply(statement));
+    std::vector<ast::AlterTableCommand> commands;
+    TRY(alteration.apply(with_not_null_columns(statement, *relation, commands)));
     return alter_tag(statement.object_type);
 }
 

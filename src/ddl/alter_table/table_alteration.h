@@ -140,6 +140,12 @@ class TableAlteration {
     /// Detaches this partition from its parent, making it a standalone table.
     Status detach_from_parent();
     Status set_replica_identity(const ast::AlterTableCommand& command);
+    /// Implements OF and NOT OF.
+    Status set_table_type(const ast::AlterTableCommand& command);
+    Status set_tablespace(const ast::AlterTableCommand& command);
+    /// Implements SET LOGGED and SET UNLOGGED, for the relation and the sequences that it owns.
+    Status set_logged(const ast::AlterTableCommand& command);
+    Status set_foreign_options(const ast::AlterTableCommand& command);
     Status set_clustered(const ast::AlterTableCommand& command);
     Status enable_rule(const ast::AlterTableCommand& command);
     Status set_row_security(const ast::AlterTableCommand& command);

@@ -160,9 +160,7 @@ KeySpan CatalogStore::descriptors_of(ObjectClass object_class) const {
 }
 
 Oid CatalogStore::scope_of(ObjectClass object_class) const {
-    return object_class == ObjectClass::kDatabase || object_class == ObjectClass::kRole
-               ? kInvalidOid
-               : database_;
+    return is_shared(object_class) ? kInvalidOid : database_;
 }
 
 std::string CatalogStore::descriptor_key(ObjectClass object_class, Oid oid) const {

@@ -28,11 +28,23 @@ enum class ObjectClass : char {
     kFunction = FunctionDescriptor::kClass,
     kType = TypeDescriptor::kClass,
     kCollation = CollationDescriptor::kClass,
+    kOperatorClass = OperatorClassDescriptor::kClass,
+    kOperatorFamily = OperatorFamilyDescriptor::kClass,
+    kParameterAcl = ParameterAclDescriptor::kClass,
+    kTablespace = TablespaceDescriptor::kClass,
+    kUserMapping = UserMappingDescriptor::kClass,
 };
 
 template <ObjectDescriptor Descriptor>
 constexpr ObjectClass class_of(const Descriptor&) {
     return static_cast<ObjectClass>(Descriptor::kClass);
+}
+
+/// Returns whether objects of the class belong to the cluster instead of one database.
+constexpr bool is_shared(ObjectClass object_class) {
+    using enum ObjectClass;
+    return object_class == kDatabase || object_class == kRole || object_class == kTablespace ||
+           object_class == kParameterAcl;
 }
 
 /// The object class and OID encoded at the end of a descriptor key.

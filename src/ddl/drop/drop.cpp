@@ -1,4 +1,5 @@
 #include "parser/ast/drop.h"
+#include "catalog/object_parts.h"
 #include "ddl/access/authorize.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/drop/drop_plan.h"
@@ -175,6 +176,12 @@ Status drop_objects(const ObjectKind& kind, const ast::DropStatement& statement,
         if (!schema || !authority_of(context).owns(context.current_role(), schema->owner))
             TRY(require_owner(**object, context));
         TRY(check_not_of_extension((*object)->head.oid, (*object)->text(), context));
+        if (const TypePtr type = creating_type((*object)->head.oid, context.catalog())) {
+            const std::string whole = object_of(*type, context).text();
+            return error(SqlState::kDependentObjectsStillExist,
+                         "cannot drop {} because {} requires it", (*object)->text(), whole)
+                .hint(fmt::format("You can drop {} instead.", whole));
+        }
         found.push_back(std::move(**object));
     }
     if (found.empty()) return {};

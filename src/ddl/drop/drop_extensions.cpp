@@ -22,6 +22,7 @@ void DropPlan::add_extension(const ExtensionDescriptor& extension, const std::st
         else if (catalog.catalog_of(member))
             add_object(object_of(member, context_));
     }
+    for (Oid dependent : extension.dependents) add_extension_dependent(dependent);
     std::map<Oid, std::vector<Item>, std::greater<>> by_class;
     for (const auto& [oid, relation] : catalog.relations()) {
         for (const IndexDescriptor& index : relation->indexes) {

@@ -1,6 +1,7 @@
 #include "ddl/drop/drop_plan.h"
 
 #include "catalog/inheritance.h"
+#include "catalog/object_parts.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -93,6 +94,13 @@ void DropPlan::visit_all(std::vector<Item> items) {
 }
 
 void DropPlan::visit(Item item) {
+    // Reaching a part of a range type drops the range type, and messages name that.
+    if (const TypePtr whole = item.object ? creating_type(item.oid, context_.catalog()) : nullptr;
+        whole && !seen_.contains({whole->oid, 0})) {
+        Item range = object_item(object_of(*whole, context_), item.on);
+        range.named = item.named;
+        return visit(std::move(range));
+    }
     auto mark_named = [&](std::int16_t column) {
         for (Item& other : items_) {
             if (!other.object && other.removal.empty() && other.relation == item.relation &&
@@ -228,7 +236,7 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
     find_readers({array}, on + "[]", found);
     for (const auto& [number, relation] : catalog.relations()) {
         for (const ColumnDescriptor& column : relation->columns)
-            if (!column.dropped && relation->has_rows() && is_used(column.type.oid))
+            if (!column.dropped && !relation->has_query() && is_used(column.type.oid))
                 found.push_back(
                     column_item(relation, column, column.type.oid == array ? on + "[]" : on));
     }
@@ -264,11 +272,13 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     const Catalog& catalog = context_.catalog();
     const Oid oid = object.head.oid;
     const std::string on = object.text();
+    find_subordinates(oid, found);
+    find_type_parts(object, found);
     find_readers({oid}, on, found);
     for (const auto& [number, relation] : catalog.relations()) {
         find_parts(relation, object, found);
         if (object.object_class == ObjectClass::kCollation) find_collated(relation, object, found);
-        if (relation->server == oid)
+        if (relation->server == oid || relation->of_type == oid)
             found.push_back({relation, 0, number, false, describe(*relation), on});
     }
     if (const TypePtr type = catalog.types().find(oid))
@@ -309,6 +319,7 @@ void DropPlan::add_schema(const SchemaDescriptor& schema) {
         if (descriptor.schema != schema.oid) return;
         inside.push_back(object_item(object_of(descriptor, context_), on));
     });
+    find_subordinates(schema.oid, inside);
     visit_all(std::move(inside));
     for (const ExtensionDescriptor& extension : extensions_of(context_))
         if (extension.schema == schema.oid) add_extension(extension, on);
@@ -328,6 +339,7 @@ void DropPlan::find_column_users(const RelationPtr& table, std::int16_t column,
         fmt::format("column {} of {}", quoted_name(table->column(column).name), describe(*table));
     find_owned_sequences(*table, column, dependents);
     find_attached({table->oid, column}, dependents);
+    find_publishing({table->oid, column}, on, dependents);
     for (const ForeignKeyUse& use : referencing_constraints(*table, context_.catalog(), true)) {
         const auto& columns = use.constraint().referenced_columns;
         const auto& own = use.constraint().columns;
@@ -359,6 +371,7 @@ Status DropPlan::check_dependents(bool cascade, std::string_view what) {
         const bool is_part =
             item.relation && (item.object || item.column != 0 || !item.removal.empty());
         if (item.named || (is_part && seen_.contains({item.relation->oid, 0}))) continue;
+        if (item.is_standalone() && creating_type(item.oid, context_.catalog())) continue;
         lines.push_back(cascade ? "drop cascades to " + item.text
                                 : fmt::format("{} depends on {}", item.text, item.on));
     }

@@ -59,6 +59,14 @@ class DropPlan {
     Item object_item(const SchemaObject& object, std::string on) const;
     /// Finds the objects that are dropped automatically with a table or column; see AttachedDescriptor.
     void find_attached(ObjectUse owner, std::vector<Item>& found) const;
+    /// Finds the objects that are dropped automatically with a schema or object; see SubordinateDescriptor.
+    void find_subordinates(Oid whole, std::vector<Item>& found) const;
+    /// Finds the publication entries whose column list or row filter has the column.
+    void find_publishing(ObjectUse column, const std::string& on, std::vector<Item>& found) const;
+    /// Finds the parts of a range type, or the range type of such a part; see creating_type().
+    void find_type_parts(const SchemaObject& object, std::vector<Item>& found) const;
+    /// Adds an object that DEPENDS ON EXTENSION, if it still exists.
+    void add_extension_dependent(Oid object);
     void find_users(const SchemaObject& object, std::vector<Item>& found);
     void find_parts(const RelationPtr& relation, const SchemaObject& object,
                     std::vector<Item>& found);

@@ -2,6 +2,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/names.h"
+#include "ddl/objects/tablespace.h"
 #include "ddl/tables/storage_clauses.h"
 
 namespace aerolith {
@@ -48,7 +49,7 @@ Status set_index_options(const ast::AlterTableStatement& statement, StatementCon
         if (command.kind == ast::AlterTableKind::kSetStatistics)
             TRY(set_index_target(command, index, changed, context));
         if (command.kind == ast::AlterTableKind::kSetTablespace)
-            TRY(check_tablespace(command.name));
+            index.tablespace = TRY(choose_tablespace(command.name, context));
         for (const ast::Option& option : command.options)
             std::erase_if(index.options, [&](const std::string& kept) {
                 return kept.starts_with(fmt::format("{}=", option.name));

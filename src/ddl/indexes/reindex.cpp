@@ -54,7 +54,7 @@ class Reindexing {
                 verbose_ = option_is_on(option);
             else if (option.name == "tablespace")
                 TRY(index_storage({{}, option.text},
-                                  context_));  // validates only: there is one tablespace
+                                  context_));  // the indexes keep their tablespace
             else
                 return error(SqlState::kSyntaxError, "unrecognized REINDEX option \"{}\"",
                              option.name)

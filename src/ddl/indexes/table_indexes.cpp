@@ -10,6 +10,8 @@
 #include "ddl/extensions/extension.h"
 #include "ddl/indexes/vector_index.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/operator_family.h"
+#include "ddl/objects/tablespace.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "planner/bind/binder.h"
@@ -162,6 +164,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     index.unique = !syntax.deferrable;
     index.primary = primary;
     index.nulls_not_distinct = syntax.nulls_not_distinct;
+    index.tablespace = TRY(choose_tablespace(syntax.tablespace, context_));
     index.options = TRY(index_storage({syntax.with_options, syntax.tablespace, {}}, context_));
     ConstraintDescriptor constraint;
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -246,6 +249,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     index.options = TRY(
         index_storage({syntax.with_options, syntax.tablespace, syntax.access_method}, context_));
     if (!syntax.access_method.empty()) index.method = syntax.access_method;
+    index.tablespace = TRY(choose_tablespace(syntax.tablespace, context_));
     if (kind_of(index) != IndexKind::kOrdered)
         return error(SqlState::kFeatureNotSupported,
                      "access method \"{}\" does not support exclusion constraints", index.method);
@@ -318,6 +322,7 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
                            : element.nulls == ast::NullsOrder::kFirst;
     const std::string_view name =
         element.operator_class.empty() ? std::string_view() : element.operator_class.base();
+    TRY(check_not_user_class(element.operator_class, index.method, part.type, context_));
     TRY(check_class_options(element.class_options, index, name));
     TRY(accept_column(part, index, name));
     return part;
@@ -391,6 +396,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     index.storage = TRY(context_.new_oid());
     if (!syntax.access_method.empty()) index.method = syntax.access_method;
     index.unique = syntax.unique;
+    index.tablespace = TRY(choose_tablespace(syntax.tablespace, context_));
     index.nulls_not_distinct = syntax.nulls_not_distinct;
     for (const ast::IndexElement& element : syntax.elements) {
         index.columns.push_back(TRY(index_column(element, index)));

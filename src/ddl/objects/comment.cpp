@@ -7,6 +7,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
+#include "ddl/tables/table_builder.h"
 
 namespace aerolith {
 namespace {
@@ -101,6 +102,13 @@ Status on_large_object(const ast::CommentStatement& statement, std::string text,
     return LargeObjectStore(context).put(object);
 }
 
+/// pg_constraint does not list NOT NULL constraints, so their comments could never be read.
+Status on_not_null(std::string_view name, StatementContext& context) {
+    context.notice(Severity::kWarning,
+                   fmt::format("the comment on NOT NULL constraint \"{}\" is not stored", name));
+    return {};
+}
+
 Status on_constraint(const ast::CommentStatement& statement, const std::string& text,
                      StatementContext& context) {
     RelationPtr table = TRY(find_relation(statement.object.on, context));
@@ -112,6 +120,8 @@ Status on_constraint(const ast::CommentStatement& statement, const std::string& 
         constraint.comment = text;
         found = true;
     }
+    if (!found && not_null_column(*table, statement.object.name.base()))
+        return on_not_null(statement.object.name.base(), context);
     if (!found)
         return error(SqlState::kUndefinedObject,
                      "constraint \"{}\" for table \"{}\" does not exist",
@@ -130,6 +140,8 @@ Status on_domain_constraint(const ast::CommentStatement& statement, std::string 
     TypeDescriptor changed = *context.catalog().types().find(domain.head.schema, domain.head.name);
     const std::string_view name = statement.object.name.base();
     const auto check = std::ranges::find(changed.checks, name, &DomainCheck::name);
+    if (check == changed.checks.end() && changed.not_null && changed.not_null_name == name)
+        return on_not_null(name, context);
     if (check == changed.checks.end())
         return error(SqlState::kUndefinedObject, "constraint \"{}\" for domain {} does not exist",
                      name, domain.name);
@@ -151,8 +163,13 @@ Status on_named(const ast::CommentStatement& statement, std::string text,
         TRY(context.store().put(changed));
     } else if (statement.object_type == ast::ObjectType::kDatabase) {
         const DatabaseDescriptor* database = context.catalog().find_database(name);
-        if (!database)
-            return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+        if (!database) {  // old dumps comment on the database that they were taken from
+            context.notice(
+                error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name)
+                    .severity(Severity::kWarning)
+                    .diagnostic());
+            return {};
+        }
         TRY(require_owner(*database, context));
         DatabaseDescriptor changed = *database;
         changed.comment = std::move(text);

@@ -4,10 +4,12 @@
 #include "ddl/access/authorize.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
+#include "ddl/names.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/locales.h"
 #include "ddl/objects/objects.h"
 #include "ddl/objects/stored_settings.h"
+#include "ddl/objects/tablespace.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/storage_clauses.h"
 #include "txn/node/cluster_node.h"
@@ -17,12 +19,6 @@
 
 namespace aerolith {
 namespace {
-
-Status outside_block(std::string_view command, StatementContext& context) {
-    if (!context.in_transaction_block()) return {};
-    return error(SqlState::kActiveSqlTransaction, "{} cannot run inside a transaction block",
-                 command);
-}
 
 Status require_database_creator(std::string_view verb, StatementContext& context) {
     if (authority_of(context).has_attribute(context.current_role(),
@@ -131,7 +127,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
             if (!is_utf8_name(option.text) && option.integer != 6)
                 return not_supported("an encoding other than UTF8", option.location);
         } else if (option.name == "tablespace") {
-            TRY(check_tablespace(option_text(option)));
+            database.tablespace = TRY(usable_tablespace(option_text(option), context));
         } else {
             return not_supported(fmt::format("the database option {}", option.name),
                                  option.location);
@@ -162,7 +158,7 @@ Result<std::string> execute_alter_database(const ast::Statement& syntax,
     }
     for (const ast::Option& option : statement.options) {
         if (option.name == "tablespace")
-            TRY(check_tablespace(option_text(option)));
+            changed.tablespace = TRY(usable_tablespace(option_text(option), context));
         else if (!apply_database_option(option, changed))
             return not_supported(fmt::format("changing the database option {}", option.name),
                                  option.location);
@@ -207,7 +203,8 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
         TRY(erase_relation(*relation, inside, context));
     std::vector<SchemaObject> made;
     contents->for_each_object([&](const auto& each) {
-        if (!is_system_domain(each.oid)) made.push_back(object_of(each, context));
+        if (!is_system_domain(each.oid) && !is_shared(class_of(each)))
+            made.push_back(object_of(each, context));
     });
     for (const SchemaObject& object : made) TRY(erase_object(object, inside));
     LargeObjectStore objects(context, oid);

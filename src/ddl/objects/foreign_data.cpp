@@ -7,24 +7,31 @@
 #include "parser/ast/foreign.h"
 
 namespace aerolith {
-namespace {
 
-Result<std::vector<std::string>> foreign_options(ast::List<ast::Option> options) {
-    std::vector<std::string> stored;
+Status change_foreign_options(std::vector<std::string>& stored, ast::List<ast::Option> options) {
     for (const ast::Option& option : options) {
-        if (std::ranges::count(options, option.name, &ast::Option::name) > 1)
-            return error(SqlState::kDuplicateObject, "option \"{}\" provided more than once",
-                         option.name);
         if (option.name.find('=') != option.name.npos)
             return error(SqlState::kInvalidParameterValue,
                          "invalid option name \"{}\": must not contain \"=\"", option.name);
-        stored.push_back(fmt::format("{}={}", option.name, option.text));
+        const std::string prefix = fmt::format("{}=", option.name);
+        const auto found = std::ranges::find_if(
+            stored, [&](const std::string& each) { return each.starts_with(prefix); });
+        const bool adds = option.name_space.empty() || option.name_space == "add";
+        if (adds && found != stored.end())
+            return error(SqlState::kDuplicateObject, "option \"{}\" provided more than once",
+                         option.name);
+        if (!adds && found == stored.end())
+            return error(SqlState::kUndefinedObject, "option \"{}\" not found", option.name);
+        if (option.name_space == "drop")
+            stored.erase(found);
+        else
+            (adds ? stored.emplace_back() : *found) = prefix + std::string(option.text);
     }
-    return stored;
+    return {};
 }
 
-/// Returns the OID of a server or wrapper. Fails with 42501 unless the current role may use it.
-Result<Oid> usable(ast::ObjectType type, std::string_view name, StatementContext& context) {
+Result<Oid> usable_foreign_object(ast::ObjectType type, std::string_view name,
+                                  StatementContext& context) {
     ast::ObjectReference reference;
     reference.name.parts = {&name, 1};
     const SchemaObject object = TRY(get_object(type, reference, context));
@@ -37,6 +44,22 @@ Result<Oid> usable(ast::ObjectType type, std::string_view name, StatementContext
                  type == ast::ObjectType::kForeignServer ? "foreign server" : object.kind, name);
 }
 
+namespace {
+
+/// The new owner of a server must be allowed to use its wrapper.
+Status check_server_owner(const SchemaObject& object, Oid owner, StatementContext& context) {
+    constexpr AclKind kKind = AclKind::kForeignDataWrapper;
+    const Catalog& catalog = context.catalog();
+    const auto wrapper = catalog.objects<ForeignWrapperDescriptor>().find(
+        catalog.objects<ForeignServerDescriptor>().find(object.head.oid)->wrapper);
+    const AccessChecker authority = authority_of(context);
+    if (authority.is_superuser(context.current_role()) ||
+        authority.granted(owner, effective_acl(wrapper->acl, kKind, wrapper->owner), kKind))
+        return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for foreign-data wrapper {}",
+                 wrapper->name);
+}
+
 }  // namespace
 
 std::vector<ObjectKind> kinds_of(std::type_identity<ForeignWrapperDescriptor>) {
@@ -45,8 +68,11 @@ std::vector<ObjectKind> kinds_of(std::type_identity<ForeignWrapperDescriptor>) {
 }
 
 std::vector<ObjectKind> kinds_of(std::type_identity<ForeignServerDescriptor>) {
-    return {{ast::ObjectType::kForeignServer, "SERVER", ForeignServerDescriptor::kWords,
-             find_in_database<ForeignServerDescriptor>}};
+    return {{.type = ast::ObjectType::kForeignServer,
+             .keywords = "SERVER",
+             .words = ForeignServerDescriptor::kWords,
+             .find = find_in_database<ForeignServerDescriptor>,
+             .check_new_owner = check_server_owner}};
 }
 
 Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,
@@ -59,7 +85,7 @@ Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,
     ForeignWrapperDescriptor wrapper;
     wrapper.name = statement.name;
     wrapper.owner = context.current_role();
-    wrapper.options = TRY(foreign_options(statement.options));
+    TRY(change_foreign_options(wrapper.options, statement.options));
     if (!TRY(put_new_object(wrapper, context)))
         return error(SqlState::kDuplicateObject, "foreign-data wrapper \"{}\" already exists",
                      wrapper.name);
@@ -72,16 +98,49 @@ Result<std::string> execute_create_foreign_server(const ast::Statement& syntax,
     ForeignServerDescriptor server;
     server.name = statement.name;
     server.owner = context.current_role();
-    server.wrapper = TRY(usable(ast::ObjectType::kForeignDataWrapper, statement.wrapper, context));
+    server.wrapper = TRY(
+        usable_foreign_object(ast::ObjectType::kForeignDataWrapper, statement.wrapper, context));
     server.type = statement.type;
     server.version = statement.version;
-    server.options = TRY(foreign_options(statement.options));
+    TRY(change_foreign_options(server.options, statement.options));
     if (!TRY(put_new_object(server, context))) {
         const std::string taken = fmt::format("server \"{}\" already exists", server.name);
         if (!statement.if_not_exists) return Error(SqlState::kDuplicateObject, taken);
         context.notice(Severity::kNotice, taken + ", skipping");
     }
     return std::string("CREATE SERVER");
+}
+
+Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
+                                                  StatementContext& context) {
+    constexpr auto kType = ast::ObjectType::kForeignDataWrapper;
+    const auto& statement = syntax.as<ast::AlterForeignDataWrapperStatement>();
+    if (!authority_of(context).is_superuser(context.current_role()))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to alter foreign-data wrapper \"{}\"",
+                     statement.wrapper.name.base())
+            .hint("Must be superuser to alter a foreign-data wrapper.");
+    const Oid oid = TRY(get_object(kType, statement.wrapper, context)).head.oid;
+    ForeignWrapperDescriptor changed =
+        *context.catalog().objects<ForeignWrapperDescriptor>().find(oid);
+    TRY(change_foreign_options(changed.options, statement.options));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return alter_tag(kType);
+}
+
+Result<std::string> execute_alter_server(const ast::Statement& syntax, StatementContext& context) {
+    constexpr auto kType = ast::ObjectType::kForeignServer;
+    const auto& statement = syntax.as<ast::AlterServerStatement>();
+    const Oid oid = TRY(get_object(kType, statement.server, context)).head.oid;
+    ForeignServerDescriptor changed =
+        *context.catalog().objects<ForeignServerDescriptor>().find(oid);
+    TRY(require_owner_of(changed, "foreign server", context));
+    if (statement.sets_version) changed.version = statement.version;
+    TRY(change_foreign_options(changed.options, statement.options));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return alter_tag(kType);
 }
 
 Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
@@ -95,9 +154,9 @@ Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableState
                      : constraint.kind == 'f' ? "foreign key"
                                               : "exclusion");
     }
-    table.kind = RelationKind::kForeignTable;
-    table.server = TRY(usable(ast::ObjectType::kForeignServer, statement.server, context));
-    table.options = TRY(foreign_options(statement.server_options));
+    table.server =
+        TRY(usable_foreign_object(ast::ObjectType::kForeignServer, statement.server, context));
+    TRY(change_foreign_options(table.options, statement.server_options));
     table.storage = 0;
     table.sharding = {};
     table.replicas = 0;

@@ -5,9 +5,17 @@
 
 namespace aerolith {
 
-/// Turns `table` into a foreign table for CREATE FOREIGN TABLE. Its columns and constraints must already be built, as
+/// Completes `table` for CREATE FOREIGN TABLE. Its columns and constraints must already be built, as
 /// for any table. Fails with 0A000 for constraints other than CHECK.
 Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableStatement& statement,
                           StatementContext& context);
+
+/// Applies an OPTIONS clause to a list of "name=value". Fails with 42710 if an added option exists, and with 42704 if a
+/// changed or dropped one does not.
+Status change_foreign_options(std::vector<std::string>& stored, ast::List<ast::Option> options);
+
+/// Returns the OID of a server or wrapper. Fails with 42501 unless the current role may use it.
+Result<Oid> usable_foreign_object(ast::ObjectType type, std::string_view name,
+                                  StatementContext& context);
 
 }  // namespace aerolith

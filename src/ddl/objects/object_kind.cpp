@@ -12,13 +12,7 @@ Status reject_drop_of_kind(const ObjectLookup& lookup, bool) {
 /// PostgreSQL's kinds that cannot be created here. DROP IF EXISTS and the filters of event triggers can name them.
 constexpr ObjectKind kUnimplementedKinds[] = {
     {ast::ObjectType::kAccessMethod, "ACCESS METHOD", "access method"},
-    {ast::ObjectType::kConversion, "CONVERSION", "conversion"},
     {ast::ObjectType::kLanguage, "LANGUAGE", "language"},
-    {ast::ObjectType::kOperatorClass, "OPERATOR CLASS", "operator class", nullptr, missing_by_name,
-     reject_drop_of_kind},
-    {ast::ObjectType::kOperatorFamily, "OPERATOR FAMILY", "operator family", nullptr,
-     missing_by_name, reject_drop_of_kind},
-    {ast::ObjectType::kPublication, "PUBLICATION", "publication"},
     {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription", nullptr, missing_by_name,
      reject_drop_of_kind},
     {ast::ObjectType::kTextSearchParser, "TEXT SEARCH PARSER", "text search parser"},
@@ -51,7 +45,8 @@ const ObjectKind* find_object_kind(ast::ObjectType type) {
 Status prepare_drop(Oid object, StatementContext& context) {
     decltype(ObjectKind::before_drop) hook = nullptr;
     context.catalog().with_object(object, [&]<class Descriptor>(const Descriptor&) {
-        hook = kinds_of(std::type_identity<Descriptor>()).front().before_drop;
+        for (const ObjectKind& kind : kinds_of(std::type_identity<Descriptor>()))
+            hook = kind.before_drop;
     });
     return hook ? hook(object, context) : Status();
 }

@@ -39,9 +39,13 @@ struct ObjectKind {
     Status (*drop_missing)(const ObjectLookup&, bool if_exists) = drop_missing_object;
     /// Removes the data that is stored outside the object's descriptor. May be null.
     Status (*before_drop)(Oid object, StatementContext&) = nullptr;
+    /// Make the kind's own checks for RENAME TO and OWNER TO. May be null.
+    Status (*check_new_name)(std::string_view name, StatementContext&) = nullptr;
+    Status (*check_new_owner)(const SchemaObject&, Oid owner, StatementContext&) = nullptr;
 };
 
-/// Returns the object types that denote a descriptor, such as TYPE and DOMAIN. Each kind's file defines its overload.
+/// Returns the object types that denote a descriptor, such as TYPE and DOMAIN, or none if no statement names it.
+/// Each kind's file defines its overload.
 #define AEROLITH_DECLARE_KINDS(Object, Descriptor, stored) \
     std::vector<ObjectKind> kinds_of(std::type_identity<Descriptor>);
 AEROLITH_OBJECT_KINDS(AEROLITH_DECLARE_KINDS)

@@ -48,6 +48,12 @@ Error name_taken(const SchemaObject& object, Oid schema, std::string_view name,
         return error(SqlState::kDuplicateFunction, "function {}{} already exists in schema \"{}\"",
                      name, arguments, target->name);
     }
+    if (const std::size_t method = object.key.rfind(" USING ");
+        method != std::string::npos && (object.object_class == ObjectClass::kOperatorClass ||
+                                        object.object_class == ObjectClass::kOperatorFamily))
+        return error(SqlState::kDuplicateObject,
+                     "{} \"{}\" for access method \"{}\" already exists in schema \"{}\"",
+                     object.kind, name, object.key.substr(method + 7), target->name);
     const bool is_quoted = object.key == object.head.name;
     return error(SqlState::kDuplicateObject, "{} {} already exists in schema \"{}\"", object.kind,
                  is_quoted ? fmt::format("\"{}\"", name) : std::string(name), target->name);
@@ -170,7 +176,8 @@ Status require_owner_of(const ObjectHead& object, std::string_view kind,
     if (const auto cast = context.catalog().casts().find(object.oid))
         return require_owner_of_cast(cast->spec, context);
     if (authority_of(context).owns(context.current_role(), object.owner)) return {};
-    return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", kind, object.name);
+    return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}",
+                 kind == "server" ? "foreign server" : kind, object.name);
 }
 
 Status require_owner(const SchemaObject& object, StatementContext& context) {

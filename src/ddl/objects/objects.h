@@ -39,6 +39,11 @@ SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context);
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context);
 SchemaObject object_of(const DictionaryDescriptor& dictionary, StatementContext& context);
 SchemaObject object_of(const ConfigurationDescriptor& configuration, StatementContext& context);
+SchemaObject object_of(const UserMappingDescriptor& mapping, StatementContext& context);
+SchemaObject object_of(const PublicationTableDescriptor& entry, StatementContext& context);
+SchemaObject object_of(const PublicationSchemaDescriptor& entry, StatementContext& context);
+SchemaObject object_of(const OperatorFamilyDescriptor& family, StatementContext& context);
+SchemaObject object_of(const OperatorClassDescriptor& operator_class, StatementContext& context);
 /// Returns the object with this OID. REQUIRES: the object exists.
 SchemaObject object_of(Oid oid, StatementContext& context);
 std::vector<SchemaObject> all_objects(StatementContext& context);

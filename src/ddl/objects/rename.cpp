@@ -4,7 +4,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/database.h"
-#include "ddl/objects/objects.h"
+#include "ddl/objects/object_kind.h"
 #include "ddl/tables/parents.h"
 #include "parser/ast/alter_object.h"
 
@@ -97,6 +97,8 @@ Status rename_with_descendants(const RelationPtr& relation, const ast::RenameSta
                                StatementContext& context) {
     const bool is_column = statement.object_type == ast::ObjectType::kColumn;
     const std::string_view word = is_column ? "column" : "constraint";
+    if (is_column && relation->of_type)
+        return Error(SqlState::kWrongObjectType, "cannot rename column of typed table");
     const auto passes_on = [&](const RelationDescriptor& table) {
         const ConstraintDescriptor* constraint = table.find_constraint(statement.old_name);
         return is_column ? table.find_column(statement.old_name) != nullptr
@@ -186,6 +188,8 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
         TRY(require_owner(object, context));
         if (!object.table && object.object_class != ObjectClass::kType)
             TRY(require_create(object.head.schema, context));
+        if (const auto check = find_object_kind(statement.object_type)->check_new_name)
+            TRY(check(statement.new_name, context));
         TRY(rename_object(object, statement.new_name, context));
         return alter_tag(statement.object_type);
     }

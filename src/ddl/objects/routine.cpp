@@ -1,5 +1,6 @@
 #include "parser/ast/routine.h"
 
+#include "catalog/built_in_access.h"
 #include "catalog/trigger_types.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
@@ -106,6 +107,8 @@ class RoutineMaker {
         }
         if (function_.language.empty()) return invalid("no language specified").take_error();
         TRY(require_language(function_.language, context_));
+        if (find_language(function_.language) && !find_language(function_.language)->is_trusted)
+            return not_supported(fmt::format("a function in language \"{}\"", function_.language));
         if (function_.language != "sql" && function_.language != "plpgsql") {
             return error(SqlState::kUndefinedObject, "language \"{}\" does not exist",
                          function_.language)

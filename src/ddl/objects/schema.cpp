@@ -1,5 +1,6 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
@@ -39,8 +40,11 @@ Status run_elements(ast::List<const ast::Statement*> elements, StatementContext&
 
 Status make_elements(ast::List<const ast::Statement*> elements, const SchemaDescriptor& schema,
                      StatementContext& context) {
+    std::optional<ScopedRoleSwitch> owner;
     if (schema.owner != context.current_role())
-        return not_supported("CREATE SCHEMA with schema elements for another role");
+        owner.emplace(
+            schema.owner, context,
+            context.role_restriction().empty() ? kDefinerFunction : context.role_restriction());
     for (const ast::Statement* element : elements)
         if (const std::string_view said = schema_of_element(*element);
             !said.empty() && said != schema.name)

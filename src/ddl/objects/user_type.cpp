@@ -2,16 +2,20 @@
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/objects.h"
+#include "ddl/objects/range_type.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/typed_table.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "types/range/range_type_info.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -78,6 +82,7 @@ class DomainChange {
                 return {};
             case Kind::kNotNull:
                 domain_.not_null = true;
+                domain_.not_null_name = constraint.name;
                 return {};
             case Kind::kDefault:
                 return set_default(*constraint.expr);
@@ -235,6 +240,8 @@ class TypeChange {
 
     Status change_attribute(const ast::AlterTypeAction& action) {
         using Kind = ast::AlterTypeKind;
+        if (type_.kind != 'c')
+            return error(SqlState::kWrongObjectType, "\"{}\" is not a composite type", type_.name);
         if (action.kind != Kind::kRenameAttribute)
             TRY(check_unused(action.kind == Kind::kAddAttribute));
         auto& attributes = type_.attributes;
@@ -294,6 +301,11 @@ class TypeChange {
     Status change_check(const ast::AlterTypeAction& action) {
         using Kind = ast::AlterTypeKind;
         const auto check = std::ranges::find(type_.checks, action.text, &DomainCheck::name);
+        if (check == type_.checks.end() && action.kind == Kind::kDropConstraint && type_.not_null &&
+            type_.not_null_name == action.text) {
+            type_.not_null = false;
+            return {};
+        }
         if (check == type_.checks.end()) {
             const std::string text = fmt::format(
                 "constraint \"{}\" of domain \"{}\" does not exist", action.text, type_.name);
@@ -320,10 +332,11 @@ bool has_values_of(Oid domain, Oid type, bool as_parts, const Catalog& catalog) 
     const TypeInfo& info = type_info(type);
     auto has = [&](Oid inner) { return has_values_of(domain, inner, as_parts, catalog); };
     if (info.kind == 'd') return has(catalog.types().find(type)->base.oid);
-    return as_parts &&
-           (has(info.element) || std::ranges::any_of(row_type_fields(info), [&](const auto& field) {
-                return has(field.type.oid);
-            }));
+    const RangeTypeInfo* range = find_range_type(type);
+    return as_parts && (has(info.element) || (range && has(range->element)) ||
+                        std::ranges::any_of(row_type_fields(info), [&](const auto& field) {
+                            return has(field.type.oid);
+                        }));
 }
 
 /// Checks the stored values for NULLs, or else against the validated constraints.
@@ -365,7 +378,11 @@ Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementCo
 Result<std::string> execute_create_type(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateTypeStatement>();
     if (statement.form == ast::UserTypeForm::kOther)
-        return not_supported("a user-defined range, base or shell type");
+        return not_supported("a user-defined base or shell type");
+    if (statement.form == ast::UserTypeForm::kRange) {
+        TRY(create_range_type(statement, context));
+        return std::string("CREATE TYPE");
+    }
     TypeDescriptor type;
     type.kind = statement.form == ast::UserTypeForm::kEnum ? 'e' : 'c';
     for (std::string_view label : statement.labels) {
@@ -424,6 +441,9 @@ Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementCo
         if (of_enum && before.kind != 'e')
             return error(SqlState::kWrongObjectType, "{} is not an enum", before.name);
         TRY(change.apply(action));
+        // A cascaded drop removes the columns of typed tables itself.
+        if (before.kind == 'c' && context.role_restriction() != kCascadedDrop)
+            TRY(alter_typed_tables(before, action, context));
     }
     const TypeDescriptor& after = change.type();
     auto validated = [](const TypeDescriptor& type) {

@@ -5,6 +5,7 @@
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/objects/foreign_data.h"
+#include "ddl/objects/tablespace.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
 #include "ddl/tables/expiry_options.h"
@@ -16,13 +17,13 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/table_like.h"
+#include "ddl/tables/typed_table.h"
 #include "planner/bind/variables.h"
 
 namespace aerolith {
 namespace {
 
 Status refuse_unsupported(const ast::CreateTableStatement& statement) {
-    if (statement.of_type) return not_supported("a typed table");
     if (!statement.server.empty() && (statement.bound || statement.partition_by))
         return not_supported("a foreign table that is partitioned or is a partition");
     if (statement.partition_by && !statement.inherits.empty())
@@ -31,10 +32,11 @@ Status refuse_unsupported(const ast::CreateTableStatement& statement) {
     return {};
 }
 
-Status mark_temporary(RelationDescriptor& table, ast::OnCommit on_commit,
-                      StatementContext& context) {
+Status set_persistence(RelationDescriptor& table, ast::Persistence persistence,
+                       ast::OnCommit on_commit, StatementContext& context) {
     const SchemaDescriptor* schema = context.catalog().schema(table.schema);
     table.temporary = schema && schema->name == context.temporary_schema_name();
+    table.unlogged = persistence == ast::Persistence::kUnlogged && !table.temporary;
     if (on_commit != ast::OnCommit::kNone && !table.temporary)
         return Error(SqlState::kInvalidTableDefinition,
                      "ON COMMIT can only be used on temporary tables");
@@ -87,7 +89,11 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     if (TRY(exists_already(statement.relation, schema, statement.if_not_exists, context)))
         return tag;
     RelationDescriptor table = TRY(new_table(statement.relation, schema, context));
-    TRY(mark_temporary(table, statement.on_commit, context));
+    TRY(set_persistence(table, statement.persistence, statement.on_commit, context));
+    if (is_foreign)
+        table.kind = RelationKind::kForeignTable;
+    else
+        table.tablespace = TRY(choose_tablespace(statement.tablespace, context));
     table.sharding = TRY(table_sharding(statement.options, table.temporary, context));
     TRY(choose_replica_placement(statement.options, table, context));
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
@@ -96,6 +102,10 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     ChildTableBuilder child(table, context);
     for (const ast::RelationName& parent : statement.inherits) TRY(child.add_parent(parent));
     if (statement.bound) TRY(child.become_partition(statement.partition_of, *statement.bound));
+    if (statement.bound && statement.tablespace.empty())
+        if (const Oid inherited = context.catalog().relation(table.parents[0])->tablespace)
+            table.tablespace = inherited;
+    if (statement.of_type) TRY(make_typed_table(table, builder, statement, context));
     std::vector<TableLike> models;
     for (const ast::TableElement& element : statement.elements) {
         if (element.column) TRY(builder.add_column(*element.column));
@@ -149,6 +159,8 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     const auto bind = [&] {
         BindEnvironment environment = context.bind_environment();
         if (!statement.materialized_view) environment.as_of_mode = AsOfMode::kQueries;
+        if (statement.materialized_view && !into.with_data)
+            environment.purpose = BindPurpose::kDescribe;
         const bool has_parameters = environment.variables && !statement.materialized_view;
         return bind_statement(
             *statement.query, environment,
@@ -157,7 +169,8 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     BoundStatement bound =
         TRY(into.with_data ? prepare_query(bind, context) : bind_and_lock(bind, context));
     RelationDescriptor table = TRY(new_table(into.relation, schema, context));
-    TRY(mark_temporary(table, into.on_commit, context));
+    TRY(set_persistence(table, into.persistence, into.on_commit, context));
+    table.tablespace = TRY(choose_tablespace(into.tablespace, context));
     table.sharding = TRY(table_sharding(into.options, table.temporary, context));
     TRY(choose_replica_placement(into.options, table, context));
     table.options = std::move(parameters);

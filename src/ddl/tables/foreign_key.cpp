@@ -101,6 +101,9 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
                      table_.temporary ? "temporary" : "permanent",
                      table_.temporary ? "temporary" : "permanent");
     }
+    if (referenced->unlogged && !table_.unlogged)
+        return Error(SqlState::kInvalidTableDefinition,
+                     "constraints on permanent tables may reference only permanent tables");
     if (referenced->partition_key)
         TRY(lock_with_descendants(referenced->oid, RelationLockMode::kShareRowExclusive, context_));
     return lock_other_table(name, RelationLockMode::kShareRowExclusive, context_);

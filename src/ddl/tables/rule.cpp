@@ -1,9 +1,10 @@
 
+#include "parser/ast/rule.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
-#include "parser/ast/rule.h"
+#include "ddl/tables/select_rule.h"
 #include "planner/bind/stored/define.h"
 
 namespace aerolith {
@@ -39,8 +40,11 @@ Status TableAlteration::enable_rule(const ast::AlterTableCommand& command) {
 Result<std::string> execute_create_rule(const ast::Statement& syntax, StatementContext& context) {
     using Kind = ast::StatementKind;
     const auto& statement = syntax.as<ast::CreateRuleStatement>();
-    if (statement.event == Kind::kSelect)
-        return not_supported("a rule ON SELECT").hint("Use CREATE OR REPLACE VIEW.");
+    if (statement.event == Kind::kSelect) {
+        if (Status made = convert_to_view(statement, context); !made.ok())
+            return without_position(made.take_error());
+        return std::string("CREATE RULE");
+    }
     TRY(require_owner(*TRY(find_relation(statement.table, context)), context));
     RelationPtr table =
         TRY(lock_table_or_view(statement.table, RelationLockMode::kAccessExclusive, context));

@@ -64,6 +64,7 @@ Result<std::string> execute_create_sequence(const ast::Statement& syntax,
     sequence.schema = TRY(creation_schema(statement.sequence, statement.persistence, context));
     sequence.temporary =
         context.catalog().schema(sequence.schema)->name == context.temporary_schema_name();
+    sequence.unlogged = statement.persistence == ast::Persistence::kUnlogged && !sequence.temporary;
     sequence.name = statement.sequence.name;
     const RelationPtr taken = context.catalog().find_relation(sequence.schema, sequence.name);
     if (taken && statement.if_not_exists) {

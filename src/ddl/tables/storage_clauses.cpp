@@ -6,6 +6,7 @@
 
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/objects/tablespace.h"
 #include "types/boolean/boolean.h"
 #include "types/type_info.h"
 
@@ -216,7 +217,7 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
         return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist",
                      clauses.access_method);
     }
-    TRY(check_tablespace(clauses.tablespace));
+    if (!clauses.tablespace.empty()) TRY(usable_tablespace(clauses.tablespace, context));
     std::vector<ast::Option> parameters;
     for (const ast::Option& option : clauses.parameters) {
         if (option.name != "oids")
@@ -230,7 +231,7 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
 
 Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
                                                StatementContext& context) {
-    TRY(check_tablespace(clauses.tablespace));
+    if (!clauses.tablespace.empty()) TRY(usable_tablespace(clauses.tablespace, context));
     if (clauses.access_method == "hash")
         return read_parameters(clauses.parameters, kHashParameters, context);
     if (clauses.access_method == "gin")
@@ -275,9 +276,14 @@ Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementCon
     return static_cast<std::int16_t>(target);
 }
 
-Status check_tablespace(std::string_view tablespace) {
-    if (tablespace.empty() || tablespace == "pg_default") return {};
-    return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", tablespace);
+Result<std::vector<std::string>> tablespace_options(ast::List<ast::Option> options,
+                                                    StatementContext& context) {
+    constexpr Parameter kTablespaceParameters[] = {
+        {"seq_page_cost", Parameter::Kind::kReal, 0, INT32_MAX, -1},
+        {"random_page_cost", Parameter::Kind::kReal, 0, INT32_MAX, -1},
+        {"effective_io_concurrency", Parameter::Kind::kInteger, 0, 1000, -1},
+        {"maintenance_io_concurrency", Parameter::Kind::kInteger, 0, 1000, -1}};
+    return read_parameters(options, kTablespaceParameters, context);
 }
 
 Result<std::string> column_option(const ast::Option& option, StatementContext& context) {

@@ -22,8 +22,6 @@ std::string option_text(const ast::Option& option);
 bool option_is_on(const ast::Option& option);
 /// Fails with 22023 unless `text`, the value of the option `name`, is an integer from `min` to `max`.
 Status check_integer_option(std::string_view name, const std::string& text, int min, int max);
-/// Fails with 42704 unless `tablespace` is empty or pg_default, the only tablespace.
-Status check_tablespace(std::string_view tablespace);
 /// Fails with 42601 if an option of RESET (...) has a value.
 Status check_reset(ast::List<ast::Option> options);
 
@@ -43,6 +41,10 @@ Result<char> column_storage(std::string_view mode, Type type);
 
 /// Returns the value of SET STATISTICS, lowered with a warning if it is too high. Fails with 22023 below -1.
 Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementContext& context);
+
+/// Validates the options of a tablespace, and returns them as "name=value". Fails with 22023.
+Result<std::vector<std::string>> tablespace_options(ast::List<ast::Option> options,
+                                                    StatementContext& context);
 
 /// Validates n_distinct or n_distinct_inherited, and returns it as "name=value". Fails with 22023.
 Result<std::string> column_option(const ast::Option& option, StatementContext& context);

@@ -151,6 +151,10 @@ Status check_type_may_change(ObjectUse column, std::string_view name, StatementC
                                                  DropPlan(context).describe(*table)),
                                      name);
     }
+    for (const auto& [oid, entry] : catalog.objects<PublicationTableDescriptor>())
+        if (entry->table == column.object && entry->needed_columns().contains(column.column))
+            return type_is_fixed("by a publication WHERE clause", object_of(*entry, context).text(),
+                                 name);
     const auto any_depends = [&](const std::vector<StoredTree>& trees) {
         return std::ranges::any_of(trees, [&](const StoredTree& tree) {
             return depends_on(tree, column) || builds_rows_of(tree, column.object, catalog);

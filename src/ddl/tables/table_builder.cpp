@@ -5,6 +5,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/alter_table/alter_identity.h"
+#include "ddl/objects/foreign_data.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
@@ -90,6 +91,12 @@ Result<std::string> stored_collation(const ast::ObjectName& name, Type type, Cat
     return key;
 }
 
+const ColumnDescriptor* not_null_column(const RelationDescriptor& table, std::string_view name) {
+    for (const ColumnDescriptor& column : table.columns)
+        if (column.not_null && column.not_null_name == name) return &column;
+    return nullptr;
+}
+
 Error too_many_columns() {
     return error(SqlState::kTooManyColumns, "tables can have at most {} columns", kMaxColumns);
 }
@@ -143,6 +150,9 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     if (!syntax.storage.empty()) column.storage = TRY(column_storage(syntax.storage, column.type));
     if (!syntax.compression.empty())
         column.compression = TRY(column_compression(syntax.compression, column.type));
+    // As in PostgreSQL, other tables accept the clause but have no use for it.
+    if (table_.kind == RelationKind::kForeignTable)
+        TRY(change_foreign_options(column.foreign_options, syntax.foreign_options));
     ColumnDescriptor& current = *TRY(place_column(std::move(column)));
     if (serial != kInvalidOid) {
         SequenceDescriptor options = TRY(sequence_options({}, nullptr, {serial}, context_));
@@ -175,6 +185,7 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
                         .at(constraint.location);
                 }
                 current.not_null = true;
+                current.not_null_name = constraint.name;
                 break;
             case ast::ConstraintKind::kDefault:
                 if (current.default_value) {
@@ -290,6 +301,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     report_implicit_sequence(sequence.name, column.name);
     sequence.kind = RelationKind::kSequence;
     sequence.owner = table_.owner;
+    sequence.unlogged = table_.unlogged;
     sequence.acl = initial_acl(AclKind::kSequence, sequence.owner, sequence.schema, context_);
     sequence.sequence = options;
     sequence.sequence->owner_table = table_.oid;
@@ -356,9 +368,12 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
             return add_foreign_key(syntax, column);
         case ast::ConstraintKind::kExclusion:
             return add_exclusion(syntax);
-        case ast::ConstraintKind::kNotNull:
-            TRY(column_named(syntax.columns[0].name, syntax.location))->not_null = true;
+        case ast::ConstraintKind::kNotNull: {
+            ColumnDescriptor* named = TRY(column_named(syntax.columns[0].name, syntax.location));
+            named->not_null = true;
+            named->not_null_name = syntax.name;
             return {};
+        }
         default:
             break;
     }

@@ -127,6 +127,9 @@ class TableBuilder {
 /// Returns the table's live columns for binding expressions outside a plan. Each column's id is its column number.
 std::vector<ScanColumn> table_columns(const RelationDescriptor& table);
 
+/// Returns the column whose NOT NULL constraint was given this name, or null.
+const ColumnDescriptor* not_null_column(const RelationDescriptor& table, std::string_view name);
+
 /// Parses the value of a numeric sequence option as a bigint.
 Result<std::int64_t> sequence_number(const ast::Option& option);
 /// Applies the options of ALTER SEQUENCE to `sequence` and stores it.

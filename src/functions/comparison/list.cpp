@@ -19,6 +19,12 @@ bool order_integers(L left, R right) {
     using W = std::conditional_t<(sizeof(L) > sizeof(R)), L, R>;
     return Is::of(static_cast<W>(left), static_cast<W>(right));
 }
+template <class L, class R>
+std::int32_t compare_integers(L left, R right) {
+    return (left > right) - (left < right);
+}
+template <class L, class R>
+constexpr ScalarKernel kCompareIntegers = vectorise_pure<compare_integers<L, R>>;
 template <class Is, class L, class R>
 constexpr ScalarKernel kOrder = vectorise_pure<order_integers<Is, L, R>>;
 
@@ -351,6 +357,19 @@ constexpr FunctionSpec kComparisons[] = {
     internal(350, "btint2cmp(smallint, smallint) -> integer", compare_typed),
     internal(351, "btint4cmp(integer, integer) -> integer", compare_typed),
     internal(842, "btint8cmp(bigint, bigint) -> integer", compare_typed),
+    internal(2188, "btint48cmp(integer, bigint) -> integer",
+             kCompareIntegers<std::int32_t, std::int64_t>),
+    internal(2189, "btint84cmp(bigint, integer) -> integer",
+             kCompareIntegers<std::int64_t, std::int32_t>),
+    internal(2190, "btint24cmp(smallint, integer) -> integer",
+             kCompareIntegers<std::int16_t, std::int32_t>),
+    internal(2191, "btint42cmp(integer, smallint) -> integer",
+             kCompareIntegers<std::int32_t, std::int16_t>),
+    internal(2192, "btint28cmp(smallint, bigint) -> integer",
+             kCompareIntegers<std::int16_t, std::int64_t>),
+    internal(2193, "btint82cmp(bigint, smallint) -> integer",
+             kCompareIntegers<std::int64_t, std::int16_t>),
+    internal(354, "btfloat4cmp(real, real) -> integer", compare_typed),
     internal(355, "btfloat8cmp(double precision, double precision) -> integer", compare_typed),
     internal(360, "bttextcmp(text, text) -> integer", compare_typed),
     internal(1769, "numeric_cmp(numeric, numeric) -> integer", compare_typed),

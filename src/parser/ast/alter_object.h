@@ -10,8 +10,8 @@ namespace aerolith::ast {
 struct RenameStatement : StatementOf<StatementKind::kRename> {
     ObjectType object_type = ObjectType::kTable;
     ObjectType relation_type = ObjectType::kTable;
-    RelationName relation;  ///< Set when renaming a relation, column or constraint.
-    ObjectReference object;  ///< Set when renaming any other kind of object.
+    RelationName relation;      ///< Set when renaming a relation, column or constraint.
+    ObjectReference object;     ///< Set when renaming any other kind of object.
     std::string_view old_name;  ///< Current name of the column or constraint.
     std::string_view new_name;
     bool if_exists = false;
@@ -33,6 +33,15 @@ struct AlterObjectSchemaStatement : StatementOf<StatementKind::kAlterObjectSchem
     ObjectReference object;
     std::string_view new_schema;
     bool if_exists = false;
+};
+
+/// ALTER <object> ... [NO] DEPENDS ON EXTENSION
+struct AlterDependsStatement : StatementOf<StatementKind::kAlterDepends> {
+    ObjectType object_type = ObjectType::kFunction;
+    RelationName relation;   ///< Set for an index or materialized view.
+    ObjectReference object;  ///< Set for a routine or trigger.
+    std::string_view extension;
+    bool removes = false;
 };
 
 }  // namespace aerolith::ast

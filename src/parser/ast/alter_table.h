@@ -57,6 +57,8 @@ enum class AlterTableKind : std::uint8_t {
     kAttachPartition,  ///< `relation` is the partition and `bound` its bound.
     /// `relation` is the partition. `number` is 1 for CONCURRENTLY and 2 for FINALIZE.
     kDetachPartition,
+    /// `options` are the changes of OPTIONS (...). `name` is the column, or empty for the foreign table itself.
+    kForeignOptions,
     kSplitAt,    ///< `query` is the VALUES list of the keys at which to split the table's shards.
     kSplitInto,  ///< `number` is the number of shards to split into.
     kMergeInto,  ///< `number` is the number of shards to merge into.

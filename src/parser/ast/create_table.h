@@ -13,6 +13,7 @@ struct ColumnDefinition {
     ObjectName collation;
     std::string_view compression, storage;
     List<Constraint> constraints;
+    List<Option> foreign_options;
     int location = -1;
 };
 

@@ -34,4 +34,10 @@ struct CreateCastStatement : StatementOf<StatementKind::kCreateCast> {
     char context = 'e';  ///< Encoded as in pg_cast.castcontext.
 };
 
+struct CreateConversionStatement : StatementOf<StatementKind::kCreateConversion> {
+    ObjectName name, function;
+    std::string_view source, target;  ///< names of encodings
+    bool is_default = false;
+};
+
 }  // namespace aerolith::ast

@@ -3,7 +3,9 @@
 #include <optional>
 
 #include "parser/ast/create_table.h"
+#include "parser/ast/object.h"
 
+// In the options of these statements, Option::name_space is "add", "set" or "drop", or empty, which means "add".
 namespace aerolith::ast {
 
 struct CreateForeignWrapperStatement : StatementOf<StatementKind::kCreateForeignWrapper> {
@@ -17,5 +19,28 @@ struct CreateForeignServerStatement : StatementOf<StatementKind::kCreateForeignS
     std::optional<std::string_view> type, version;
     List<Option> options;
 };
+
+struct AlterForeignDataWrapperStatement : StatementOf<StatementKind::kAlterForeignDataWrapper> {
+    ObjectReference wrapper;
+    List<Option> options;
+};
+
+struct AlterServerStatement : StatementOf<StatementKind::kAlterServer> {
+    ObjectReference server;
+    bool sets_version = false;
+    std::optional<std::string_view> version;
+    List<Option> options;
+};
+
+template <StatementKind K>
+struct UserMappingStatement : StatementOf<K> {
+    RoleSpec role;
+    std::string_view server;
+    bool is_conditional = false;  ///< IF NOT EXISTS or IF EXISTS
+    List<Option> options;
+};
+using CreateUserMappingStatement = UserMappingStatement<StatementKind::kCreateUserMapping>;
+using AlterUserMappingStatement = UserMappingStatement<StatementKind::kAlterUserMapping>;
+using DropUserMappingStatement = UserMappingStatement<StatementKind::kDropUserMapping>;
 
 }  // namespace aerolith::ast

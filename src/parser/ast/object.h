@@ -49,6 +49,7 @@ enum class ObjectType : std::uint8_t {
     kTextSearchParser,
     kTextSearchTemplate,
     kType,
+    kUserMapping,
     kView,
 };
 
@@ -59,8 +60,8 @@ struct ObjectReference {
     /// domain, holds one entry: the type itself.
     List<const TypeName*> argument_types;
     bool arguments_given = false;  ///< True for f(), false for a bare f.
-    RelationName on;  ///< The ON relation of a constraint, policy, rule or trigger.
-    std::string_view method;  ///< The USING method of an operator class.
+    RelationName on;               ///< The ON relation of a constraint, policy, rule or trigger.
+    std::string_view method;       ///< The USING method of an operator class.
     int location = -1;
 };
 

@@ -5,14 +5,15 @@
 
 namespace aerolith::ast {
 
-enum class UserTypeForm : std::uint8_t { kEnum, kComposite, kOther };
+enum class UserTypeForm : std::uint8_t { kEnum, kComposite, kRange, kOther };
 
-/// CREATE TYPE. The form kOther (range, base and shell types) is parsed but rejected as not supported.
+/// CREATE TYPE. The form kOther (base and shell types) is parsed but rejected as not supported.
 struct CreateTypeStatement : StatementOf<StatementKind::kCreateType> {
     ObjectName name;
     UserTypeForm form = UserTypeForm::kEnum;
     List<std::string_view> labels;
     List<ColumnDefinition> attributes;
+    List<Option> options;  ///< of a range type
 };
 
 struct CreateDomainStatement : StatementOf<StatementKind::kCreateDomain> {
@@ -27,7 +28,7 @@ enum class AlterTypeKind : std::uint8_t {
     kAddValue,
     kRenameValue,  ///< `text` is the old enum label and `text2` the new one.
     kRenameAttribute,
-    kAddAttribute,  ///< `definition` is the new attribute.
+    kAddAttribute,   ///< `definition` is the new attribute.
     kDropAttribute,  ///< `text` is the attribute's name.
     kChangeAttribute,
     // ALTER DOMAIN only:

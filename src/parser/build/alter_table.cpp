@@ -14,6 +14,7 @@
 #include "parser/build/objects.h"
 #include "parser/build/operators.h"
 #include "parser/build/options.h"
+#include "parser/build/routines.h"
 #include "parser/build/select.h"
 #include "parser/build/statements.h"
 #include "parser/build/types.h"
@@ -163,6 +164,9 @@ void alter_column(BuildContext& b, Cursor c, ast::AlterTableCommand& command) {
         while (!c.done() && !c.is(sql::LP)) c.skip();
         if (c.accept(sql::LP)) identity.sequence_options = sequence_options(b, c);
         command.constraint = b.keep(identity);
+    } else if (c.is_rule(sql::RuleForeignOptions)) {
+        command.kind = Kind::kForeignOptions;
+        command.options = foreign_options(b, c, true);
     } else if (c.is(sql::K_RESET)) {
         c.skip();
         command.kind = Kind::kResetColumnOptions;
@@ -281,6 +285,11 @@ void relation_action(BuildContext& b, Cursor& c, std::uint32_t word,
 ast::AlterTableCommand alter_action(BuildContext& b, Cursor c) {
     ast::AlterTableCommand command;
     command.location = b.place(c.token());
+    if (c.is_rule(sql::RuleForeignOptions)) {
+        command.kind = Kind::kForeignOptions;
+        command.options = foreign_options(b, c, true);
+        return command;
+    }
     std::uint32_t word = c.symbol();
     c.skip();
     switch (word) {
@@ -352,8 +361,13 @@ const ast::Statement* alter_table(BuildContext& b, Cursor c) {
     if (c.is(sql::K_ALL)) refuse(not_supported("ALTER ... ALL IN TABLESPACE", location));
     bool if_exists = flag(c, sql::RuleIfExists);
     const ast::RelationRef* target_table = relation(b, c.enter());
-    if (!c.is_rule(sql::RuleAlterRelationAction))
-        refuse(not_supported("ALTER ... DEPENDS ON EXTENSION", location));
+    if (c.is_rule(sql::RuleDependsOnExtension)) {
+        if (type != ast::ObjectType::kIndex && type != ast::ObjectType::kMaterializedView)
+            b.syntax_error(c.token());
+        ast::AlterDependsStatement* depends = depends_on_extension(b, type, c.enter());
+        depends->relation = target_table->name;
+        return depends;
+    }
     return alter_relation(b, type, *target_table, if_exists, c);
 }
 

@@ -294,6 +294,12 @@ void column_constraint(BuildContext& b, Cursor c, ast::ColumnDefinition& column,
         int location = b.place(c.token());
         bool after_constraint =
             !constraints.empty() && constraints.back().kind >= ast::ConstraintKind::kPrimaryKey;
+        if (c.peek().is(sql::K_NO) && !constraints.empty() && !column.name.empty() &&
+            constraints.back().kind == ast::ConstraintKind::kNotNull) {
+            constraints.back().no_inherit = true;
+            constraints.back().columns = b.one(ast::Identifier{column.name});
+            return convert_to_check(b, constraints.back());
+        }
         if (c.peek().skipped(sql::K_NOT).is(sql::K_ENFORCED)) {
             if (constraints.empty() || !may_be_unenforced(constraints.back()))
                 refuse(error(SqlState::kSyntaxError, "misplaced {}ENFORCED clause",

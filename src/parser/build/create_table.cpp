@@ -225,6 +225,7 @@ ast::ColumnDefinition column_definition(BuildContext& b, Cursor c) {
     if (!c.is_rule(sql::RuleTypeName) && b.untyped_column == 0) b.untyped_column = c.token();
     if (c.accept(sql::K_WITH)) c.accept(sql::K_OPTIONS);
     if (c.is_rule(sql::RuleTypeName)) column.type = type_name(b, c.enter());
+    column.foreign_options = foreign_options(b, c);
     if (c.accept(sql::K_STORAGE)) column.storage = ident(b, c);
     if (c.accept(sql::K_COMPRESSION)) column.compression = ident(b, c);
     std::vector<ast::Constraint> constraints;

@@ -95,6 +95,29 @@ const ast::Statement* alter_operator(BuildContext& b, Cursor c) {
     return alter;
 }
 
+const ast::Statement* create_conversion(BuildContext& b, Cursor c) {
+    auto* create = b.make<ast::CreateConversionStatement>(b.verb_place(c));
+    create->is_default = c.accept(sql::K_DEFAULT);
+    c.accept(sql::K_CONVERSION);
+    create->name = object_name(b, c.enter());
+    for (std::string_view* encoding : {&create->source, &create->target}) {
+        c.skip();  // FOR, TO
+        *encoding = string_value(b, c.token());
+        c.skip();
+    }
+    c.accept(sql::K_FROM);
+    create->function = object_name(b, c.enter());
+    return create;
+}
+
+const ast::Statement* alter_conversion(BuildContext& b, Cursor c) {
+    const int location = b.verb_place(c);
+    const ast::ObjectType type = object_type(c);
+    ast::ObjectReference conversion;
+    conversion.name = object_name(b, c.enter());
+    return alter_object(b, type, conversion, c, location);
+}
+
 const ast::Statement* drop_operators_or_cast(BuildContext& b, Cursor c) {
     auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
     drop->object_type = object_type(c);

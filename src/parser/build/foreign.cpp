@@ -5,6 +5,7 @@
 #include "parser/build/create_table.h"
 #include "parser/build/names.h"
 #include "parser/build/objects.h"
+#include "parser/build/options.h"
 #include "parser/build/routines.h"
 #include "parser/build/statements.h"
 
@@ -12,32 +13,64 @@ namespace aerolith::build {
 
 namespace {
 
-ast::List<ast::Option> foreign_options(BuildContext& b, Cursor& c) {
+void skip_wrapper_functions(BuildContext& b, Cursor& c) {
+    while (c.accept(sql::K_NO)) c.skip();
+    if (c.is(sql::K_HANDLER) || c.is(sql::K_VALIDATOR))
+        refuse(not_supported("a foreign-data wrapper with a handler or a validator",
+                             b.place(c.token())));
+}
+
+template <class Statement>
+const ast::Statement* user_mapping(BuildContext& b, Cursor c, bool alters) {
+    auto* mapping = b.make<Statement>(b.verb_place(c));
+    c = c.skipped(sql::K_USER).skipped(sql::K_MAPPING);
+    mapping->is_conditional = flag(c, sql::RuleIfNotExists) || flag(c, sql::RuleIfExists);
+    Cursor user = c.enter().skipped(sql::K_FOR);
+    if (user.accept(sql::K_USER))
+        mapping->role.type = ast::RoleSpec::Type::kCurrentUser;
+    else
+        mapping->role = role_spec(b, user.enter());
+    user.accept(sql::K_SERVER);
+    mapping->server = ident(b, user);
+    mapping->options = foreign_options(b, c, alters);
+    return mapping;
+}
+
+}  // namespace
+
+ast::List<ast::Option> foreign_options(BuildContext& b, Cursor& c, bool alters) {
     if (!c.is_rule(sql::RuleForeignOptions)) return {};
-    Cursor items = c.enter();
-    items.accept(sql::K_OPTIONS);
+    Cursor items = c.enter().skipped(sql::K_OPTIONS);
     std::vector<ast::Option> options;
     while (items.accept(sql::LP) || items.accept(sql::COMMA)) {
+        Cursor item = items.enter();
         ast::Option& option = options.emplace_back();
-        option.location = b.place(items.token());
-        option.name = ident(b, items);
+        option.location = b.place(item.token());
+        if (!item.is_rule() && !alters) b.syntax_error(item.token() + 1);
+        if (!item.is_rule()) option.name_space = ident(b, item);
+        option.name = ident(b, item);
+        if (item.done()) continue;
         option.type = ast::Option::Type::kString;
-        option.text = string_value(b, items.token());
-        items.skip();
+        option.text = string_value(b, item.token());
     }
     return b.list(options);
 }
 
-}  // namespace
+const ast::Statement* create_user_mapping(BuildContext& b, Cursor c) {
+    return user_mapping<ast::CreateUserMappingStatement>(b, c, false);
+}
+const ast::Statement* alter_user_mapping(BuildContext& b, Cursor c) {
+    return user_mapping<ast::AlterUserMappingStatement>(b, c, true);
+}
+const ast::Statement* drop_user_mapping(BuildContext& b, Cursor c) {
+    return user_mapping<ast::DropUserMappingStatement>(b, c, false);
+}
 
 const ast::Statement* create_foreign_wrapper(BuildContext& b, Cursor c) {
     auto* wrapper = b.make<ast::CreateForeignWrapperStatement>(b.place(c.token()));
     object_type(c);
     wrapper->name = ident(b, c);
-    while (c.accept(sql::K_NO)) c.skip();
-    if (!c.done() && !c.is_rule())
-        refuse(not_supported("a foreign-data wrapper with a handler or a validator",
-                             b.place(c.token())));
+    skip_wrapper_functions(b, c);
     wrapper->options = foreign_options(b, c);
     return wrapper;
 }
@@ -84,13 +117,28 @@ const ast::Statement* create_foreign_table(BuildContext& b, Cursor c) {
 const ast::Statement* alter_foreign_object(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     const ast::ObjectType kind = object_type(c);
-    ast::ObjectReference object;
-    object.location = b.place(c.token());
-    object.name = plain_name(b, ident(b, c), object.location);
-    if (!c.is(sql::K_RENAME) && !c.is(sql::K_OWNER))
-        refuse(not_supported("this form of ALTER SERVER or ALTER FOREIGN DATA WRAPPER",
-                             b.place(c.token())));
-    return alter_object(b, kind, object, c, location);
+    const ast::ObjectReference object = plain_reference(b, c);
+    if (c.done()) b.syntax_error(c.token());
+    if (c.is(sql::K_RENAME) || c.is(sql::K_OWNER))
+        return alter_object(b, kind, object, c, location);
+    const ast::Statement* alter = nullptr;
+    if (kind == ast::ObjectType::kForeignServer) {
+        auto* server = b.make<ast::AlterServerStatement>(location);
+        server->server = object;
+        server->sets_version = c.accept(sql::K_VERSION);
+        if (c.is(sql::STRING)) server->version = string_value(b, c.token());
+        if (server->sets_version) c.skip();
+        server->options = foreign_options(b, c, true);
+        alter = server;
+    } else {
+        auto* wrapper = b.make<ast::AlterForeignDataWrapperStatement>(location);
+        wrapper->wrapper = object;
+        skip_wrapper_functions(b, c);
+        wrapper->options = foreign_options(b, c, true);
+        alter = wrapper;
+    }
+    if (!c.done()) b.syntax_error(c.token());
+    return alter;
 }
 
 }  // namespace aerolith::build

@@ -21,8 +21,7 @@ using ast::ObjectType;
 
 void comment_target(BuildContext& b, Cursor c, ast::CommentStatement& comment) {
     ast::ObjectReference& object = comment.object;
-    if ((c.is(sql::K_OPERATOR) && !c.skipped(sql::K_OPERATOR).is_rule()) ||
-        c.is(sql::K_TRANSFORM)) {
+    if (c.is(sql::K_TRANSFORM)) {
         refuse(not_supported("COMMENT ON " + upper(b.raw(c.token())), b.place(c.token())));
     }
     if (c.accept(sql::K_CONSTRAINT)) {
@@ -61,6 +60,10 @@ void comment_target(BuildContext& b, Cursor c, ast::CommentStatement& comment) {
             object.argument_types = b.one(type);
             return;
         }
+        case ObjectType::kOperatorClass:
+        case ObjectType::kOperatorFamily:
+            object = reference_with_method(b, c);
+            return;
         case ObjectType::kLargeObject:
             object.name = plain_name(b, b.arena().copy(number_text(b, c.token())), object.location);
             return;
@@ -143,7 +146,9 @@ ObjectType object_type(Cursor& c) {
         case sql::K_AGGREGATE:
             return ObjectType::kAggregate;
         case sql::K_OPERATOR:
-            return ObjectType::kOperator;
+            return c.accept(sql::K_CLASS)    ? ObjectType::kOperatorClass
+                   : c.accept(sql::K_FAMILY) ? ObjectType::kOperatorFamily
+                                             : ObjectType::kOperator;
         case sql::K_CAST:
             return ObjectType::kCast;
         case sql::K_TRIGGER:
@@ -189,6 +194,22 @@ ast::List<ast::ObjectReference> references(BuildContext& b, Cursor c) {
         items.push_back(item);
     } while (c.accept(sql::COMMA));
     return b.list(items);
+}
+
+ast::ObjectReference plain_reference(BuildContext& b, Cursor& c) {
+    ast::ObjectReference object;
+    object.location = b.place(c.token());
+    object.name = plain_name(b, ident(b, c), object.location);
+    return object;
+}
+
+ast::ObjectReference reference_with_method(BuildContext& b, Cursor& c) {
+    ast::ObjectReference object;
+    object.location = b.place(c.token());
+    object.name = object_name(b, c.enter());
+    c.accept(sql::K_USING);
+    object.method = ident(b, c);
+    return object;
 }
 
 const ast::Statement* drop_objects(BuildContext& b, Cursor c) {

@@ -9,6 +9,10 @@ namespace aerolith::build {
 ast::ObjectType object_type(Cursor& c);
 /// Builds an object reference for each name of a nameList rule.
 ast::List<ast::ObjectReference> references(BuildContext& b, Cursor c);
+/// Reads an unqualified name as an object reference.
+ast::ObjectReference plain_reference(BuildContext& b, Cursor& c);
+/// Reads `name USING method`, which identifies an operator class or family.
+ast::ObjectReference reference_with_method(BuildContext& b, Cursor& c);
 /// Builds a function name with its optional argument types.
 ast::ObjectReference function_reference(BuildContext& b, Cursor c);
 

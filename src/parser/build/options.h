@@ -11,6 +11,9 @@ ast::List<ast::Option> option_list(BuildContext& b, Cursor c);
 ast::List<ast::Option> storage_options(BuildContext& b, Cursor c);
 /// Reads an optional WITH clause of storage parameters.
 ast::List<ast::Option> with_options(BuildContext& b, Cursor& c);
+/// Reads an optional OPTIONS clause of a foreign object; see ast/foreign.h. ADD, SET and DROP are syntax errors unless
+/// `alters` is true.
+ast::List<ast::Option> foreign_options(BuildContext& b, Cursor& c, bool alters = false);
 /// Sets the value of `option` from a signedNumber rule.
 void number_option(BuildContext& b, Cursor c, ast::Option& option);
 /// Returns an option without a value.

@@ -227,6 +227,15 @@ const ast::Statement* alter_routine(BuildContext& b, Cursor c) {
     return alter_object(b, type, routine, c, location);
 }
 
+ast::AlterDependsStatement* depends_on_extension(BuildContext& b, ast::ObjectType type, Cursor c) {
+    auto* depends = b.make<ast::AlterDependsStatement>(b.place(c.token()));
+    depends->object_type = type;
+    depends->removes = c.is(sql::K_NO);
+    while (!c.is_rule()) c.skip();
+    depends->extension = ident(b, c);
+    return depends;
+}
+
 /// Builds RENAME TO, OWNER TO or SET SCHEMA, which have the same syntax for every object type.
 const ast::Statement* alter_object(BuildContext& b, ast::ObjectType type,
                                    const ast::ObjectReference& object, Cursor& c, int location) {
@@ -246,7 +255,11 @@ const ast::Statement* alter_object(BuildContext& b, ast::ObjectType type,
         owner->owner = b.keep(role_spec(b, c.enter()));
         return owner;
     }
-    if (!c.accept(sql::K_SET)) refuse(not_supported("DEPENDS ON EXTENSION", b.place(c.token())));
+    if (!c.accept(sql::K_SET)) {
+        ast::AlterDependsStatement* depends = depends_on_extension(b, type, c.enter());
+        depends->object = object;
+        return depends;
+    }
     auto* schema = b.make<ast::AlterObjectSchemaStatement>(location);
     schema->object_type = type;
     schema->object = object;

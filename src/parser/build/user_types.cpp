@@ -5,6 +5,7 @@
 #include "parser/ast/object.h"
 #include "parser/ast/user_type.h"
 #include "parser/build/constraints.h"
+#include "parser/build/definitions.h"
 #include "parser/build/names.h"
 #include "parser/build/operators.h"
 #include "parser/build/routines.h"
@@ -15,7 +16,7 @@ namespace aerolith::build {
 
 namespace {
 
-using Kind = ast::AlterTypeKind;
+using TypeAction = ast::AlterTypeKind;
 
 ast::ColumnDefinition type_attribute(BuildContext& b, Cursor c) {
     ast::ColumnDefinition attribute;
@@ -47,17 +48,18 @@ ast::AlterTypeAction type_action(BuildContext& b, Cursor& c) {
     if (!c.accept(sql::K_RENAME))
         refuse(not_supported("ALTER TYPE ... SET (...)", action.location));
     if (c.accept(sql::K_VALUE)) {
-        action.kind = Kind::kRenameValue;
+        action.kind = TypeAction::kRenameValue;
         action.text = label();
         c.accept(sql::K_TO);
         action.text2 = label();
         return action;
     }
-    action.kind = Kind::kRenameAttribute;
+    action.kind = TypeAction::kRenameAttribute;
     c.accept(sql::K_ATTRIBUTE);
     action.text = ident(b, c);
     c.accept(sql::K_TO);
     action.text2 = ident(b, c);
+    action.behavior = drop_behavior(c);
     return action;
 }
 
@@ -65,16 +67,16 @@ ast::AlterTypeAction attribute_action(BuildContext& b, Cursor c) {
     ast::AlterTypeAction action;
     action.location = b.place(c.token());
     if (c.accept(sql::K_ADD)) {
-        action.kind = Kind::kAddAttribute;
+        action.kind = TypeAction::kAddAttribute;
         c.accept(sql::K_ATTRIBUTE);
         action.definition = type_attribute(b, c.enter());
     } else if (c.accept(sql::K_DROP)) {
-        action.kind = Kind::kDropAttribute;
+        action.kind = TypeAction::kDropAttribute;
         c.accept(sql::K_ATTRIBUTE);
         action.missing_ok = flag(c, sql::RuleIfExists);
         action.text = ident(b, c);
     } else {
-        action.kind = Kind::kChangeAttribute;
+        action.kind = TypeAction::kChangeAttribute;
         c.accept(sql::K_ALTER);
         c.accept(sql::K_ATTRIBUTE);
         action.text = ident(b, c);
@@ -91,20 +93,20 @@ ast::AlterTypeAction domain_action(BuildContext& b, Cursor& c) {
     const std::uint32_t word = c.symbol();
     c.skip();
     if (c.accept(sql::K_DEFAULT)) {
-        action.kind = Kind::kSetDefault;
+        action.kind = TypeAction::kSetDefault;
         if (word == sql::K_SET) action.constraint.expr = expr_next(b, c);
         return action;
     }
     if (c.accept(sql::K_NOT)) {
-        action.kind = word == sql::K_DROP ? Kind::kDropNotNull : Kind::kSetNotNull;
+        action.kind = word == sql::K_DROP ? TypeAction::kDropNotNull : TypeAction::kSetNotNull;
         return action;
     }
     if (word == sql::K_ADD && !c.is_rule(sql::RuleTableConstraint)) {
-        action.kind = Kind::kSetNotNull;
+        action.kind = TypeAction::kSetNotNull;
         return action;
     }
     if (word == sql::K_ADD) {
-        action.kind = Kind::kAddConstraint;
+        action.kind = TypeAction::kAddConstraint;
         action.constraint = table_constraint(b, c.enter());
         if (action.constraint.kind == ast::ConstraintKind::kNotNull) b.syntax_error(c.token() - 1);
         return action;
@@ -112,9 +114,9 @@ ast::AlterTypeAction domain_action(BuildContext& b, Cursor& c) {
     c.accept(sql::K_CONSTRAINT);
     action.missing_ok = flag(c, sql::RuleIfExists);
     action.text = ident(b, c);
-    action.kind = word == sql::K_DROP       ? Kind::kDropConstraint
-                  : word == sql::K_VALIDATE ? Kind::kValidateConstraint
-                                            : Kind::kRenameConstraint;
+    action.kind = word == sql::K_DROP       ? TypeAction::kDropConstraint
+                  : word == sql::K_VALIDATE ? TypeAction::kValidateConstraint
+                                            : TypeAction::kRenameConstraint;
     if (c.accept(sql::K_TO)) action.text2 = ident(b, c);
     if (word == sql::K_DROP) action.behavior = drop_behavior(c);
     return action;
@@ -127,7 +129,12 @@ const ast::Statement* create_type(BuildContext& b, Cursor c) {
     c.accept(sql::K_TYPE);
     type->name = object_name(b, c.enter());
     type->form = ast::UserTypeForm::kOther;
-    if (!c.accept(sql::K_AS) || c.is(sql::K_RANGE)) return type;
+    if (!c.accept(sql::K_AS)) return type;
+    if (c.accept(sql::K_RANGE)) {
+        type->form = ast::UserTypeForm::kRange;
+        type->options = definition(b, c.enter());
+        return type;
+    }
     const bool is_enum = c.accept(sql::K_ENUM);
     type->form = is_enum ? ast::UserTypeForm::kEnum : ast::UserTypeForm::kComposite;
     c.accept(sql::LP);

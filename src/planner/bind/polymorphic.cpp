@@ -59,7 +59,8 @@ bool resolve_ranges(std::vector<Oid>& declared, Oid& result, std::span<const Oid
     for (std::size_t i = 0; i < declared.size(); ++i) {
         if (!is_any(declared[i]) || actual[i] == type_oid::kUnknown) continue;
         const RangeTypeInfo* seen = find_range_type(actual[i]);
-        if (!is_range_like(actual[i], declared[i]) || (facts && facts != seen)) return false;
+        if (!is_range_like(actual[i], declared[i]) || (facts && facts->range != seen->range))
+            return false;
         facts = seen;
     }
     if (!facts) return false;

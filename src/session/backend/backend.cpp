@@ -1,5 +1,7 @@
 #include "session/backend/backend.h"
 
+#include "catalog/parameter_acl.h"
+#include "catalog/tablespaces.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
 #include "ddl/catalog/system_sequences.h"
@@ -25,7 +27,17 @@ Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oi
     settings_.on_valid_change = [this](const SettingSpec& spec, const std::string& value) {
         return setting_changed(spec, value);
     };
-    settings_.is_superuser = [this] { return roles_.is_superuser(); };
+    settings_.may_set = [this](std::string_view name) { return may_set(name); };
+}
+
+bool Backend::may_set(std::string_view setting) {
+    return roles_.is_superuser() ||
+           (catalog_.current() && has_parameter_privilege(current_role(), setting, privilege::kSet,
+                                                          *catalog_.current(), database()));
+}
+
+bool Backend::is_setting(std::string_view name) {
+    return find_setting(name) != nullptr;
 }
 
 Backend::~Backend() {
@@ -64,6 +76,11 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
             return error(SqlState::kInvalidParameterValue,
                          "invalid value for parameter \"{}\": \"{}\"", spec.name, value);
     }
+    if (spec.name == "default_tablespace" && !value.empty() && transaction_.is_open() &&
+        catalog_.current() && !settings_.is_restoring() && !find_tablespace(value, catalog()))
+        return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
+                     spec.name, value)
+            .detail(fmt::format("Tablespace \"{}\" does not exist.", value));
     if (spec.name.starts_with("transaction_") && transaction_.is_open()) {
         TransactionOptions options = transaction().options();
         if (spec.name == "transaction_read_only") options.read_only = value == "on";

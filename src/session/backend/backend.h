@@ -108,6 +108,9 @@ class Backend final : public StatementContext {
         transaction_.discard_on_commit({sequence, generation});
     }
     Result<SettingChange> read_setting(const ast::SetStatement& statement) override;
+    bool is_setting(std::string_view name) override;
+    /// Returns whether the current role may change a superuser-only setting.
+    bool may_set(std::string_view setting);
     JobOrigin job_origin() override;
     int sessions_in(Oid database) override;
     Status terminate_sessions_in(Oid database) override;

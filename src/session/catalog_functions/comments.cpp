@@ -3,6 +3,7 @@
 #include "catalog/plpgsql_oids.h"
 #include "catalog/table_objects.h"
 #include "catalog/virtual_table.h"
+#include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
 #include "session/catalog_functions/list.h"
@@ -21,6 +22,7 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
         for (const auto& [oid, each] : catalog.databases())
             add(oid, kDatabaseClass, 0, each->comment);
         for (const auto& [oid, role] : catalog.roles()) add(oid, kRoleClass, 0, role->comment);
+        for (const auto& [oid, each] : catalog.objects<TablespaceDescriptor>()) add_object(*each);
         return rows;
     }
     for (const auto& [oid, schema] : catalog.schemas()) add(oid, kSchemaClass, 0, schema->comment);
@@ -49,7 +51,9 @@ std::vector<CommentRow> comments_in(const Catalog& catalog, Oid database, bool s
         add(kPlpgsqlExtension, kExtensionClass, 0, *here.plpgsql);
         add(kPlpgsqlLanguage, kLanguageClass, 0, "PL/pgSQL procedural language");
     }
-    catalog.for_each_object(add_object);
+    catalog.for_each_object([&](const auto& object) {
+        if (!is_shared(class_of(object))) add_object(object);
+    });
     return rows;
 }
 

@@ -124,6 +124,9 @@ Result<std::vector<std::string>> shown_trees(CatalogView& session, const TreeAdd
     } else if (const auto object = catalog.objects<StatisticsDescriptor>().find(address.object)) {
         for (const StoredTree& tree : object->expressions)
             TRY(add(tree, catalog.relation(object->table).get()));
+    } else if (const auto entry =
+                   catalog.objects<PublicationTableDescriptor>().find(address.object)) {
+        TRY(add(entry->filter, catalog.relation(entry->table).get()));
     } else if (const TypePtr domain = catalog.types().find(address.object)) {
         const RelationDescriptor row = domain_row(*domain);
         if (address.part == kInvalidOid) TRY(add(domain->default_value, nullptr));

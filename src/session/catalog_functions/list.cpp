@@ -32,6 +32,7 @@ const CallByName& calls() {
                             digest_calls(),
                             failure_calls(),
                             statistics_calls(),
+                            restored_statistics_calls(),
                             large_object_calls(),
                             partition_calls(),
                             expiry_calls(),

@@ -1,3 +1,4 @@
+#include "catalog/publications.h"
 #include "ddl/catalog/catalog_view.h"
 #include "parser/parser.h"
 #include "planner/bind/binder.h"
@@ -41,8 +42,9 @@ Result<Value> schema_name(CatalogView& session, const std::vector<Value>& argume
     return schema ? Value::text(schema->name) : Value::null({type_oid::kText});
 }
 
-Result<Value> always_true(CatalogView&, const std::vector<Value>&) {
-    return Value::boolean(true);
+Result<Value> relation_is_publishable(CatalogView& session, const std::vector<Value>& arguments) {
+    const RelationPtr relation = session.catalog().relation(oid_at(arguments, 0));
+    return Value::boolean(relation && is_publishable(*relation));
 }
 
 /// Returns PostgreSQL's bit mask: 4 for UPDATE, 8 for INSERT, 16 for DELETE.
@@ -115,7 +117,7 @@ constexpr CatalogFunction kLookupFunctions[] = {
     {"pg_char_to_encoding", encoding_number},
     {"getdatabaseencoding", database_encoding},
     {"schema_name", schema_name},
-    {"pg_relation_is_publishable", always_true},
+    {"pg_relation_is_publishable", relation_is_publishable},
     {"pg_is_other_temp_schema", is_other_temp_schema},
     {"pg_relation_is_updatable", relation_is_updatable},
     {"pg_column_is_updatable", column_is_updatable},

@@ -1,5 +1,6 @@
 #include <sys/stat.h>
 
+#include "catalog/tablespaces.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/membership.h"
 #include "executor/rows/table_format.h"
@@ -88,19 +89,19 @@ Result<Value> database_size(Backend& session, const std::vector<Value>& argument
     return Value::int8(TRY(database_bytes(session, database->oid)));
 }
 
-/// All databases are in pg_default. pg_global counts as one block, like each database's catalog.
+/// All rows count for pg_default. pg_global counts as one block, like each database's catalog.
 Result<Value> tablespace_size(Backend& session, const std::vector<Value>& arguments) {
-    constexpr Oid kDefault = 1663, kGlobal = 1664;
     const bool is_named = arguments[0].type().oid != type_oid::kOid;
-    auto is = [&](Oid oid, std::string_view name) {
-        return is_named ? arguments[0].as<std::string_view>() == name : oid_at(arguments, 0) == oid;
-    };
-    if (is(kGlobal, "pg_global")) return Value::int8(kBlockBytes);
-    if (!is(kDefault, "pg_default")) {
+    const Oid tablespace =
+        is_named ? find_tablespace(arguments[0].as<std::string_view>(), session.catalog())
+                 : oid_at(arguments, 0);
+    if (tablespace == kGlobalTablespace) return Value::int8(kBlockBytes);
+    if (!existing_tablespace(tablespace, session.catalog())) {
         if (!is_named) return Value::null({type_oid::kInt8});
         return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist",
                      arguments[0].as<std::string_view>());
     }
+    if (tablespace != kDefaultTablespace) return Value::int8(0);
     std::int64_t bytes = 0;
     for (const auto& [oid, database] : session.catalog().databases())
         bytes += TRY(database_bytes(session, oid));
@@ -209,7 +210,6 @@ Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
 /// Returns one line per file: name, size in bytes and modification time. Without an argument, uses the default
 /// tablespace.
 Result<Value> temporary_files(Backend& session, const std::vector<Value>& arguments) {
-    constexpr Oid kDefaultTablespace = 1663, kGlobalTablespace = 1664;
     const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
     if (tablespace != kDefaultTablespace && tablespace != kGlobalTablespace)
         return error(SqlState::kUndefinedObject, "tablespace with OID {} does not exist",
@@ -245,8 +245,10 @@ Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) 
 Result<Value> rotate_log(CatalogView&, const std::vector<Value>&) {
     return Value::boolean(false);
 }
-Result<Value> empty_text(CatalogView&, const std::vector<Value>&) {
-    return Value::text("");
+Result<Value> tablespace_location(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto tablespace =
+        session.catalog().objects<TablespaceDescriptor>().find(oid_at(arguments, 0));
+    return Value::text(tablespace ? tablespace->location : "");
 }
 
 Result<Value> export_snapshot(Backend& session, const std::vector<Value>&) {
@@ -277,7 +279,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_database_size", database_size},
     {"pg_relation_filenode", relation_filenode},
     {"pg_relation_filepath", null_text},
-    {"pg_tablespace_location", empty_text},
+    {"pg_tablespace_location", tablespace_location},
     {"pg_blocking_pids", blocking_sessions},
     {"pg_isolation_test_session_is_blocked", is_blocked_by},
     {"pg_postmaster_start_time", start_time},

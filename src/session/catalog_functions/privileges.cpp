@@ -1,6 +1,8 @@
 #include "catalog/built_in_access.h"
 #include "catalog/maintain_privilege.h"
+#include "catalog/parameter_acl.h"
 #include "catalog/row_security.h"
+#include "catalog/tablespaces.h"
 #include "common/name_list.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/registry.h"
@@ -261,36 +263,39 @@ Result<Value> has_language_privilege(CatalogView& session, const std::vector<Val
                      SqlState::kUndefinedObject, session, split);
 }
 
-/// Tablespaces have the default privileges, which cannot be changed.
+/// Returns the object that an OID or an unqualified name denotes, or null.
+template <class Descriptor>
+std::shared_ptr<const Descriptor> schemaless_object(const Value& name, const Catalog& catalog) {
+    const auto& objects = catalog.objects<Descriptor>();
+    return is_oid(name) ? objects.find(oid_of(name))
+                        : objects.find(kInvalidOid, name.as<std::string_view>());
+}
+
+template <class Descriptor, AclKind kind>
+Result<Value> has_object_privilege(CatalogView& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    return answer_on(schemaless_object<Descriptor>(split.rest[0], session.catalog()).get(), kind,
+                     Descriptor::kWords, SqlState::kUndefinedObject, session, split);
+}
+
 Result<Value> has_tablespace_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const Value& name = split.rest[0];
+    const Oid oid = is_oid(name) ? oid_of(name)
+                                 : find_tablespace(name.as<std::string_view>(), session.catalog());
+    if (oid != kDefaultTablespace && oid != kGlobalTablespace)
+        return has_object_privilege<TablespaceDescriptor, AclKind::kTablespace>(session, arguments);
     const ObjectHead head = head_of_built_in(session, AclKind::kTablespace, kInvalidOid);
     return answer_on(&head, AclKind::kTablespace, "tablespace", SqlState::kUndefinedObject, session,
                      split);
 }
 
-template <class Descriptor, AclKind kind>
-Result<Value> has_foreign_privilege(CatalogView& session, const std::vector<Value>& arguments) {
+Result<Value> has_setting_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
-    const Value& name = split.rest[0];
-    const Descriptor* found = nullptr;
-    for (const auto& [oid, object] : session.catalog().objects<Descriptor>())
-        if (is_oid(name) ? oid == oid_of(name) : object->name == name.as<std::string_view>())
-            found = object.get();
-    return answer_on(found, kind, Descriptor::kWords, SqlState::kUndefinedObject, session, split);
-}
-
-/// Privileges on parameters cannot be granted, so only superusers have them.
-Result<Value> has_parameter_privilege(CatalogView& session, const std::vector<Value>& arguments) {
-    const Arguments split = TRY(split_arguments(session, arguments, 2));
-    constexpr std::string_view kNames[] = {"set", "alter system", "set with grant option",
-                                           "alter system with grant option"};
-    for (const std::string_view name : split_names(split.rest[1].as<std::string_view>()))
-        if (std::ranges::none_of(
-                kNames, [&](std::string_view known) { return equals_ignoring_case(name, known); }))
-            return error(SqlState::kInvalidParameterValue, "unrecognized privilege type: \"{}\"",
-                         name);
-    return Value::boolean(authority(session).is_superuser(split.role));
+    ObjectHead head{.owner = kBootstrapRole};
+    head.acl = parameter_acl(split.rest[0].as<std::string_view>(), session.catalog());
+    return answer_on(&head, AclKind::kParameter, "parameter", SqlState::kUndefinedObject, session,
+                     split);
 }
 
 Result<Value> make_acl_item(CatalogView& session, const std::vector<Value>& arguments) {
@@ -335,19 +340,10 @@ Result<Value> default_privileges(CatalogView& session, const std::vector<Value>&
         {'L', AclKind::kLargeObject},   {'n', AclKind::kSchema},
         {'t', AclKind::kTablespace},    {'F', AclKind::kForeignDataWrapper},
         {'S', AclKind::kForeignServer}, {'T', AclKind::kType},
+        {'p', AclKind::kParameter},
     };
     std::string_view kind = arguments[0].as<std::string_view>();
     char letter = kind.empty() ? '\0' : kind[0];
-    if (letter == 'p') {  // parameters: only the owner has SET and ALTER SYSTEM
-        const Oid owner = oid_of(arguments[1]);
-        std::string text = authority(session).item_text({owner, owner, 0, 0});
-        text.insert(text.rfind("=/") + 1, "sA");
-        ArrayBuilder array(type_oid::kAclItem);
-        array.add(Datum::of(std::string_view(text)));
-        std::string bytes;
-        array.finish(bytes);
-        return Value::of<std::string_view>({type_oid::kAclItemArray}, bytes);
-    }
     auto found = std::ranges::find(kKinds, letter, &std::pair<char, AclKind>::first);
     if (found == std::end(kKinds))
         return error(SqlState::kInternalError, "unrecognized object type abbreviation: {}", letter);
@@ -380,18 +376,18 @@ constexpr CatalogFunction kPrivilegeFunctions[] = {
     {"has_column_privilege", has_column_privilege},
     {"has_database_privilege", has_database_privilege},
     {"has_foreign_data_wrapper_privilege",
-     has_foreign_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>},
-    {"has_server_privilege",
-     has_foreign_privilege<ForeignServerDescriptor, AclKind::kForeignServer>},
-    {"has_parameter_privilege", has_parameter_privilege},
-    {"makeaclitem", make_acl_item},
+     has_object_privilege<ForeignWrapperDescriptor, AclKind::kForeignDataWrapper>},
     {"has_function_privilege", has_function_privilege},
     {"has_language_privilege", has_language_privilege},
+    {"has_parameter_privilege", has_setting_privilege},
     {"has_schema_privilege", has_schema_privilege},
     {"has_sequence_privilege", has_sequence_privilege},
+    {"has_server_privilege",
+     has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>},
     {"has_table_privilege", has_table_privilege},
     {"has_tablespace_privilege", has_tablespace_privilege},
     {"has_type_privilege", has_type_privilege},
+    {"makeaclitem", make_acl_item},
     {"pg_has_role", has_role},
     {"pg_get_userbyid", user_name_by_oid},
     {"row_security_active", row_security_is_active},

@@ -47,7 +47,7 @@ class ImageWalker {
     void walk(BuiltInAcl& d) { walk(d.acl); }
     void walk(ExtensionConfiguration& d) { walk(d.table); }
     void walk(ExtensionDescriptor& d) {
-        role(d.owner), walk(d.oid, d.schema, d.members, d.configuration);
+        role(d.owner), walk(d.oid, d.schema, d.members, d.configuration, d.dependents);
     }
     void walk(SchemaDescriptor& d) { role(d.owner), walk(d.oid, d.acl, d.built_in_acls); }
     void head(ObjectHead& d) { role(d.owner), walk(d.oid, d.schema, d.acl); }
@@ -140,7 +140,7 @@ class ImageWalker {
         head(d);
         walk(d.row_type, d.row_array, d.columns, d.indexes, d.constraints, d.triggers, d.policies,
              d.rules, d.storage, d.overflow, d.sharding.colocated_with, d.copy, d.query, d.expiry,
-             d.sequence, d.parents, d.server, d.partition_key, d.identity_index);
+             d.sequence, d.parents, d.server, d.partition_key, d.identity_index, d.of_type);
         if (visitor_.value && d.partition_bound) walk_bound(*d.partition_bound, d.parents.front());
     }
 

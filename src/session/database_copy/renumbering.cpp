@@ -5,6 +5,7 @@
 #include "txn/sequences/sequence_manager.h"
 #include "types/array/array.h"
 #include "types/full_text/languages.h"
+#include "types/range/range_type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -37,6 +38,8 @@ std::uint32_t take_word(std::span<char>& bytes) {
 bool names_objects(Oid type) {
     const TypeInfo& info = type_info(base_type({type}).oid);
     if (info.is_array()) return names_objects(info.element);
+    if (const RangeTypeInfo* range = find_range_type(info.oid))
+        return names_objects(range->element);
     return is_oid_alias(info.oid) ||
            std::ranges::any_of(row_type_fields(info), [](const RowTypeField& field) {
                return names_objects(field.type.oid);
@@ -46,6 +49,7 @@ bool names_objects(Oid type) {
 bool contains_oids(Oid type) {
     const TypeInfo& info = type_info(base_type({type}).oid);
     if (info.is_array()) return info.element >= kFirstUserOid || contains_oids(info.element);
+    if (find_range_type(info.oid)) return info.oid >= kFirstUserOid;
     return is_oid_alias(info.oid) || info.kind == 'c' || info.oid == type_oid::kRecord;
 }
 
@@ -85,6 +89,7 @@ void Renumbering::translate(Oid type, std::span<char> bytes) const {
     if (bytes.size() < sizeof(Oid) || !find_type(type) || !contains_oids(type)) return;
     const TypeInfo& info = type_info(base_type({type}).oid);
     if (info.is_array()) return translate_array(bytes);
+    if (find_range_type(info.oid)) return translate_range(info.oid, bytes);
     if (!is_oid_alias(info.oid)) return translate_record(bytes);
     const Oid old = load_little<Oid>(bytes.data());
     if (info.oid != type_oid::kRegrole) return store_little(bytes.data(), object(old));
@@ -104,6 +109,17 @@ void Renumbering::translate_array(std::span<char> bytes) const {
     while (!bytes.empty())
         if (const std::uint32_t size = take_word(bytes); size != UINT32_MAX)
             translate(element, take_front(bytes, size));
+}
+
+/// The layouts are in types/range/range.h and multirange.h.
+void Renumbering::translate_range(Oid type, std::span<char> bytes) const {
+    const RangeTypeInfo& facts = *find_range_type(type);
+    char* const header = bytes.data();
+    store_little(header, object(take_word(bytes)));
+    if (type == facts.range) take_front(bytes, 1);  // the flags
+    while (!bytes.empty())
+        translate(type == facts.range ? facts.element : facts.range,
+                  take_front(bytes, take_word(bytes)));
 }
 
 /// The layout is that of read_record().

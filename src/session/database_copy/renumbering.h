@@ -34,6 +34,7 @@ class Renumbering {
 
   private:
     void translate_array(std::span<char> bytes) const;
+    void translate_range(Oid type, std::span<char> bytes) const;
     void translate_record(std::span<char> bytes) const;
 
     std::unordered_map<Oid, Oid> objects_;

@@ -92,9 +92,35 @@ class AddressList {
                        cast.comment});
     }
     void add(const EventTriggerDescriptor&) {}
+    void add(const UserMappingDescriptor& mapping) {
+        const RoleDescriptor* role = catalog_.role(mapping.owner);
+        const std::string
+            user = role ? role->name : "public",
+            server = catalog_.objects<ForeignServerDescriptor>().find(mapping.server)->name;
+        add_unnamed(mapping, fmt::format("{} on server {}", quoted_name(user), server), user,
+                    server);
+    }
+    void add(const PublicationTableDescriptor& entry) {
+        const std::string publication =
+            catalog_.objects<PublicationDescriptor>().find(entry.publication)->name;
+        const RelationPtr table = catalog_.relation(entry.table);
+        add_unnamed(entry, names_.relation(entry.table) + " in publication " + publication,
+                    table->name, publication);
+        all.back().names.insert(all.back().names.begin(), catalog_.schema(table->schema)->name);
+    }
+    void add(const PublicationSchemaDescriptor& entry) {
+        const std::string
+            publication = catalog_.objects<PublicationDescriptor>().find(entry.publication)->name,
+            schema = catalog_.schema(entry.published)->name;
+        add_unnamed(entry, schema + " in publication " + publication, schema, publication);
+    }
     void add(const ObjectDescriptor auto& object) {
         ObjectAddress& address =
             all.emplace_back(in_schema(object.kCatalog, object, std::string(object.kWords)));
+        if constexpr (requires { object.method; }) {
+            address.identity += " USING " + object.method;
+            address.names.insert(address.names.begin(), object.method);
+        }
         if (object.schema != kInvalidOid) return;
         address.identity = quoted_name(object.name);
         address.names = {object.name};
@@ -132,6 +158,22 @@ class AddressList {
                 {},
                 false,
                 object.comment};
+    }
+
+    /// Adds an object that two other objects identify.
+    void add_unnamed(const auto& object, std::string identity, const std::string& name,
+                     const std::string& argument) {
+        all.push_back({object.kCatalog,
+                       object.oid,
+                       0,
+                       std::string(object.kWords),
+                       "",
+                       "",
+                       std::move(identity),
+                       {name},
+                       {argument},
+                       false,
+                       ""});
     }
 
     void add_with_arguments(ObjectAddress address, const std::vector<Oid>& types) {

@@ -150,8 +150,8 @@ class ScriptWriter {
             if (!column.dropped) elements.push_back(TRY(column_sql(table, column)));
         for (const ConstraintDescriptor& constraint : table.constraints)
             if (constraint.kind == 'p') elements.push_back(TRY(constraint_sql(table, constraint)));
-        std::string sql =
-            fmt::format("CREATE TABLE {} ({})", name_of(table.oid), fmt::join(elements, ", "));
+        std::string sql = fmt::format("CREATE {}TABLE {} ({})", table.unlogged ? "UNLOGGED " : "",
+                                      name_of(table.oid), fmt::join(elements, ", "));
         if (table.partition_key)
             sql += " PARTITION BY " + TRY(checked(partition_key_definition(session_, table),
                                                   trees_in(table.partition_key->columns)));
@@ -202,6 +202,14 @@ class ScriptWriter {
                 add(checked(index_definition(session_, table, index, false),
                             trees_in(index.columns, index.predicate)),
                     part_of(table, "index", index.name));
+        if (table.of_type)
+            add(checked(fmt::format("{} OF {}", alter(table),
+                                    CatalogNames{named_, {}}.type({table.of_type})),
+                        {}, table.of_type),
+                fmt::format("the type of table \"{}\"", table.name));
+        if (const auto tablespace = named_.objects<TablespaceDescriptor>().find(table.tablespace))
+            add(alter(table) + " SET TABLESPACE " + quoted_name(tablespace->name),
+                part_of(table, "tablespace", tablespace->name));
     }
 
     void add_constraint(const RelationDescriptor& table, const ConstraintDescriptor& constraint) {

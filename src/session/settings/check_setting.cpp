@@ -41,10 +41,6 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
         return not_supported("backslash_quote = off");
     if (spec.name == "default_with_oids" && value == "on")
         return Error(SqlState::kFeatureNotSupported, "tables declared WITH OIDS are not supported");
-    if (spec.name == "default_tablespace" && !value.empty() && value != "pg_default")
-        return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
-                     spec.name, value)
-            .detail(fmt::format("Tablespace \"{}\" does not exist.", value));
     if (spec.name == "restrict_nonsystem_relation_kind") return check_relation_kinds(spec, value);
     if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
         return not_supported(fmt::format("log_destination = '{}'", value))

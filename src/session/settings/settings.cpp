@@ -185,7 +185,7 @@ Status Settings::check_may_set(const SettingSpec& spec) const {
         default:
             break;
     }
-    if (!is_for_superusers(spec) || is_superuser()) return {};
+    if (!is_for_superusers(spec) || may_set(spec.name)) return {};
     return error(SqlState::kInsufficientPrivilege, "permission denied to set parameter \"{}\"",
                  spec.name);
 }
@@ -274,9 +274,9 @@ SettingSource Settings::source(const SettingSpec& spec) const {
 }
 
 Result<std::string> try_setting(std::string_view name, std::optional<std::string_view> value,
-                                bool is_superuser) {
+                                bool is_privileged) {
     Settings trial;
-    trial.is_superuser = [&] { return is_superuser; };
+    trial.may_set = [&](std::string_view) { return is_privileged; };
     FormatSettings format;
     trial.on_change = [&format](const SettingSpec& spec, std::string& given) -> Status {
         TRY(apply_format_setting(spec, given, format));

@@ -121,8 +121,8 @@ class Settings {
     std::function<Status(const SettingSpec&, std::string&)> on_change;
     /// Returns true while `on_change` is being called to restore an earlier value, which it must not reject.
     bool is_restoring() const { return is_restoring_; }
-    /// Returns whether the session may change superuser-only settings.
-    std::function<bool()> is_superuser = [] { return false; };
+    /// Returns whether the session may change the superuser-only setting with this name.
+    std::function<bool(std::string_view)> may_set = [](std::string_view) { return false; };
 
   private:
     Status check_may_set(const SettingSpec& spec) const;
@@ -154,7 +154,7 @@ class Settings {
 /// Validates a setting and its value as SET would in a new session (RESET, if `value` is nullopt). Returns the
 /// canonical spelling of the name.
 Result<std::string> try_setting(std::string_view name, std::optional<std::string_view> value,
-                                bool is_superuser);
+                                bool is_privileged);
 
 /// Returns the canonical value of DateStyle, such as "ISO, MDY".
 std::string date_style_text(const FormatSettings& format);

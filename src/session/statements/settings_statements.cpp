@@ -1,3 +1,4 @@
+#include "catalog/parameter_acl.h"
 #include "ddl/access/authorize.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/cursor.h"
@@ -151,7 +152,7 @@ static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement&
 Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) {
     SettingChange change;
     change.value = TRY(value_to_keep(statement, settings_));
-    change.name = TRY(try_setting(statement.name, change.value, roles_.is_superuser()));
+    change.name = TRY(try_setting(statement.name, change.value, may_set(statement.name)));
     if (change.name == "role" && change.value && *change.value != "none" &&
         !catalog().find_role(*change.value))
         notice(Severity::kNotice, fmt::format("role \"{}\" does not exist", *change.value));
@@ -167,7 +168,10 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, std::stri
                          ? "ALTER SYSTEM cannot run inside a transaction block"
                          : "ALTER SYSTEM cannot be executed from a function");
     const bool is_all = statement.set_kind == ast::SetKind::kResetAll;
-    if (!authority_of(session).is_superuser(session.current_role()))
+    if (is_all ? !authority_of(session).is_superuser(session.current_role())
+               : !has_parameter_privilege(session.current_role(), statement.name,
+                                          privilege::kAlterSystem, session.catalog(),
+                                          session.database()))
         return Error(
             SqlState::kInsufficientPrivilege,
             is_all ? "permission denied to perform ALTER SYSTEM RESET ALL"

@@ -14,13 +14,16 @@ const char* yes_or_no(bool truth) {
 }
 
 Status emit_table(RowBuilder& row, const std::string& database, std::string_view schema,
-                  std::string_view name, char kind, bool insertable) {
+                  std::string_view name, char kind, bool insertable,
+                  const TypeDescriptor* type = nullptr) {
     row.set("table_catalog", database).set("table_schema", schema).set("table_name", name);
     row.set("table_type", kind == 'v'   ? "VIEW"
                           : kind == 'f' ? "FOREIGN"
                                         : "BASE TABLE")
         .set("is_insertable_into", yes_or_no(insertable));
-    return row.set("is_typed", "NO").emit();
+    if (type)
+        row.set("user_defined_type_catalog", database).set("user_defined_type_name", type->name);
+    return row.set("is_typed", yes_or_no(type != nullptr)).emit();
 }
 
 }  // namespace
@@ -46,9 +49,11 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
     for (const auto& [oid, relation] : catalog.relations()) {
         if (relation->sequence || relation->kind == RelationKind::kMaterializedView) continue;
         if (!role.has(*relation)) continue;
+        const TypePtr type = catalog.types().find(relation->of_type);
+        if (type) row.set("user_defined_type_schema", catalog.schema(type->schema)->name);
         TRY(emit_table(row, context.session.database_name(), catalog.schema(relation->schema)->name,
                        relation->name, static_cast<char>(relation->kind),
-                       is_updatable(*relation, 0, context.session.bind_environment())));
+                       is_updatable(*relation, 0, context.session.bind_environment()), type.get()));
     }
     for (const SystemTableDef& fact : system_table_defs()) {
         if (!role.has(fact)) continue;

@@ -58,6 +58,8 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
     else if (column.compression)
         row.set("attcompression", column.compression);
     if (!options.empty()) row.set("attoptions", array_text(options));
+    if (!column.foreign_options.empty())
+        row.set("attfdwoptions", array_text(column.foreign_options));
     if (column.generated) row.set("attgenerated", column.generated);
     if (column.identity) row.set("attidentity", column.identity);
     if (column.acl) row.set("attacl", acl_array(session, *column.acl));

@@ -1,6 +1,7 @@
 #include <set>
 
 #include "catalog/partitions.h"
+#include "catalog/tablespaces.h"
 #include "catalog/tree_owners.h"
 #include "ddl/tables/stored_expressions.h"
 #include "functions/text/text_functions.h"
@@ -26,6 +27,10 @@ RowBuilder& common_part(RowBuilder& row, Oid oid, std::string_view name, Oid sch
         .set("relreplident", 'n');
 }
 
+char persistence_of(const RelationDescriptor& relation) {
+    return relation.temporary ? 't' : relation.unlogged ? 'u' : 'p';
+}
+
 /// `referenced` holds the tables that foreign keys refer to.
 Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescriptor& relation,
                      const std::set<Oid>& referenced) {
@@ -48,7 +53,9 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
         .set("relhasrules", relation.has_query() || !relation.rules.empty());
     row.set("relrowsecurity", relation.row_security)
         .set("relforcerowsecurity", relation.forces_row_security);
-    row.set("relpersistence", relation.temporary ? 't' : 'p')
+    row.set("reloftype", relation.of_type)
+        .set("reltablespace", existing_tablespace(relation.tablespace, catalog));
+    row.set("relpersistence", persistence_of(relation))
         .set("relrewrite", relation.copy ? relation.copy->storages.front() : kInvalidOid)
         .set("relreplident", is_table ? 'd' : 'n');
     if (relation.replica_identity) row.set("relreplident", relation.replica_identity);
@@ -82,7 +89,7 @@ Status emit_index(RowBuilder& row, const RelationDescriptor& table, const IndexD
         .set("relpages", 1)
         .set("reltuples", 0.0F);
     if (!index.options.empty()) row.set("reloptions", array_text(index.options));
-    return row.set("relpersistence", table.temporary ? 't' : 'p').emit();
+    return row.set("relpersistence", persistence_of(table)).emit();
 }
 
 }  // namespace
@@ -117,8 +124,10 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
     }
     for (const auto& [oid, relation] : catalog.relations()) {
         TRY(emit_relation(row, context.session, *relation, referenced));
-        for (const IndexDescriptor& index : relation->indexes)
+        for (const IndexDescriptor& index : relation->indexes) {
+            row.set("reltablespace", existing_tablespace(index.tablespace, catalog));
             TRY(emit_index(row, *relation, index));
+        }
     }
     for (const auto& [oid, type] : catalog.types()) {
         if (type->kind != 'c') continue;

@@ -1,10 +1,12 @@
 #include "catalog/index_methods.h"
+#include "catalog/object_parts.h"
 #include "catalog/plpgsql_oids.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/extensions/extension.h"
 #include "functions/registry.h"
 #include "sysviews/facts.h"
 #include "sysviews/pg_catalog/dependency_rows.h"
+#include "sysviews/pg_catalog/pg_amop.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/rules.h"
 #include "sysviews/sources.h"
@@ -44,6 +46,9 @@ Status add_dependencies(DependencyRows& rows, const TypeDescriptor& type) {
     const DependencyRows::End self{kClassOfTypes, type.oid};
     TRY(rows.add({kClassOfTypes, type.array}, self, 'i'));
     if (type.kind == 'd') TRY(rows.on_type(self, type.base.oid));
+    if (type.range)
+        for (Oid part : type.range->parts)
+            TRY(rows.add({rows.catalog.catalog_of(part), part}, self, 'i'));
     for (const DomainCheck& check : type.checks) {
         TRY(rows.add({kClassOfConstraints, check.oid}, self, 'a'));
         TRY(rows.on_trees({kClassOfConstraints, check.oid}, {check.condition}));
@@ -62,7 +67,26 @@ Status add_attachment(DependencyRows& rows, const AttachedDescriptor auto& objec
     if (columns.empty()) columns.insert(0);
     for (const std::int16_t column : columns)
         TRY(rows.add(self, {kClassOfRelations, object.table, column}, 'a'));
+    if constexpr (requires { object.needed_columns(); })
+        for (const std::int16_t column : object.needed_columns())
+            TRY(rows.add(self, {kClassOfRelations, object.table, column}));
     return rows.on_trees(self, object.trees());
+}
+
+Status add_subordination(DependencyRows& rows, const SubordinateDescriptor auto& object) {
+    for (const Oid whole : object.dropped_with())
+        TRY(rows.add(
+            {object.kCatalog, object.oid},
+            {rows.catalog.schema(whole) ? kClassOfSchemas : rows.catalog.catalog_of(whole), whole},
+            'a'));
+    return {};
+}
+
+/// Returns the system table that lists an object that DEPENDS ON EXTENSION, or kInvalidOid if it has been dropped.
+Oid class_of_dependent(Oid object, const Catalog& catalog) {
+    if (catalog.relation(object) || catalog.index(object).index) return kClassOfRelations;
+    if (const Oid listed_in = catalog.catalog_of(object)) return listed_in;
+    return table_of_object(object, catalog) ? kClassOfTriggers : kInvalidOid;
 }
 
 Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extension) {
@@ -81,6 +105,9 @@ Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extensi
     for (const IndexMethod& method : index_methods())
         if (method.extension == extension.name)
             TRY(rows.add({kClassOfAccessMethods, method.oid}, self, 'e'));
+    for (Oid object : extension.dependents)
+        if (const Oid listed_in = class_of_dependent(object, rows.catalog))
+            TRY(rows.add({listed_in, object}, self, 'x'));
     for (const OperatorClass& each : classes_of(extension)) {
         TRY(rows.add({kClassOfOperatorClasses, each.oid}, self, 'e'));
         TRY(rows.add({kClassOfOperatorFamilies, each.family()}, self, 'e'));
@@ -125,6 +152,7 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
     const Catalog& catalog = rows.catalog;
     TRY(add_system_calls(rows));
     TRY(add_own_schema(rows));
+    TRY(add_family_members(rows));
     for (const ExtensionDescriptor& extension : extensions_of(context.session))
         TRY(add_dependencies(rows, extension));
     for (const auto& [oid, relation] : catalog.relations()) TRY(add_dependencies(rows, relation));
@@ -138,6 +166,8 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
     catalog.for_each_object([&]<class Descriptor>(const Descriptor& object) {
         if constexpr (AttachedDescriptor<Descriptor>)
             if (emitted.ok()) emitted = add_attachment(rows, object);
+        if constexpr (SubordinateDescriptor<Descriptor>)
+            if (emitted.ok()) emitted = add_subordination(rows, object);
         if (emitted.ok()) emitted = add_needs(rows, object.kCatalog, object, object.needs());
     });
     return emitted;

@@ -32,6 +32,19 @@ Status produce_pg_foreign_server(SystemViewContext& context, const VirtualTable:
     return {};
 }
 
+/// Only superusers may read this table, because the options can contain passwords.
+Status produce_pg_user_mapping(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_user_mapping", emit);
+    for (const auto& [oid, mapping] : context.session.catalog().objects<UserMappingDescriptor>()) {
+        if (!mapping->options.empty()) row.set("umoptions", array_text(mapping->options));
+        TRY(row.set("oid", oid)
+                .set("umuser", mapping->owner)
+                .set("umserver", mapping->server)
+                .emit());
+    }
+    return {};
+}
+
 Status produce_pg_foreign_table(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_foreign_table", emit);
     for (const auto& [oid, table] : context.session.catalog().relations()) {

@@ -35,6 +35,16 @@ Oid listed_class(const IndexColumn& column, std::string_view method) {
 Status produce_pg_opclass(SystemViewContext& context, const VirtualTable::Emit& emit) {
     TRY(fixed_rows_of("pg_catalog", "pg_opclass")(context, emit));
     RowBuilder row("pg_catalog", "pg_opclass", emit);
+    for (const auto& [oid, each] : context.session.catalog().objects<OperatorClassDescriptor>()) {
+        row.set("oid", oid)
+            .set("opcmethod", access_method(each->method))
+            .set("opcname", each->name);
+        row.set("opcnamespace", each->schema)
+            .set("opcowner", each->owner)
+            .set("opcfamily", each->family);
+        row.set("opcintype", each->type).set("opcdefault", each->is_default);
+        TRY(row.set("opckeytype", each->key_type).emit());
+    }
     for (const ExtensionDescriptor& extension : extensions_of(context.session)) {
         for (OperatorClass each : classes_of(extension)) {
             for (Oid member : extension.members) {
@@ -55,6 +65,12 @@ Status produce_pg_opclass(SystemViewContext& context, const VirtualTable::Emit& 
 Status produce_pg_opfamily(SystemViewContext& context, const VirtualTable::Emit& emit) {
     TRY(fixed_rows_of("pg_catalog", "pg_opfamily")(context, emit));
     RowBuilder row("pg_catalog", "pg_opfamily", emit);
+    for (const auto& [oid, each] : context.session.catalog().objects<OperatorFamilyDescriptor>()) {
+        row.set("oid", oid)
+            .set("opfmethod", access_method(each->method))
+            .set("opfname", each->name);
+        TRY(row.set("opfnamespace", each->schema).set("opfowner", each->owner).emit());
+    }
     for (const ExtensionDescriptor& extension : extensions_of(context.session)) {
         for (const OperatorClass& each : classes_of(extension)) {
             row.set("oid", each.family()).set("opfmethod", access_method(each.method));

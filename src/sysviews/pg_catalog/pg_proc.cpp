@@ -1,5 +1,6 @@
 #include "catalog/built_in_access.h"
 #include "catalog/native_code.h"
+#include "catalog/object_parts.h"
 #include "catalog/plpgsql_oids.h"
 #include "catalog/tree_owners.h"
 #include "functions/registry.h"
@@ -75,7 +76,8 @@ Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routin
         .set("proname", function.name)
         .set("pronamespace", function.schema)
         .set("proowner", function.owner)
-        .set("prolang", language_of(function))
+        .set("prolang", creating_type(function.oid, session.catalog()) ? kInternalLanguage
+                                                                       : language_of(function))
         .set("procost", function.cost);
     row.set("prorows", function.rows)
         .set("provariadic", routine.scalar.signature.variadic_element)

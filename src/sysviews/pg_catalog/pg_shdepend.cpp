@@ -1,4 +1,5 @@
 #include "ddl/access/default_privileges.h"
+#include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/large_object_store.h"
 #include "session/system_view_context.h"
 #include "sysviews/pg_catalog/class_oids.h"
@@ -58,8 +59,10 @@ Status produce_pg_shdepend(SystemViewContext& context, const VirtualTable::Emit&
     Status emitted;
     catalog.for_each_object([&](const auto& object) {
         if (emitted.ok() && object.owner != kInvalidOid)
-            emitted =
-                emit_roles(row, {here, object.kCatalog, object.oid}, object.owner, object.acl);
+            emitted = emit_roles(
+                row,
+                {is_shared(class_of(object)) ? kInvalidOid : here, object.kCatalog, object.oid},
+                object.owner, object.acl);
     });
     TRY(std::move(emitted));
     return LargeObjectStore(context.session).for_each([&](const LargeObjectDescriptor& object) {

@@ -4,6 +4,8 @@
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
+#include "sysviews/fixed_rows.h"
+#include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/array/array.h"
@@ -117,6 +119,14 @@ Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
 Status emit_user_type(RowBuilder& row, CatalogView& session, const TypeDescriptor& type) {
     if (type.kind == 'd') {
         TRY(emit_domain(row, session, type));
+    } else if (type.range) {
+        constexpr Oid kInt4Range = 3904, kInt4Multirange = 4451;
+        own_part(row, type,
+                 {type.oid, type.name, type.kind, 'R',
+                  *find_type_io(type.kind == 'r' ? kInt4Range : kInt4Multirange), -1,
+                  type_info(type.oid).alignment});
+        if (type.acl) row.set("typacl", acl_array(session, *type.acl));
+        TRY(row.set("typarray", type.array).emit());
     } else if (type.kind == 'b') {
         const TypeInfo& info = type_info(type.oid);
         own_part(row, type,
@@ -152,6 +162,22 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
         TRY(own_part(row, head, {fact.oid, std::string(fact.name), 'c', 'C', kRowIo, -1, 'd'})
                 .set("typrelid", fact.oid)
                 .emit());
+    }
+    return {};
+}
+
+Status produce_pg_range(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    TRY(fixed_rows_of("pg_catalog", "pg_range")(context, emit));
+    RowBuilder row("pg_catalog", "pg_range", emit);
+    for (const auto& [oid, type] : context.session.catalog().types()) {
+        if (type->kind != 'r') continue;
+        const RangeDefinition& range = *type->range;
+        row.set("rngtypid", oid)
+            .set("rngsubtype", range.subtype)
+            .set("rngmultitypid", range.multirange);
+        row.set("rngcollation", range.collation).set("rngcanonical", kInvalidOid);
+        row.set("rngsubopc", listed_class({.type = {range.subtype}}, "btree"));
+        TRY(row.set("rngsubdiff", range.difference).emit());
     }
     return {};
 }

@@ -1,3 +1,4 @@
+#include "catalog/tablespaces.h"
 #include "ddl/access/membership_dump.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
@@ -8,7 +9,6 @@ namespace aerolith {
 namespace {
 
 constexpr int kUtf8 = 6;
-constexpr Oid kDefaultTablespace = 1663, kGlobalTablespace = 1664;
 
 }  // namespace
 
@@ -26,7 +26,7 @@ Status produce_pg_database(SystemViewContext& context, const VirtualTable::Emit&
             .set("datistemplate", database->is_template)
             .set("datallowconn", database->allow_connections);
         row.set("datconnlimit", database->connection_limit)
-            .set("dattablespace", kDefaultTablespace);
+            .set("dattablespace", database_tablespace(oid, context.session.catalog()));
         if (database->acl) row.set("datacl", acl_array(context.session, *database->acl));
         TRY(row.set("datcollate", locale.lc_collate).set("datctype", locale.lc_ctype).emit());
     }
@@ -90,16 +90,38 @@ Status produce_pg_auth_members(SystemViewContext& context, const VirtualTable::E
     return {};
 }
 
-Status produce_pg_tablespace(SystemViewContext&, const VirtualTable::Emit& emit) {
+Status produce_pg_parameter_acl(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_parameter_acl", emit);
+    for (const auto& [oid, parameter] :
+         context.session.catalog().objects<ParameterAclDescriptor>()) {
+        if (!parameter->acl || *parameter->acl == default_acl(AclKind::kParameter, kBootstrapRole))
+            continue;
+        row.set("oid", oid).set("parname", parameter->name);
+        TRY(row.set("paracl", acl_array(context.session, *parameter->acl)).emit());
+    }
+    return {};
+}
+
+Status produce_pg_tablespace(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_tablespace", emit);
     TRY(row.set("oid", kDefaultTablespace)
             .set("spcname", "pg_default")
             .set("spcowner", kBootstrapRole)
             .emit());
-    return row.set("oid", kGlobalTablespace)
-        .set("spcname", "pg_global")
-        .set("spcowner", kBootstrapRole)
-        .emit();
+    TRY(row.set("oid", kGlobalTablespace)
+            .set("spcname", "pg_global")
+            .set("spcowner", kBootstrapRole)
+            .emit());
+    for (const auto& [oid, tablespace] :
+         context.session.catalog().objects<TablespaceDescriptor>()) {
+        if (tablespace->acl) row.set("spcacl", acl_array(context.session, *tablespace->acl));
+        if (!tablespace->options.empty()) row.set("spcoptions", array_text(tablespace->options));
+        TRY(row.set("oid", oid)
+                .set("spcname", tablespace->name)
+                .set("spcowner", tablespace->owner)
+                .emit());
+    }
+    return {};
 }
 
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 
 #include "common/assert.h"
 #include "common/bytes.h"
+#include "types/range/user_range.h"
 
 namespace aerolith {
 namespace {
@@ -69,7 +70,9 @@ Range empty_range(const RangeTypeInfo& facts) {
 const RangeTypeInfo* find_range_type(Oid type) {
     for (const RangeTypeInfo& facts : kRanges)
         if (facts.range == type || facts.multirange == type) return &facts;
-    return nullptr;
+    const TypeInfo* info = type < kFirstUserOid ? nullptr : find_type(type);
+    if (!info || (info->kind != 'r' && info->kind != 'm')) return nullptr;
+    return &static_cast<const UserRangeType*>(info)->facts;
 }
 
 std::uint8_t flags_of(const Range& range) {
@@ -143,6 +146,7 @@ Result<Range> make_range(const RangeTypeInfo& facts, RangeBound lower, RangeBoun
                          "range lower bound must be less than or equal to range upper bound");
         if (order == 0 && !(lower.is_inclusive && upper.is_inclusive)) return empty_range(facts);
     }
+    if (facts.range >= kFirstUserOid) return Range{&facts, false, lower, upper};
     if (is_whole(element, lower) && !lower.is_inclusive) {
         TRY(step_up(element, lower.value));
         lower.is_inclusive = true;

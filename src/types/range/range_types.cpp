@@ -1,10 +1,15 @@
 #include "common/bytes.h"
 #include "types/behaviours.h"
 #include "types/range/multirange.h"
+#include "types/range/user_range.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
+
+const RangeTypeInfo& facts_of_type(const TypeInfo& type) {
+    return *find_range_type(type.oid);
+}
 
 Range range_in(Datum value) {
     return load_range(value.as<std::string_view>());
@@ -41,19 +46,17 @@ void encode_range_key(const Range& range, std::string& out) {
     encode_bound_key(range.element(), range.upper, out);
 }
 
-template <Oid oid>
 struct RangeType {
-    static const RangeTypeInfo& facts() { return *find_range_type(oid); }
-
-    static Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings& settings,
-                               std::string& bytes) {
+    static Result<Datum> parse(const TypeInfo& type, std::string_view text, std::int32_t,
+                               const FormatSettings& settings, std::string& bytes) {
         std::string memory;
-        store_range(TRY(parse_range(text, facts(), settings, memory)), bytes);
+        store_range(TRY(parse_range(text, facts_of_type(type), settings, memory)), bytes);
         return Datum();
     }
-    static Result<Datum> receive(std::string_view wire, std::int32_t, std::string& bytes) {
+    static Result<Datum> receive(const TypeInfo& type, std::string_view wire, std::int32_t,
+                                 std::string& bytes) {
         std::string memory;
-        store_range(TRY(receive_range(wire, facts(), memory)), bytes);
+        store_range(TRY(receive_range(wire, facts_of_type(type), memory)), bytes);
         return Datum();
     }
     static void describe(TypeInfo& type) {
@@ -120,29 +123,29 @@ Result<std::vector<std::string_view>> split_ranges(std::string_view text) {
     return ranges;
 }
 
-template <Oid oid>
 struct MultirangeType {
-    static const RangeTypeInfo& facts() { return *find_range_type(oid); }
-
     /// Stores the multirange made of the encoded ranges in `stored`. The decoded ranges point into those strings.
-    static void store(const std::vector<std::string>& stored, std::string& bytes) {
+    static void store(const TypeInfo& type, const std::vector<std::string>& stored,
+                      std::string& bytes) {
         std::vector<Range> ranges;
         ranges.reserve(stored.size());
         for (const std::string& range : stored) ranges.push_back(load_range(range));
-        store_multirange(make_multirange(facts(), std::move(ranges)), bytes);
+        store_multirange(make_multirange(facts_of_type(type), std::move(ranges)), bytes);
     }
 
-    static Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings& settings,
-                               std::string& bytes) {
+    static Result<Datum> parse(const TypeInfo& type, std::string_view text, std::int32_t,
+                               const FormatSettings& settings, std::string& bytes) {
         std::vector<std::string> stored;
         for (std::string_view range : TRY(split_ranges(text))) {
             std::string memory;
-            store_range(TRY(parse_range(range, facts(), settings, memory)), stored.emplace_back());
+            store_range(TRY(parse_range(range, facts_of_type(type), settings, memory)),
+                        stored.emplace_back());
         }
-        store(stored, bytes);
+        store(type, stored, bytes);
         return Datum();
     }
-    static Result<Datum> receive(std::string_view wire, std::int32_t, std::string& bytes) {
+    static Result<Datum> receive(const TypeInfo& type, std::string_view wire, std::int32_t,
+                                 std::string& bytes) {
         if (wire.size() < sizeof(std::uint32_t)) return truncated_binary();
         const auto count = load_big<std::uint32_t>(wire.data());
         wire.remove_prefix(sizeof count);
@@ -153,12 +156,12 @@ struct MultirangeType {
             wire.remove_prefix(sizeof size);
             if (wire.size() < size) return truncated_binary();
             std::string memory;
-            store_range(TRY(receive_range(wire.substr(0, size), facts(), memory)),
+            store_range(TRY(receive_range(wire.substr(0, size), facts_of_type(type), memory)),
                         stored.emplace_back());
             wire.remove_prefix(size);
         }
         if (!wire.empty()) return invalid_binary();
-        store(stored, bytes);
+        store(type, stored, bytes);
         return Datum();
     }
 
@@ -213,18 +216,26 @@ struct MultirangeType {
     }
 };
 
-template <template <Oid> class Kind, Oid... oids>
-void describe_one_of(TypeInfo& type) {
-    ((type.oid == oids ? Kind<oids>::describe(type) : void()), ...);
-}
-
 }  // namespace
 
 void describe_range(TypeInfo& type) {
-    describe_one_of<RangeType, 3904, 3906, 3908, 3910, 3912, 3926>(type);
+    RangeType::describe(type);
 }
 void describe_multirange(TypeInfo& type) {
-    describe_one_of<MultirangeType, 4451, 4532, 4533, 4534, 4535, 4536>(type);
+    MultirangeType::describe(type);
+}
+
+std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array,
+                                          RangeTypeInfo facts) {
+    auto type = std::make_unique<UserRangeType>(oid, std::move(name), array);
+    type->facts = facts;
+    type->kind = oid == facts.range ? 'r' : 'm';
+    type->category = 'R';
+    type->storage = 'x';
+    const TypeInfo* element = find_type(facts.element);
+    type->alignment = element && element->alignment == 'd' ? 'd' : 'i';
+    (oid == facts.range ? describe_range : describe_multirange)(*type);
+    return type;
 }
 
 }  // namespace aerolith

@@ -239,6 +239,7 @@ Result<LogicalPtr> InheritanceBinder::scan(const RelationPtr& parent, std::strin
 
 Status InheritanceBinder::move_change(LogicalModify& change, const RelationPtr& child) {
     const RelationPtr parent = std::exchange(change.table, child);
+    TRY(check_publishable_change(context_, *child, change.kind == LogicalKind::kDelete));
     context_.uses.use_table(child, TableAccess::kWrite);
     LogicalScan& scan = scan_of(change);
     TRY(move_scan(scan, child));

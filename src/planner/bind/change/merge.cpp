@@ -189,6 +189,18 @@ LogicalPtr with_source_marker(LogicalPtr source, const OutputColumn& marker) {
     return marked;
 }
 
+/// Fails if an action changes the rows of a published table that has no suitable replica identity.
+Status check_merge_identity(const BindContext& context, const LogicalMerge& merge) {
+    for (const MergeAction& action : merge.actions) {
+        const bool deletes = action.kind == MergeAction::Kind::kDelete;
+        if (!deletes && action.kind != MergeAction::Kind::kUpdate) continue;
+        TRY(check_publishable_change(context, *merge.table, deletes));
+        for (const auto& member : merge.members)
+            TRY(check_publishable_change(context, *member->table, deletes));
+    }
+    return {};
+}
+
 /// Adds the row locks, constraints and policies of the table that the statement changes.
 Status complete_merge(BindContext& context, LogicalMerge& merge, const ScopeTable& target,
                       bool reads_target) {
@@ -198,6 +210,7 @@ Status complete_merge(BindContext& context, LogicalMerge& merge, const ScopeTabl
     InheritanceBinder family(context);
     TRY(family.route_rows(merge));
     if (target.family) TRY(family.add_members(merge, target));
+    TRY(check_merge_identity(context, merge));
     for (const ExprPtr& each : static_cast<const LogicalJoin&>(merge.child()).conditions)
         (merge.has_source.empty() ? merge.recheck : merge.rejoin).push_back(each->clone());
     return context.policies.secure_change(merge, &target, reads_target);

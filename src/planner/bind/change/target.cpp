@@ -1,6 +1,7 @@
 #include "planner/bind/change/target.h"
 
 #include "catalog/foreign_tables.h"
+#include "catalog/publications.h"
 #include "planner/bind/change/arbiters.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/context/bind_context.h"
@@ -62,9 +63,21 @@ void note_written(BindContext& context, const LogicalModify& change) {
         used.updated.insert(target.number);
 }
 
+Status check_publishable_change(const BindContext& context, const RelationDescriptor& table,
+                                bool deletes) {
+    if (context.environment.purpose != BindPurpose::kExecute || context.recorder.is_on()) return {};
+    return check_replica_identity(table,
+                                  deletes ? TriggerDescriptor::kDelete : TriggerDescriptor::kUpdate,
+                                  context.environment.catalog);
+}
+
 Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
                        const ast::OnConflict* conflict, bool reads_target) {
     note_written(context, change);
+    const bool deletes = change.kind == LogicalKind::kDelete;
+    if (deletes || change.kind == LogicalKind::kUpdate ||
+        (conflict && !static_cast<LogicalInsert&>(change).conflict.assignments.empty()))
+        TRY(check_publishable_change(context, *change.table, deletes));
     if (conflict) TRY(bind_arbiters(context, *conflict, static_cast<LogicalInsert&>(change)));
     if (change.kind == LogicalKind::kDelete) {
         auto& erase = static_cast<LogicalDelete&>(change);

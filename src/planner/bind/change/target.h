@@ -19,6 +19,10 @@ Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& n
 std::vector<ScanColumn> row_columns(BindContext& context, const RelationDescriptor& table);
 /// Records the columns that `change` writes, for the INSERT and UPDATE privilege checks.
 void note_written(BindContext& context, const LogicalModify& change);
+/// Fails if the statement will run, `table` publishes its deletes or updates, and it has no suitable replica identity.
+Status check_publishable_change(const BindContext& context, const RelationDescriptor& table,
+                                bool deletes);
+
 /// Completes a statement whose clauses are already bound by adding arbiter indexes, row locks, constraints and
 /// row-level security policies. `target` is null for INSERT. `reads_target` is true if the statement reads the rows
 /// that it modifies.

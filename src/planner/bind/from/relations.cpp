@@ -159,7 +159,11 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
         TRY(check_views_allowed(context, *relation));
         return scan_view(context, relation, alias, scope);
     }
-    if (relation->kind == RelationKind::kForeignTable) return no_handler(*relation, catalog);
+    if (relation->kind == RelationKind::kForeignTable) {
+        if (context.environment.purpose != BindPurpose::kDescribe)
+            return no_handler(*relation, catalog);
+        return scan_for_display(context, *relation, alias, scope);
+    }
     context.uses.use_table(relation, TableAccess::kRead);
     if (!is_target) context.uses.access(relation->oid).needed |= privilege::kSelect;
     const bool has_children = !ref.only && !catalog.children(relation->oid).empty();

@@ -1,0 +1,103 @@
+#include "catalog/publications.h"
+
+namespace aerolith {
+namespace {
+
+bool includes_directly(const PublicationDescriptor& publication, const RelationDescriptor& table,
+                       const Catalog& catalog) {
+    return publication.all_tables || find_publication_table(publication.oid, table.oid, catalog) ||
+           catalog.objects<PublicationSchemaDescriptor>().find(
+               kInvalidOid, publication_member_name(publication.oid, table.schema));
+}
+
+/// Returns the topmost of the table and its partitioned ancestors that the publication includes, or null.
+const RelationDescriptor* topmost_included(const PublicationDescriptor& publication,
+                                           const RelationDescriptor& table,
+                                           const Catalog& catalog) {
+    const RelationDescriptor* found = nullptr;
+    for (const RelationDescriptor* each = &table; each;
+         each = each->partition_bound ? catalog.relation(each->parents[0]).get() : nullptr)
+        if (includes_directly(publication, *each, catalog)) found = each;
+    return found;
+}
+
+/// Returns the names of the columns of the replica identity index, or none if there is no such index.
+std::set<std::string> identity_columns(const RelationDescriptor& table) {
+    const IndexDescriptor* index = table.replica_identity == 'i'
+                                       ? table.find_index(table.identity_index)
+                                   : table.replica_identity ? nullptr
+                                                            : table.primary_key();
+    std::set<std::string> names;
+    if (index && index->unique)
+        for (const IndexColumn& key : index->columns) names.insert(table.column(key.number).name);
+    return names;
+}
+
+/// Returns why the entry's row filter or column list does not fit the replica identity of `table`, or an empty string.
+std::string_view identity_conflict(const PublicationTableDescriptor& entry,
+                                   const RelationDescriptor& table, const Catalog& catalog) {
+    const RelationPtr listed = catalog.relation(entry.table);
+    const bool is_full = table.replica_identity == 'f';
+    std::set<std::string> identity = identity_columns(table);
+    for (const std::int16_t number : own_columns(entry.filter))
+        if (!is_full && !identity.contains(listed->column(number).name))
+            return "Column used in the publication WHERE expression is not part of the replica "
+                   "identity.";
+    for (const std::int16_t number : entry.columns) identity.erase(listed->column(number).name);
+    if (entry.columns.empty() || (!is_full && identity.empty())) return {};
+    return "Column list used by the publication does not cover the replica identity.";
+}
+
+}  // namespace
+
+bool is_publishable(const RelationDescriptor& relation) {
+    return relation.kind == RelationKind::kTable && !relation.temporary && !relation.unlogged;
+}
+
+std::shared_ptr<const PublicationTableDescriptor> find_publication_table(Oid publication, Oid table,
+                                                                         const Catalog& catalog) {
+    return catalog.objects<PublicationTableDescriptor>().find(
+        kInvalidOid, publication_member_name(publication, table));
+}
+
+std::vector<RelationPtr> published_tables(const PublicationDescriptor& publication,
+                                          const Catalog& catalog) {
+    std::vector<RelationPtr> tables;
+    for (const auto& [oid, table] : catalog.relations()) {
+        if (!is_publishable(*table)) continue;
+        const RelationDescriptor* top = topmost_included(publication, *table, catalog);
+        if (publication.via_root ? top == table.get() : top && !table->partition_key)
+            tables.push_back(table);
+    }
+    return tables;
+}
+
+Status check_replica_identity(const RelationDescriptor& table, std::uint8_t event,
+                              const Catalog& catalog) {
+    if (!is_publishable(table) || table.partition_key) return {};
+    const bool updates = event == TriggerDescriptor::kUpdate;
+    const std::string_view verb = updates ? "update" : "delete from";
+    bool is_published = false;
+    for (const auto& [oid, publication] : catalog.objects<PublicationDescriptor>()) {
+        const RelationDescriptor* top = topmost_included(*publication, table, catalog);
+        if (!top || !(publication->events & event)) continue;
+        is_published = true;
+        const auto entry =
+            find_publication_table(oid, publication->via_root ? top->oid : table.oid, catalog);
+        const std::string_view conflict = entry ? identity_conflict(*entry, table, catalog) : "";
+        if (!conflict.empty())
+            return error(SqlState::kInvalidColumnReference, "cannot {} table \"{}\"", verb,
+                         table.name)
+                .detail(std::string(conflict));
+    }
+    if (!is_published || table.replica_identity == 'f' || !identity_columns(table).empty())
+        return {};
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot {} table \"{}\" because it does not have a replica identity and publishes "
+                 "{}",
+                 verb, table.name, updates ? "updates" : "deletes")
+        .hint(fmt::format("To enable {} the table, set REPLICA IDENTITY using ALTER TABLE.",
+                          updates ? "updating" : "deleting from"));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,25 @@
+#pragma once
+
+#include "catalog/catalog.h"
+
+// Which tables a publication includes (PostgreSQL manual, "Logical Replication", "Publication").
+namespace aerolith {
+
+/// Returns whether the relation is a permanent, logged table.
+bool is_publishable(const RelationDescriptor& relation);
+
+/// Returns the entry that lists `table` in the publication, or null.
+std::shared_ptr<const PublicationTableDescriptor> find_publication_table(Oid publication, Oid table,
+                                                                         const Catalog& catalog);
+
+/// Returns the tables under whose names the publication's changes are published, in OID order: leaf partitions, or with
+/// publish_via_partition_root their topmost included ancestors.
+std::vector<RelationPtr> published_tables(const PublicationDescriptor& publication,
+                                          const Catalog& catalog);
+
+/// Fails with 55000 or 42P10 if a publication publishes `event` (TriggerDescriptor::kUpdate or kDelete) for the table,
+/// but the table's replica identity is missing or does not fit the publication's row filter or column list.
+Status check_replica_identity(const RelationDescriptor& table, std::uint8_t event,
+                              const Catalog& catalog);
+
+}  // namespace aerolith

@@ -1,0 +1,49 @@
+#include "ddl/access/authorize.h"
+#include "ddl/extensions/extension.h"
+#include "ddl/handlers.h"
+#include "ddl/names.h"
+#include "ddl/objects/objects.h"
+#include "parser/ast/alter_object.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns the OID of the statement's object. Fails with 42501 unless the current role owns it.
+Result<Oid> owned_dependent(const ast::AlterDependsStatement& statement,
+                            StatementContext& context) {
+    if (statement.object_type == ast::ObjectType::kIndex) {
+        const Catalog::IndexLocation place = TRY(find_index(statement.relation, context));
+        TRY(require_owner(place, context));
+        return place.index->oid;
+    }
+    if (statement.object_type == ast::ObjectType::kMaterializedView) {
+        const RelationPtr view = TRY(find_relation(statement.relation, context));
+        if (view->kind != RelationKind::kMaterializedView)
+            return error(SqlState::kWrongObjectType, "\"{}\" is not a materialized view",
+                         view->name);
+        TRY(require_owner(*view, context));
+        return view->oid;
+    }
+    const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
+    TRY(require_owner(object, context));
+    return object.head.oid;
+}
+
+}  // namespace
+
+Result<std::string> execute_alter_depends(const ast::Statement& syntax, StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterDependsStatement>();
+    const Oid object = TRY(owned_dependent(statement, context));
+    if (statement.extension == kPlpgsqlName) return not_supported("DEPENDS ON EXTENSION plpgsql");
+    const ExtensionDescriptor* found = find_extension(statement.extension, context);
+    if (!found)
+        return error(SqlState::kUndefinedObject, "extension \"{}\" does not exist",
+                     statement.extension);
+    ExtensionDescriptor extension = *found;
+    std::erase(extension.dependents, object);
+    if (!statement.removes) extension.dependents.push_back(object);
+    TRY(put_extension(extension, context));
+    return alter_tag(statement.object_type);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,222 @@
+#include "ddl/objects/operator_family.h"
+
+#include "catalog/index_methods.h"
+#include "ddl/access/authorize.h"
+#include "ddl/handlers.h"
+#include "ddl/objects/definitions.h"
+#include "ddl/objects/family_members.h"
+#include "ddl/objects/object_kind.h"
+#include "functions/text/text_functions.h"
+#include "types/user_defined/user_defined_type.h"
+
+namespace aerolith {
+namespace {
+
+Status check_index_method(std::string_view method) {
+    if (find_index_method(method)) return {};
+    return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist", method);
+}
+
+template <class Descriptor>
+std::shared_ptr<const Descriptor> find_for_method(const QualifiedName& name,
+                                                  std::string_view method,
+                                                  StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    std::vector<Oid> schemas = context.search_path();
+    if (!name.schema.empty()) {
+        const SchemaDescriptor* schema = catalog.find_schema(name.schema);
+        schemas = {schema ? schema->oid : kInvalidOid};
+    }
+    for (const Oid schema : schemas)
+        for (const auto& each : catalog.objects<Descriptor>().named(schema, name.name))
+            if (each->method == method) return each;
+    return nullptr;
+}
+
+template <class Descriptor>
+FoundObject find_class_or_family(const ObjectLookup& lookup) {
+    TRY(check_index_method(lookup.reference.method));
+    const auto found = find_for_method<Descriptor>(QualifiedName(lookup.reference.name),
+                                                   lookup.reference.method, lookup.context);
+    return found ? std::optional(object_of(*found, lookup.context)) : std::nullopt;
+}
+
+Error missing_class_or_family(const ObjectLookup& lookup) {
+    if (Status known = check_index_method(lookup.reference.method); !known.ok())
+        return known.take_error();
+    return error(SqlState::kUndefinedObject, "{} \"{}\" does not exist for access method \"{}\"",
+                 lookup.kind.words, written_name(lookup.reference.name), lookup.reference.method);
+}
+
+SchemaObject class_or_family_object(const auto& object, StatementContext& context) {
+    const SchemaDescriptor* schema = context.catalog().schema(object.schema);
+    const bool is_hidden = schema && std::ranges::count(context.search_path(), schema->oid) == 0;
+    return {
+        class_of(object), object, object.kWords,
+        fmt::format("{}{} for access method {}", is_hidden ? quoted_name(schema->name) + "." : "",
+                    quoted_name(object.name), object.method),
+        object.name + " USING " + object.method};
+}
+
+/// Returns a class or family with its name, owner and method. Fails with 42501 unless the current role is a superuser.
+template <class Descriptor>
+Result<Descriptor> new_class_or_family(const ast::ObjectReference& name,
+                                       StatementContext& context) {
+    Descriptor object;
+    object.schema = TRY(creation_schema(relation_name(name.name), context));
+    TRY(check_index_method(name.method));
+    if (!authority_of(context).is_superuser(context.current_role()))
+        return error(SqlState::kInsufficientPrivilege, "must be superuser to create an {}",
+                     Descriptor::kWords);
+    object.name = name.name.base();
+    object.owner = context.current_role();
+    object.method = name.method;
+    return object;
+}
+
+Status put_class_or_family(auto& object, StatementContext& context) {
+    if (TRY(put_new_object(object, context))) return {};
+    return error(SqlState::kDuplicateObject, "{} \"{}\" for access method \"{}\" already exists",
+                 object.kWords, object.name, object.method);
+}
+
+Result<OperatorFamilyDescriptor> family_named(const ast::ObjectReference& name,
+                                              StatementContext& context) {
+    const Oid oid = TRY(get_object(ast::ObjectType::kOperatorFamily, name, context)).head.oid;
+    return *context.catalog().objects<OperatorFamilyDescriptor>().find(oid);
+}
+
+/// A class without FAMILY joins the family of its own name, which is created if necessary.
+Result<OperatorFamilyDescriptor> family_of_new_class(
+    const ast::CreateOperatorClassStatement& statement, const OperatorClassDescriptor& made,
+    StatementContext& context) {
+    ast::ObjectReference name = statement.name;
+    name.name = statement.family;
+    if (!name.name.empty()) return family_named(name, context);
+    for (const auto& each :
+         context.catalog().objects<OperatorFamilyDescriptor>().named(made.schema, made.name))
+        if (each->method == made.method) return *each;
+    auto family = TRY(new_class_or_family<OperatorFamilyDescriptor>(statement.name, context));
+    TRY(put_class_or_family(family, context));
+    return family;
+}
+
+const OperatorClassDescriptor* default_user_class(std::string_view method, Oid type,
+                                                  const Catalog& catalog) {
+    for (const auto& [oid, each] : catalog.objects<OperatorClassDescriptor>())
+        if (each->is_default && each->method == method && each->type == type) return each.get();
+    return nullptr;
+}
+
+Status check_may_be_default(const OperatorClassDescriptor& made, StatementContext& context) {
+    const std::string type = display_type_name(made.type, context);
+    if (const OperatorClassDescriptor* other =
+            default_user_class(made.method, made.type, context.catalog()))
+        return error(SqlState::kDuplicateObject,
+                     "could not make operator class \"{}\" be default for type {}", made.name,
+                     type_info(made.type).name)
+            .detail(fmt::format("Operator class \"{}\" already is the default.", other->name));
+    // In PostgreSQL, such a class would change the results of ORDER BY, DISTINCT and unique keys.
+    if (type_info(made.type).compare && (made.method == "btree" || made.method == "hash"))
+        return not_supported(fmt::format(
+            "replacing the order and equality of type {} with default operator class \"{}\"", type,
+            made.name));
+    return {};
+}
+
+/// Returns whether PostgreSQL ties the member to the class. It leaves optional and cross-type members to the family.
+bool is_required_by_class(const FamilyMember& member, const OperatorClassDescriptor& made) {
+    if (made.method == "btree" || made.method == "hash")
+        return member.left == made.type && member.right == made.type &&
+               (!member.is_function || member.number == 1);
+    return member.is_function;
+}
+
+}  // namespace
+
+std::vector<ObjectKind> kinds_of(std::type_identity<OperatorFamilyDescriptor>) {
+    return {{ast::ObjectType::kOperatorFamily, "OPERATOR FAMILY", OperatorFamilyDescriptor::kWords,
+             find_class_or_family<OperatorFamilyDescriptor>, missing_class_or_family}};
+}
+std::vector<ObjectKind> kinds_of(std::type_identity<OperatorClassDescriptor>) {
+    return {{ast::ObjectType::kOperatorClass, "OPERATOR CLASS", OperatorClassDescriptor::kWords,
+             find_class_or_family<OperatorClassDescriptor>, missing_class_or_family}};
+}
+
+SchemaObject object_of(const OperatorFamilyDescriptor& family, StatementContext& context) {
+    return class_or_family_object(family, context);
+}
+SchemaObject object_of(const OperatorClassDescriptor& operator_class, StatementContext& context) {
+    return class_or_family_object(operator_class, context);
+}
+
+Status check_not_user_class(const ast::ObjectName& name, std::string_view method, Type type,
+                            StatementContext& context) {
+    const Oid base = base_type(type).oid;
+    const OperatorClassDescriptor* used = nullptr;
+    if (!name.empty())
+        used = find_for_method<OperatorClassDescriptor>(QualifiedName(name), method, context).get();
+    else if (!type_info(base).compare)
+        used = default_user_class(method, base, context.catalog());
+    if (!used) return {};
+    return not_supported(
+               fmt::format("an index with the user-defined operator class \"{}\"", used->name))
+        .hint("Index an expression whose built-in order is the one that the class defines.");
+}
+
+Result<std::string> execute_create_operator_family(const ast::Statement& syntax,
+                                                   StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateOperatorFamilyStatement>();
+    auto family = TRY(new_class_or_family<OperatorFamilyDescriptor>(statement.name, context));
+    TRY(put_class_or_family(family, context));
+    return std::string("CREATE OPERATOR FAMILY");
+}
+
+Result<std::string> execute_create_operator_class(const ast::Statement& syntax,
+                                                  StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateOperatorClassStatement>();
+    auto made = TRY(new_class_or_family<OperatorClassDescriptor>(statement.name, context));
+    const ast::TypeName* const names[] = {statement.type, statement.storage};
+    const std::vector<Oid> types = TRY(types_named(names, context));
+    made.type = types[0];
+    made.key_type = types[1] == made.type ? kInvalidOid : types[1];
+    if (made.key_type && (made.method == "btree" || made.method == "hash"))
+        return error(SqlState::kInvalidObjectDefinition,
+                     "storage type cannot be different from data type for access method \"{}\"",
+                     made.method);
+    made.is_default = statement.is_default;
+    OperatorFamilyDescriptor family = TRY(family_of_new_class(statement, made, context));
+    made.family = family.oid;
+    const std::size_t older = family.members.size();
+    for (const ast::FamilyItem& item : statement.items)
+        family.members.push_back(TRY(make_family_member(item, family, made.type, context)));
+    for (const FamilyMember& member : std::span(family.members).subspan(older))
+        if (is_required_by_class(member, made)) made.members.push_back(member);
+    std::erase_if(family.members, [&](const FamilyMember& member) {
+        return std::ranges::count(made.members, member.oid, &FamilyMember::oid) > 0;
+    });
+    if (made.is_default) TRY(check_may_be_default(made, context));
+    TRY(context.store().put(family));
+    TRY(put_class_or_family(made, context));
+    return std::string("CREATE OPERATOR CLASS");
+}
+
+Result<std::string> execute_alter_operator_family(const ast::Statement& syntax,
+                                                  StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterOperatorFamilyStatement>();
+    OperatorFamilyDescriptor family = TRY(family_named(statement.family, context));
+    if (!authority_of(context).is_superuser(context.current_role()))
+        return Error(SqlState::kInsufficientPrivilege,
+                     "must be superuser to alter an operator family");
+    for (const ast::FamilyItem& item : statement.items) {
+        if (statement.drops)
+            TRY(drop_family_member(item, family, context));
+        else
+            family.members.push_back(TRY(make_family_member(item, family, kInvalidOid, context)));
+    }
+    TRY(context.store().put(family));
+    TRY(context.catalog_changed());
+    return std::string("ALTER OPERATOR FAMILY");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,12 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+
+namespace aerolith {
+
+/// Fails with 0A000 if an index column of `type` would use a user-defined operator class: the one in `name` or, if
+/// `name` is empty and the type has no order of its own, the type's default.
+Status check_not_user_class(const ast::ObjectName& name, std::string_view method, Type type,
+                            StatementContext& context);
+
+}  // namespace aerolith

@@ -1,0 +1,181 @@
+#include "ddl/objects/range_type.h"
+
+#include "catalog/range_constructors.h"
+#include "common/clip_text.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/default_privileges.h"
+#include "ddl/names.h"
+#include "ddl/objects/definitions.h"
+#include "types/text/collation.h"
+
+namespace aerolith {
+namespace {
+
+using RangeOptions = std::map<std::string_view, const ast::Option*>;
+
+Result<RangeOptions> read_range_options(ast::List<ast::Option> options) {
+    constexpr std::string_view kNames[] = {"subtype",   "subtype_opclass", "collation",
+                                           "canonical", "subtype_diff",    "multirange_type_name"};
+    RangeOptions found;
+    for (const ast::Option& option : options) {
+        if (std::ranges::count(kNames, option.name) == 0)
+            return error(SqlState::kSyntaxError, "type attribute \"{}\" not recognized",
+                         option.name);
+        if (!found.emplace(option.name, &option).second)
+            return Error(SqlState::kSyntaxError, "conflicting or redundant options")
+                .at(option.location);
+        if (option.name == "canonical" || option.name == "subtype_opclass")
+            return not_supported(fmt::format("a range type with the option {}", option.name),
+                                 option.location);
+    }
+    if (!found.contains("subtype"))
+        return Error(SqlState::kSyntaxError, "type attribute \"subtype\" is required");
+    return found;
+}
+
+Result<Oid> range_subtype(const ast::Option& option, StatementContext& context) {
+    const TypeInfo& type = type_info(TRY(option_type(option, context)));
+    const std::string name = display_type_name(type.oid, context);
+    if (type.kind == 'p')
+        return error(SqlState::kDatatypeMismatch, "range subtype cannot be {}", name);
+    if (!type.compare || !type.hash || !type.encode_key)
+        return error(SqlState::kUndefinedObject,
+                     "data type {} has no default operator class for access method \"btree\"", name)
+            .hint(
+                "You must specify an operator class for the range type or define a default "
+                "operator "
+                "class for the subtype.");
+    // The input function of a range would not check the domain's constraints.
+    if (type.kind == 'd') return not_supported("a range type over a domain");
+    TRY(require_usage(type.oid, context));
+    return type.oid;
+}
+
+Result<Oid> range_collation(const ast::Option& option, Oid subtype) {
+    if (type_info(subtype).collation == kInvalidOid)
+        return Error(SqlState::kWrongObjectType,
+                     "range collation specified but subtype does not support collation");
+    const QualifiedName name = TRY(option_name(option));
+    if (name.schema.empty() || name.schema == "pg_catalog")
+        for (const std::string_view bytewise : {"default", "C", "POSIX", "ucs_basic"})
+            if (const Collation* found = find_collation(bytewise); found && name.name == bytewise)
+                return found->oid;
+    return not_supported("a linguistic collation in a range type", option.location);
+}
+
+Result<Oid> range_difference(const ast::Option& option, Oid subtype, StatementContext& context) {
+    const ScalarFunction& function =
+        *TRY(exact_function(TRY(option_name(option)), {subtype, subtype}, context));
+    const auto invalid = [&](std::string_view rule) {
+        return error(SqlState::kInvalidObjectDefinition,
+                     "range subtype diff function {0}({1}, {1}) must {2}", function.signature.name,
+                     display_type_name(subtype, context), rule);
+    };
+    if (function.signature.result != type_oid::kFloat8)
+        return invalid("return type double precision");
+    if (function.spec->volatility != Volatility::kImmutable) return invalid("be immutable");
+    TRY(check_usable(function, context));
+    return function.spec->oid;
+}
+
+std::string default_multirange_name(std::string name) {
+    constexpr std::size_t kLongestName = 63;
+    constexpr std::string_view kSuffix = "_multirange";
+    const std::size_t at = name.find("range");
+    if (at != name.npos) return std::string(clip_text(name.insert(at, "multi"), kLongestName));
+    return std::string(clip_text(name, kLongestName - kSuffix.size())).append(kSuffix);
+}
+
+/// Returns a descriptor with new OIDs, whose name is reserved.
+Result<TypeDescriptor> claim_range_type(char kind, Oid schema, std::string_view name,
+                                        StatementContext& context) {
+    TypeDescriptor type;
+    type.kind = kind;
+    type.schema = schema;
+    type.name = name;
+    type.owner = context.current_role();
+    if (kind == 'r') type.acl = initial_acl(AclKind::kType, type.owner, schema, context);
+    type.oid = TRY(context.new_oid());
+    type.array = TRY(context.new_oid());
+    if (context.catalog().find_relation(schema, name) ||
+        !TRY(context.store().claim_name(ObjectClass::kType, schema, name, type.oid)))
+        return error(SqlState::kDuplicateObject, "type \"{}\" already exists", name);
+    return type;
+}
+
+Result<Oid> put_constructor(const TypeDescriptor& type, const NativeFunction& native,
+                            std::vector<FunctionParameter> parameters, StatementContext& context) {
+    FunctionDescriptor function;
+    function.schema = type.schema;
+    function.name = type.name;
+    function.owner = kBootstrapRole;
+    function.language = kNativeLanguage;
+    function.body = native.declaration;
+    function.parameters = std::move(parameters);
+    function.result = type.oid;
+    function.volatility = 'i';
+    function.strict = !(native.traits & NativeFunction::kCalledOnNull);
+    function.parallel = 's';
+    function.cost = 1;
+    if (TRY(put_new_object(function, context))) return function.oid;
+    return error(SqlState::kDuplicateFunction,
+                 "function \"{}\" already exists with same argument types", function.name);
+}
+
+/// Creates the constructors and the cast, and returns their OIDs.
+Result<std::vector<Oid>> put_range_functions(const TypeDescriptor& range,
+                                             const TypeDescriptor& multirange,
+                                             StatementContext& context) {
+    const RangeConstructors& native = range_constructors();
+    const FunctionParameter bound{"", range.range->subtype}, flags{"", type_oid::kText},
+        one{"", range.oid}, many{"", range.array, 'v'};
+    std::vector<Oid> parts;
+    parts.push_back(TRY(put_constructor(range, native.of_bounds, {bound, bound}, context)));
+    parts.push_back(
+        TRY(put_constructor(range, native.of_bounds_and_flags, {bound, bound, flags}, context)));
+    parts.push_back(TRY(put_constructor(multirange, native.of_no_range, {}, context)));
+    parts.push_back(TRY(put_constructor(multirange, native.of_ranges, {many}, context)));
+    parts.push_back(TRY(put_constructor(multirange, native.of_one_range, {one}, context)));
+    CastDescriptor cast;
+    cast.name = cast_name(range.oid, multirange.oid);
+    cast.spec = {range.oid, multirange.oid, CastContext::kExplicit, CastMethod::kFunction,
+                 parts.back()};
+    TRY(put_new_object(cast, context));
+    parts.push_back(cast.oid);
+    return parts;
+}
+
+}  // namespace
+
+Status create_range_type(const ast::CreateTypeStatement& statement, StatementContext& context) {
+    const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
+    TypeDescriptor range = TRY(claim_range_type('r', schema, statement.name.base(), context));
+    RangeOptions options = TRY(read_range_options(statement.options));
+    RangeDefinition definition;
+    definition.subtype = TRY(range_subtype(*options["subtype"], context));
+    definition.collation = type_info(definition.subtype).collation;
+    if (const ast::Option* option = options["collation"])
+        definition.collation = TRY(range_collation(*option, definition.subtype));
+    if (const ast::Option* option = options["subtype_diff"])
+        definition.difference = TRY(range_difference(*option, definition.subtype, context));
+    std::string name = default_multirange_name(range.name);
+    Oid other_schema = schema;
+    if (const ast::Option* option = options["multirange_type_name"]) {
+        const QualifiedName given = TRY(option_name(*option));
+        name = given.name;
+        other_schema = TRY(creation_schema({{}, given.schema, given.name}, context));
+    }
+    TypeDescriptor multirange = TRY(claim_range_type('m', other_schema, name, context));
+    definition.range = range.oid;
+    definition.multirange = multirange.oid;
+    range.range = multirange.range = definition;
+    TRY(context.store().put(range));
+    TRY(context.store().put(multirange));
+    TRY(context.catalog_changed());
+    range.range->parts = TRY(put_range_functions(range, multirange, context));
+    range.range->parts.push_back(multirange.oid);
+    TRY(context.store().put(range));
+    return context.catalog_changed();
+}
+
+}  // namespace aerolith

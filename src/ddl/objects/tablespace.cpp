@@ -1,0 +1,134 @@
+#include "ddl/objects/tablespace.h"
+
+#include "catalog/tablespaces.h"
+#include "ddl/access/authorize.h"
+#include "ddl/handlers.h"
+#include "ddl/objects/object_kind.h"
+#include "ddl/tables/storage_clauses.h"
+#include "parser/ast/tablespace.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+FoundObject find_tablespace_object(const ObjectLookup& lookup) {
+    const Oid oid = find_tablespace(lookup.reference.name.base(), lookup.context.catalog());
+    if (oid == kDefaultTablespace || oid == kGlobalTablespace)
+        return not_supported("changing a built-in tablespace");
+    return find_in_database<TablespaceDescriptor>(lookup);
+}
+
+Status check_tablespace_name(std::string_view name, StatementContext&) {
+    if (!name.starts_with("pg_")) return {};
+    return error(SqlState::kReservedName, "unacceptable tablespace name \"{}\"", name)
+        .detail("The prefix \"pg_\" is reserved for system tablespaces.");
+}
+
+bool has_relation_in(Oid tablespace, const Catalog& catalog) {
+    for (const auto& [oid, table] : catalog.relations())
+        if (table->tablespace == tablespace ||
+            std::ranges::count(table->indexes, tablespace, &IndexDescriptor::tablespace) > 0)
+            return true;
+    return false;
+}
+
+Status check_tablespace_empty(Oid tablespace, StatementContext& context) {
+    TRY(outside_block("DROP TABLESPACE", context));
+    const Catalog& catalog = context.catalog();
+    const Timestamp now = context.storage().transactions().visible();
+    for (const auto& [oid, database] : catalog.databases())
+        if (database->tablespace == tablespace ||
+            has_relation_in(tablespace, *TRY(CatalogStore(context.transaction(), oid).load(now))))
+            return error(SqlState::kObjectNotInPrerequisiteState, "tablespace \"{}\" is not empty",
+                         catalog.objects<TablespaceDescriptor>().find(tablespace)->name);
+    return {};
+}
+
+}  // namespace
+
+std::vector<ObjectKind> kinds_of(std::type_identity<TablespaceDescriptor>) {
+    return {{.type = ast::ObjectType::kTablespace,
+             .keywords = "TABLESPACE",
+             .words = TablespaceDescriptor::kWords,
+             .find = find_tablespace_object,
+             .before_drop = check_tablespace_empty,
+             .check_new_name = check_tablespace_name}};
+}
+
+Result<Oid> usable_tablespace(std::string_view name, StatementContext& context) {
+    constexpr AclKind kKind = AclKind::kTablespace;
+    const Catalog& catalog = context.catalog();
+    const Oid oid = find_tablespace(name, catalog);
+    if (oid == kInvalidOid)
+        return error(SqlState::kUndefinedObject, "tablespace \"{}\" does not exist", name);
+    if (oid == database_tablespace(context.database(), catalog)) return oid;
+    const auto own = catalog.objects<TablespaceDescriptor>().find(oid);
+    const Acl acl =
+        own ? effective_acl(own->acl, kKind, own->owner) : default_acl(kKind, kBootstrapRole);
+    if (!authority_of(context).granted(context.current_role(), acl, kKind))
+        return error(SqlState::kInsufficientPrivilege, "permission denied for tablespace {}", name);
+    if (oid == kGlobalTablespace)
+        return Error(SqlState::kInvalidParameterValue,
+                     "only shared relations can be placed in pg_global tablespace");
+    return oid;
+}
+
+Result<Oid> choose_tablespace(std::string_view name, StatementContext& context) {
+    const std::string chosen =
+        name.empty() ? TRY(context.eval().setting("default_tablespace", false)) : std::string(name);
+    // The default may have been dropped since it was set.
+    if (name.empty() && !find_tablespace(chosen, context.catalog())) return kInvalidOid;
+    const Oid oid = TRY(usable_tablespace(chosen, context));
+    return oid == database_tablespace(context.database(), context.catalog()) ? kInvalidOid : oid;
+}
+
+Result<std::string> execute_create_tablespace(const ast::Statement& syntax,
+                                              StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateTablespaceStatement>();
+    TRY(outside_block("CREATE TABLESPACE", context));
+    if (!authority_of(context).is_superuser(context.current_role()))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to create tablespace \"{}\"", statement.name)
+            .hint("Must be superuser to create a tablespace.");
+    TablespaceDescriptor tablespace;
+    tablespace.name = statement.name;
+    tablespace.owner =
+        statement.owner ? TRY(role_of(*statement.owner, context))->oid : context.current_role();
+    tablespace.location = statement.directory;
+    // pg_dumpall writes an empty location for a tablespace inside the data directory.
+    if (!tablespace.location.empty() && !tablespace.location.starts_with('/'))
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "tablespace location must be an absolute path");
+    TRY(check_tablespace_name(tablespace.name, context));
+    tablespace.options = TRY(tablespace_options(statement.options, context));
+    if (!TRY(put_new_object(tablespace, context)))
+        TRY(report_existing(tablespace.kWords, tablespace.name, false, context));
+    if (!tablespace.location.empty())
+        context.notice(Severity::kWarning,
+                       "LOCATION has no effect: all tablespaces are stored in the data directory");
+    return std::string("CREATE TABLESPACE");
+}
+
+Result<std::string> execute_alter_tablespace(const ast::Statement& syntax,
+                                             StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterTablespaceStatement>();
+    const SchemaObject object =
+        TRY(get_object(ast::ObjectType::kTablespace, statement.tablespace, context));
+    TRY(require_owner(object, context));
+    TablespaceDescriptor changed =
+        *context.catalog().objects<TablespaceDescriptor>().find(object.head.oid);
+    for (const ast::Option& option : statement.options)
+        std::erase_if(changed.options, [&](const std::string& kept) {
+            return kept.starts_with(fmt::format("{}=", option.name));
+        });
+    if (statement.resets)
+        TRY(check_reset(statement.options));
+    else
+        std::ranges::move(TRY(tablespace_options(statement.options, context)),
+                          std::back_inserter(changed.options));
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    return std::string("ALTER TABLESPACE");
+}
+
+}  // namespace aerolith

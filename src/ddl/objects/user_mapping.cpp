@@ -1,0 +1,109 @@
+#include "ddl/access/authorize.h"
+#include "ddl/handlers.h"
+#include "ddl/objects/foreign_data.h"
+#include "ddl/objects/object_kind.h"
+#include "parser/ast/foreign.h"
+
+namespace aerolith {
+namespace {
+
+std::string mapped_role_name(Oid role, const Catalog& catalog) {
+    return catalog.role(role) ? catalog.role(role)->name : "public";
+}
+
+/// Returns the stored mapping that the statement names or, if there is none, a new one without an OID. The owner of the
+/// server may change every mapping, and a role that may use the server its own.
+Result<UserMappingDescriptor> named_user_mapping(const ast::RoleSpec& role,
+                                                 std::string_view server_name,
+                                                 StatementContext& context) {
+    UserMappingDescriptor mapping;
+    if (role.type != ast::RoleSpec::Type::kPublic) mapping.owner = TRY(role_of(role, context))->oid;
+    const auto server =
+        context.catalog().objects<ForeignServerDescriptor>().find(kInvalidOid, server_name);
+    if (!server)
+        return error(SqlState::kUndefinedObject, "server \"{}\" does not exist", server_name);
+    if (Status owns = require_owner_of(*server, "foreign server", context); !owns.ok()) {
+        if (mapping.owner != context.current_role()) return owns.take_error();
+        TRY(usable_foreign_object(ast::ObjectType::kForeignServer, server_name, context));
+    }
+    mapping.server = server->oid;
+    mapping.name = user_mapping_name(mapping.server, mapping.owner);
+    const auto stored =
+        context.catalog().objects<UserMappingDescriptor>().find(kInvalidOid, mapping.name);
+    return stored ? *stored : mapping;
+}
+
+Error missing_user_mapping(Oid role, std::string_view server, const Catalog& catalog) {
+    return error(SqlState::kUndefinedObject,
+                 "user mapping for \"{}\" does not exist for server \"{}\"",
+                 mapped_role_name(role, catalog), server);
+}
+
+}  // namespace
+
+std::vector<ObjectKind> kinds_of(std::type_identity<UserMappingDescriptor>) {
+    return {{ast::ObjectType::kUserMapping, "USER MAPPING", UserMappingDescriptor::kWords}};
+}
+
+SchemaObject object_of(const UserMappingDescriptor& mapping, StatementContext& context) {
+    const auto server = context.catalog().objects<ForeignServerDescriptor>().find(mapping.server);
+    return {class_of(mapping), mapping, mapping.kWords,
+            fmt::format("for {} on server {}", mapped_role_name(mapping.owner, context.catalog()),
+                        server ? server->name : ""),
+            mapping.name};
+}
+
+Result<std::string> execute_create_user_mapping(const ast::Statement& syntax,
+                                                StatementContext& context) {
+    const auto& statement = syntax.as<ast::CreateUserMappingStatement>();
+    UserMappingDescriptor mapping =
+        TRY(named_user_mapping(statement.role, statement.server, context));
+    mapping.options.clear();
+    TRY(change_foreign_options(mapping.options, statement.options));
+    // Rewrite the role's descriptor so that a concurrent DROP ROLE conflicts with this statement.
+    if (const RoleDescriptor* role = context.catalog().role(mapping.owner))
+        TRY(context.store().put(*role));
+    if (!TRY(put_new_object(mapping, context))) {
+        const std::string taken =
+            fmt::format("user mapping for \"{}\" already exists for server \"{}\"",
+                        mapped_role_name(mapping.owner, context.catalog()), statement.server);
+        if (!statement.is_conditional) return Error(SqlState::kDuplicateObject, taken);
+        context.notice(Severity::kNotice, taken + ", skipping");
+        TRY(context.catalog_changed());
+    }
+    return std::string("CREATE USER MAPPING");
+}
+
+Result<std::string> execute_alter_user_mapping(const ast::Statement& syntax,
+                                               StatementContext& context) {
+    const auto& statement = syntax.as<ast::AlterUserMappingStatement>();
+    UserMappingDescriptor mapping =
+        TRY(named_user_mapping(statement.role, statement.server, context));
+    if (mapping.oid == kInvalidOid)
+        return missing_user_mapping(mapping.owner, statement.server, context.catalog());
+    TRY(change_foreign_options(mapping.options, statement.options));
+    TRY(context.store().put(mapping));
+    TRY(context.catalog_changed());
+    return std::string("ALTER USER MAPPING");
+}
+
+Result<std::string> execute_drop_user_mapping(const ast::Statement& syntax,
+                                              StatementContext& context) {
+    const auto& statement = syntax.as<ast::DropUserMappingStatement>();
+    Result<UserMappingDescriptor> mapping =
+        named_user_mapping(statement.role, statement.server, context);
+    if (mapping.ok() && mapping->oid != kInvalidOid) {
+        TRY(erase_object(object_of(*mapping, context), context.store()));
+        TRY(context.catalog_changed());
+    } else {
+        Error missing =
+            mapping.ok() ? missing_user_mapping(mapping->owner, statement.server, context.catalog())
+                         : mapping.take_error();
+        if (!statement.is_conditional || missing.state() != SqlState::kUndefinedObject)
+            return missing;
+        context.notice(Severity::kNotice, missing.diagnostic().message + ", skipping");
+    }
+    return std::string("DROP USER MAPPING");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,23 @@
+#include "session/system_view_context.h"
+#include "sysviews/fixed_rows.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+
+Status produce_pg_conversion(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    TRY(fixed_rows_of("pg_catalog", "pg_conversion")(context, emit));
+    RowBuilder row("pg_catalog", "pg_conversion", emit);
+    for (const auto& [oid, conversion] :
+         context.session.catalog().objects<ConversionDescriptor>()) {
+        row.set("oid", oid)
+            .set("conname", conversion->name)
+            .set("connamespace", conversion->schema);
+        row.set("conowner", conversion->owner).set("conforencoding", conversion->source);
+        row.set("contoencoding", conversion->target).set("conproc", conversion->function);
+        TRY(row.set("condefault", conversion->is_default).emit());
+    }
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,80 @@
+#include "catalog/publications.h"
+#include "catalog/tree_owners.h"
+#include "session/catalog_functions/stored_text.h"
+#include "session/system_view_context.h"
+#include "sysviews/row_builder.h"
+#include "sysviews/sources.h"
+
+namespace aerolith {
+
+Status produce_pg_publication(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_publication", emit);
+    for (const auto& [oid, publication] :
+         context.session.catalog().objects<PublicationDescriptor>()) {
+        const std::uint8_t events = publication->events;
+        row.set("oid", oid).set("pubname", publication->name).set("pubowner", publication->owner);
+        row.set("puballtables", publication->all_tables)
+            .set("pubinsert", (events & TriggerDescriptor::kInsert) != 0)
+            .set("pubupdate", (events & TriggerDescriptor::kUpdate) != 0)
+            .set("pubdelete", (events & TriggerDescriptor::kDelete) != 0)
+            .set("pubtruncate", (events & TriggerDescriptor::kTruncate) != 0);
+        TRY(row.set("pubviaroot", publication->via_root).emit());
+    }
+    return {};
+}
+
+Status produce_pg_publication_rel(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_publication_rel", emit);
+    for (const auto& [oid, entry] :
+         context.session.catalog().objects<PublicationTableDescriptor>()) {
+        if (entry->filter) row.set("prqual", TreeAddress{oid}.text());
+        if (!entry->columns.empty()) row.set("prattrs", vector_text(entry->columns));
+        TRY(row.set("oid", oid)
+                .set("prpubid", entry->publication)
+                .set("prrelid", entry->table)
+                .emit());
+    }
+    return {};
+}
+
+Status produce_pg_publication_namespace(SystemViewContext& context,
+                                        const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_publication_namespace", emit);
+    for (const auto& [oid, entry] :
+         context.session.catalog().objects<PublicationSchemaDescriptor>())
+        TRY(row.set("oid", oid)
+                .set("pnpubid", entry->publication)
+                .set("pnnspid", entry->published)
+                .emit());
+    return {};
+}
+
+Status produce_pg_publication_tables(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_publication_tables", emit);
+    const Catalog& catalog = context.session.catalog();
+    for (const auto& [oid, publication] : catalog.objects<PublicationDescriptor>()) {
+        for (const RelationPtr& table : published_tables(*publication, catalog)) {
+            // A table of a published schema is published whole, even if it is also listed.
+            const bool is_whole =
+                catalog.objects<PublicationSchemaDescriptor>().find(
+                    kInvalidOid, publication_member_name(oid, table->schema)) != nullptr;
+            const auto entry =
+                is_whole ? nullptr : find_publication_table(oid, table->oid, catalog);
+            std::vector<std::string> names;
+            for (const ColumnDescriptor& column : table->columns)
+                if (!column.dropped && (!entry || entry->columns.empty() ||
+                                        std::ranges::count(entry->columns, column.number) > 0))
+                    names.push_back(column.name);
+            if (!names.empty()) row.set("attnames", array_text(names));
+            if (entry && entry->filter)
+                row.set("rowfilter",
+                        TRY(shown_expression(context.session, entry->filter, table.get())));
+            row.set("pubname", publication->name)
+                .set("schemaname", catalog.schema(table->schema)->name);
+            TRY(row.set("tablename", table->name).emit());
+        }
+    }
+    return {};
+}
+
+}  // namespace aerolith
