@@ -19,7 +19,7 @@ dump() {  # dump <database> [options]: without what differs from run to run
 }
 drop
 quiet -d postgres -c "CREATE DATABASE dumped" -c "CREATE DATABASE restored"
-quiet -d dumped -f tests/psql/schema.sql -f tests/dump/data.sql -f tests/dump/programs.sql
+quiet -d dumped -f tests/psql/schema.sql -f tests/dump/data.sql -f tests/dump/programs.sql -f tests/dump/objects.sql
 dump dumped >"$scratch/first.sql"
 quiet -d restored -f "$scratch/first.sql"
 dump restored >"$scratch/second.sql"
