@@ -1,9 +1,12 @@
 #include "session/names.h"
 
+#include <fmt/ranges.h>
+
 #include <optional>
 #include <sstream>
 
 #include "catalog/built_in_access.h"
+#include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
@@ -15,12 +18,13 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "session/catalog_functions/stored_text.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
-constexpr Oid kRegoperator = 2204;
+constexpr Oid kRegoperator = 2204, kRegcollation = 4191;
 
 /// Finds a built-in function. `types` holds the argument types, if `text` lists them in parentheses.
 Result<Oid> find_function(std::string_view text, const std::string& name,
@@ -74,6 +78,8 @@ class SessionNames final : public ObjectNames {
                 const SchemaDescriptor* schema = session_.catalog().schema(object);
                 return schema ? quoted(schema->name) : std::string();
             }
+            case kRegcollation:
+                return collation_name(object);
             default: {
                 const auto own = session_.catalog().operators().find(object);
                 const OperatorSpec* spec =
@@ -120,6 +126,8 @@ class SessionNames final : public ObjectNames {
             case type_oid::kRegoper:
             case kRegoperator:
                 return find_operator(name);
+            case kRegcollation:
+                return find_collation_named(name);
             default:
                 return not_supported(fmt::format("the name \"{}\" as an object identifier", name));
         }
@@ -171,6 +179,31 @@ class SessionNames final : public ObjectNames {
         if (found.size() > 1)
             return error(SqlState::kAmbiguousFunction, "more than one operator named {}", text);
         return found[0]->oid;
+    }
+
+    std::string collation_name(Oid oid) {
+        if (const auto own = session_.catalog().objects<CollationDescriptor>().find(oid))
+            return shown_names(session_).collation(own->key());
+        const auto built_in = std::ranges::find(all_collations(), oid, &Collation::oid);
+        return built_in == all_collations().end() ? std::string()
+                                                  : shown_names(session_).collation(built_in->name);
+    }
+    Result<Oid> find_collation_named(std::string_view text) {
+        const std::vector<std::string> parts = TRY(split(text));
+        const Catalog& catalog = session_.catalog();
+        const SchemaDescriptor* schema =
+            parts.size() > 1 ? catalog.find_schema(parts[parts.size() - 2]) : nullptr;
+        const auto own = parts.size() == 1 ? find_on_path<CollationDescriptor>(
+                                                 parts.back(), session_.search_path(), catalog)
+                                           : catalog.objects<CollationDescriptor>().find(
+                                                 schema ? schema->oid : kInvalidOid, parts.back());
+        if (own) return own->oid;
+        if (const Collation* built_in = find_built_in_collation(parts.back());
+            built_in && (parts.size() == 1 || (schema && schema->oid == kPgCatalogSchema)))
+            return built_in->oid;
+        return error(SqlState::kUndefinedObject,
+                     "collation \"{}\" for encoding \"UTF8\" does not exist",
+                     fmt::join(parts, "."));
     }
 
     /// Finds a user-defined routine. Returns nullopt if none matches.

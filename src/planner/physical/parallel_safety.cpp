@@ -11,6 +11,7 @@ namespace {
 /// Returns whether the type's text form names catalog objects, or may contain a value that does.
 bool prints_names(Oid type) {
     const TypeInfo& info = type_info(type);
+    constexpr Oid kRegcollation = 4191;
     const Oid of = info.element != kInvalidOid ? info.element : type;
     switch (of) {
         case type_oid::kRegproc:
@@ -20,6 +21,7 @@ bool prints_names(Oid type) {
         case type_oid::kRegtype:
         case type_oid::kRegnamespace:
         case type_oid::kRegrole:
+        case kRegcollation:
         case fts::kRegconfig:
         case fts::kRegdictionary:
         case type_oid::kAclItem:

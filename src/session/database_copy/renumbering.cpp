@@ -13,10 +13,10 @@ namespace {
 
 bool is_oid_alias(Oid type) {
     using namespace type_oid;
-    constexpr Oid kRegoperatorType = 2204;
-    constexpr Oid kAliases[] = {kRegproc,      kRegprocedure, kRegoper,        kRegoperatorType,
-                                kRegclass,     kRegtype,      fts::kRegconfig, fts::kRegdictionary,
-                                kRegnamespace, kRegrole};
+    constexpr Oid kRegoperatorType = 2204, kRegcollationType = 4191;
+    constexpr Oid kAliases[] = {kRegproc,      kRegprocedure, kRegoper,         kRegoperatorType,
+                                kRegclass,     kRegtype,      fts::kRegconfig,  fts::kRegdictionary,
+                                kRegnamespace, kRegrole,      kRegcollationType};
     return std::ranges::count(kAliases, type) > 0;
 }
 
