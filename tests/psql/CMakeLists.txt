@@ -2,5 +2,6 @@
 file(GLOB scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/*.sql)
 list(FILTER scripts EXCLUDE REGEX "/schema.sql$")
 set(psql_run ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${scripts})
-aerolith_suite(psql with_server --binary ${server} -- ${psql_run})
+file(GLOB own_scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/aerolith/*.sql)
+aerolith_suite(psql with_server --binary ${server} -- ${psql_run} ${own_scripts})
 aerolith_suite(oracle.psql with_server --server postgres -- ${psql_run})
