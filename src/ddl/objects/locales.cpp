@@ -141,7 +141,12 @@ Result<std::optional<DatabaseLocale>> choose_database_locale(ast::List<ast::Opti
     locale.collation = is_plain ? "" : collation.name;
     locale.version = given.contains("collation_version") ? given.at("collation_version")
                                                          : provider_version(collation);
-    if (model.oid != kTemplate0Database) TRY(check_same_as_template(locale, inherited));
+    // On a PostgreSQL server with the locale C, LC_CTYPE 'C' needs no other template. The copy fails if template1 has
+    // tables.
+    const bool is_locale_c =
+        model.oid == kTemplate1Database && inherited.collation.empty() && rules == "libc:C";
+    if (model.oid != kTemplate0Database && !is_locale_c)
+        TRY(check_same_as_template(locale, inherited));
     return std::optional(std::move(locale));
 }
 

@@ -91,13 +91,16 @@ class BracketReader {
         return {};
     }
 
-    void add(const CharacterSet& characters) {
+    void add(const CharacterSet& named) {
+        const CharacterSet characters = options_.is_ascii_ctype ? in_ascii_ctype(named) : named;
         ranges_.insert(ranges_.end(), characters.ranges().begin(), characters.ranges().end());
     }
     void add(char32_t first, char32_t last) {
         if (!options_.ignore_case) return ranges_.push_back({first, last});
-        if (first == last) return add_cases(first, ranges_);
+        if (first == last && (first <= 0x7F || !options_.is_ascii_ctype))
+            return add_cases(first, ranges_);
         ranges_.push_back({first, last});
+        if (options_.is_ascii_ctype) last = std::min<char32_t>(last, 0x7F);
         // Only characters in these classes have another case.
         for (std::string_view cased : {"upper", "lower"}) {
             for (auto [from, to] : character_class(cased)->ranges())

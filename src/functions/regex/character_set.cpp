@@ -111,6 +111,12 @@ const CharacterSet* character_class(std::string_view name) {
     return nullptr;
 }
 
+CharacterSet in_ascii_ctype(const CharacterSet& characters) {
+    // The last code point is unassigned, so only a complement has it.
+    if (!characters.meets(CharacterSet::of(CharacterSet::kLast))) return characters.up_to(0x7F);
+    return characters.complement().up_to(0x7F).complement();
+}
+
 void add_cases(char32_t character, std::vector<CharacterSet::Range>& out) {
     if (character > CharacterSet::kLast) return;
     auto code = static_cast<UChar32>(character);

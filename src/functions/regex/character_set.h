@@ -35,6 +35,9 @@ class CharacterSet {
 /// Returns the characters of the class [:name:] in a C.UTF-8 database, or nullptr if the name is unknown.
 const CharacterSet* character_class(std::string_view name);
 
+/// Returns what remains of a character class, or of its complement, if only ASCII characters belong to classes.
+CharacterSet in_ascii_ctype(const CharacterSet& characters);
+
 /// Appends the lower-case and upper-case forms of `character` to `out`.
 void add_cases(char32_t character, std::vector<CharacterSet::Range>& out);
 

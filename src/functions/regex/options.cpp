@@ -42,7 +42,9 @@ bool apply_option(char32_t letter, RegexOptions& options) {
 Status read_options(PatternReader& reader, RegexOptions& options) {
     using Dialect = RegexOptions::Dialect;
     auto read_literally = [&] {
-        options = {.dialect = Dialect::kLiteral, .ignore_case = options.ignore_case};
+        options = {.dialect = Dialect::kLiteral,
+                   .ignore_case = options.ignore_case,
+                   .is_ascii_ctype = options.is_ascii_ctype};
     };
     if (options.dialect == Dialect::kLiteral) {
         if (options.expanded || options.stop_at_newline || options.anchor_at_newline)

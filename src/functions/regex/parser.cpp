@@ -140,7 +140,7 @@ class PatternParser {
             case RegexEscape::Kind::kCharacter:
                 return add(character(escape.value));
             case RegexEscape::Kind::kClass:
-                return add(set(std::move(escape.characters)));
+                return add(set(of_ctype(escape.characters)));
             case RegexEscape::Kind::kReference:
                 return add_reference(static_cast<int>(escape.value));
             case RegexEscape::Kind::kEdge:
@@ -288,8 +288,12 @@ class PatternParser {
         }
         return set_nodes_[at];
     }
+    CharacterSet of_ctype(const CharacterSet& characters) const {
+        return options_.is_ascii_ctype ? in_ascii_ctype(characters) : characters;
+    }
     Node character(char32_t c) {
-        if (!options_.ignore_case) return set(CharacterSet::of(c));
+        if (!options_.ignore_case || (options_.is_ascii_ctype && c > 0x7F))
+            return set(CharacterSet::of(c));
         std::vector<CharacterSet::Range> cases;
         add_cases(c, cases);
         return set(CharacterSet(std::move(cases)));
@@ -308,7 +312,7 @@ class PatternParser {
             if (letter == '^' || letter == 'A') return add_edges({{neighbour, kAny, true, true}});
             return add_edges({{kAny, neighbour, true, true}});
         }
-        const CharacterSet& word = *character_class("word");
+        const CharacterSet word = of_ctype(*character_class("word"));
         int in = number_of(word), out = number_of(word.complement());
         RegexAssertion begin{out, in, true, false}, end{in, out, false, true};
         RegexAssertion inside{in, in, false, false}, outside{out, out, true, true};
@@ -353,6 +357,10 @@ Error invalid_regex(std::string_view why) {
 }
 
 Result<RegexSyntax> parse_regex(std::string_view pattern, RegexOptions options) {
+    if (pattern.starts_with(kAsciiCtypeDirector)) {
+        pattern.remove_prefix(kAsciiCtypeDirector.size());
+        options.is_ascii_ctype = true;
+    }
     return PatternParser(pattern, options).parse();
 }
 

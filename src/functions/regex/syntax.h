@@ -16,8 +16,12 @@ struct RegexOptions {
     bool expanded = false;           // ignore white space and comments in the pattern
     bool stop_at_newline = false;    // . and [^x] do not match a newline
     bool anchor_at_newline = false;  // ^ and $ also match after and before a newline
+    bool is_ascii_ctype = false;     // only ASCII characters have a class or another case
     bool operator==(const RegexOptions&) const = default;
 };
+
+/// A prefix of a pattern that sets RegexOptions::is_ascii_ctype. The binder adds it under the collation "C".
+inline constexpr std::string_view kAsciiCtypeDirector = "***<C>";
 
 /// A zero-width assertion about the characters on both sides of a position. `behind` and `ahead` are indexes into
 /// RegexSyntax::sets. kAnything accepts any character, and also the start or end of the text.
@@ -34,9 +38,9 @@ enum class Greediness : signed char { kShortest = -1, kNone = 0, kLongest = 1 };
 /// A node of a parsed regular expression.
 struct RegexNode {
     enum class Kind : std::uint8_t {
-        kSet,  // one character from RegexSyntax::sets[set]
-        kSequence,  // concatenation of `parts`
-        kChoice,  // alternation: one of `parts`
+        kSet,        // one character from RegexSyntax::sets[set]
+        kSequence,   // concatenation of `parts`
+        kChoice,     // alternation: one of `parts`
         kRepeat,     // parts[0], min to max times
         kGroup,      // parts[0], captured as group `number` unless that is 0
         kReference,  // back reference to group `number`; parts[0] is that group's body
@@ -47,7 +51,7 @@ struct RegexNode {
 
     Kind kind = Kind::kSequence;
     Greediness length_preference = Greediness::kNone;  // for kRepeat
-    bool ahead = true, negated = false;  // for kLook
+    bool ahead = true, negated = false;                // for kLook
     int set = 0, number = 0;
     int min = 1, max = 1;
     std::uint64_t size = 0;  // approximate number of NFA states

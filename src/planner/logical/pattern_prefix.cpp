@@ -2,6 +2,8 @@
 
 #include <cctype>
 
+#include "functions/regex/syntax.h"
+
 namespace aerolith {
 namespace {
 
@@ -17,6 +19,7 @@ std::string like_prefix(std::string_view pattern) {
 
 /// Accepts the literal characters after a leading ^, also inside groups that are not repeated.
 std::string regex_prefix(std::string_view pattern) {
+    if (pattern.starts_with(kAsciiCtypeDirector)) pattern.remove_prefix(kAsciiCtypeDirector.size());
     // A branch need not be anchored, and embedded options can make letters match in either case.
     if (!pattern.starts_with('^') || pattern.find('|') != pattern.npos ||
         pattern.find("(?") != pattern.npos)

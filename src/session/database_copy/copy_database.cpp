@@ -29,6 +29,7 @@ class DatabaseCopier {
                                              database_.oid)))
             return database_exists(database_.name);
         image_ = TRY(source_.read_image(session_));
+        TRY(check_locale());
         TRY(renumber());
         TRY(write_catalog());
         TRY(write_statistics());
@@ -43,6 +44,18 @@ class DatabaseCopier {
     }
 
   private:
+    /// Indexes and generated columns are copied as they are, so they need the same default collation.
+    Status check_locale() const {
+        const auto collation = [](const DatabaseDescriptor& of) {
+            return of.locale ? of.locale->collation : "";
+        };
+        if (image_.relations.empty() || collation(database_) == collation(image_.database))
+            return {};
+        return Error(SqlState::kInvalidParameterValue,
+                     "new locale is incompatible with the locale of the template database")
+            .hint("Use the same locale as in the template database, or use template0 as template.");
+    }
+
     Status renumber() {
         const std::set<Oid> temporary = image_.remove_temporary();
         for (RelationDescriptor& relation : image_.relations) {

@@ -4,10 +4,13 @@
 
 #include "common/name_list.h"
 #include "functions/aggregate/hypothetical.h"
+#include "functions/regex/syntax.h"
 #include "functions/registry.h"
 #include "functions/text/collated_case.h"
 #include "functions/text/collation_key.h"
 #include "functions/text/collation_list.h"
+#include "planner/logical/make.h"
+#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
@@ -126,6 +129,26 @@ Status use_case_mapping(Expr& call, const OperatorSpec* like, const DerivedColla
     return {};
 }
 
+/// Makes a regular expression treat only ASCII characters as letters if the collation does. The pattern is the second
+/// operand.
+void use_regex_ctype(std::span<ExprPtr> operands, const DerivedCollation& arguments,
+                     const CollationKeys& keys) {
+    const Collation* collation = keys.effective(arguments);
+    if (!collation || collation->case_mapping != CaseMapping::kAscii || operands.size() < 2 ||
+        operands[1]->type.oid != type_oid::kText || operands[1]->is_null_constant())
+        return;
+    ExprPtr& pattern = operands[1];
+    if (pattern->is_constant()) {
+        const auto text = pattern->value().as<std::string_view>();
+        if (is_ascii(text) && text.find('\\') == text.npos && text.find("[:") == text.npos) return;
+    }
+    constexpr Oid kConcatenate = 1258;
+    pattern =
+        make_expr(ExprKind::kFunction, {type_oid::kText},
+                  expr_list(make_constant(Value::text(kAsciiCtypeDirector)), std::move(pattern)));
+    pattern->payload = FunctionCall{Registry::instance().scalar(kConcatenate)};
+}
+
 /// Returns the routine whose parameters have the collation of the arguments, or null if the called one is right.
 const Routine* collated_routine(const Routine* routine, const DerivedCollation& arguments) {
     if (!routine || routine->native || !arguments.collation || arguments.conflict ||
@@ -183,6 +206,10 @@ Status collate_call(ExprPtr& call, const DerivedCollation& arguments, const Coll
         function = &routine->scalar;
     const Sensitivity sensitivity = sensitivity_of(*call, *function, op);
     TRY(check_deterministic(sensitivity, arguments, keys));
+    // The pattern of substring(text, text, text) has the syntax of SIMILAR TO.
+    if (sensitivity == Sensitivity::kRegex &&
+        (function->signature.name != "substring" || call->children.size() == 2))
+        use_regex_ctype(call->children, arguments, keys);
     if (sensitivity == Sensitivity::kExtreme) return collate_extreme(call, arguments, keys);
     if (sensitivity == Sensitivity::kCase) return use_case_mapping(*call, nullptr, arguments, keys);
     if (sensitivity == Sensitivity::kIlike && op)
@@ -195,9 +222,11 @@ Status collate_call(ExprPtr& call, const DerivedCollation& arguments, const Coll
 
 Status collate_call(SetFunctionItem& call, const DerivedCollation& arguments,
                     const CollationKeys& keys) {
-    if (!call.function->routine)
-        return check_deterministic(sensitivity_of_name(call.function->signature.name), arguments,
-                                   keys);
+    if (!call.function->routine) {
+        const Sensitivity sensitivity = sensitivity_of_name(call.function->signature.name);
+        if (sensitivity == Sensitivity::kRegex) use_regex_ctype(call.arguments, arguments, keys);
+        return check_deterministic(sensitivity, arguments, keys);
+    }
     if (const Routine* routine = collated_routine(call.function->routine, arguments))
         call.function = &routine->set;
     return {};

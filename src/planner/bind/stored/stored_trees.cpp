@@ -38,8 +38,8 @@ ExprPlace place_of(BoundTree::Kind kind) {
 
 RelationDescriptor domain_row(const TypeDescriptor& domain) {
     RelationDescriptor row;
+    // As in PostgreSQL, VALUE has the collation of the base type, not that of the domain.
     row.columns.push_back({1, "value", domain.base});
-    row.columns.back().collation = domain.collation;
     return row;
 }
 
