@@ -6,6 +6,7 @@
 #include "ddl/access/default_privileges.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
+#include "planner/bind/collation/keys.h"
 #include "types/text/collation.h"
 
 namespace aerolith {
@@ -61,6 +62,18 @@ Result<Oid> range_collation(const ast::Option& option, Oid subtype) {
             if (const Collation* found = find_collation(bytewise); found && name.name == bytewise)
                 return found->oid;
     return not_supported("a linguistic collation in a range type", option.location);
+}
+
+/// Ranges compare their bounds by bytes, so they cannot inherit a locale from the database or from their subtype.
+Status check_bytewise(const RangeDefinition& range, const Catalog& catalog) {
+    DerivedCollation bounds = DerivedCollation::of_type(range.subtype);
+    if (range.collation != type_info(range.subtype).collation)
+        bounds = {
+            DerivedCollation::Strength::kExplicit,
+            range.collation == find_collation("default")->oid ? nullptr : find_collation("C")};
+    if (TRY(CollationKeys(catalog).rule(bounds, KeyUse::kOrder)).empty()) return {};
+    return not_supported("a linguistic collation in a range type")
+        .hint("Add collation = \"C\" to the definition of the type.");
 }
 
 Result<Oid> range_difference(const ast::Option& option, Oid subtype, StatementContext& context) {
@@ -156,6 +169,7 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
     definition.collation = type_info(definition.subtype).collation;
     if (const ast::Option* option = options["collation"])
         definition.collation = TRY(range_collation(*option, definition.subtype));
+    TRY(check_bytewise(definition, context.catalog()));
     if (const ast::Option* option = options["subtype_diff"])
         definition.difference = TRY(range_difference(*option, definition.subtype, context));
     std::string name = default_multirange_name(range.name);

@@ -84,6 +84,12 @@ constexpr FunctionSpec kSystemInformationFunctions[] = {
                     strict_catalog_kernel<"to_regoperator">)),
     stable(internal(4195, "to_regcollation(text) -> regcollation",
                     strict_catalog_kernel<"to_regcollation">)),
+    volatile_(function(3448, "pg_collation_actual_version(oid) -> text",
+                       strict_catalog_kernel<"pg_collation_actual_version">,
+                       "This server's version of a collation.")),
+    volatile_(function(6249, "pg_database_collation_actual_version(oid) -> text",
+                       strict_catalog_kernel<"pg_database_collation_actual_version">,
+                       "This server's version of a database's default collation.")),
     stable(
         function(1365, "makeaclitem(oid, oid, text, boolean) -> aclitem",
                  strict_catalog_kernel<"makeaclitem">,

@@ -1,6 +1,7 @@
 #include "planner/bind/collations.h"
 
 #include "catalog/object_lookup.h"
+#include "functions/aggregate/hypothetical.h"
 #include "functions/misc/hash_partition.h"
 #include "functions/text/collation_list.h"
 #include "functions/text/text_functions.h"
@@ -214,7 +215,10 @@ Result<Collations::Derived> Collations::derive_operation(ExprPtr& expr) {
             TRY(keys_.replace_key(expr->children[i], operands[i], KeyUse::kEquality));
         return Derived();
     }
-    const Derived all = TRY(combined(operands, expr->location));
+    // Each column of a hypothetical row has its own collation.
+    const bool is_hypothetical = expr->kind == ExprKind::kAggregate &&
+                                 is_hypothetical_set(*expr->get<AggregateCall>().function);
+    const Derived all = is_hypothetical ? Derived() : TRY(combined(operands, expr->location));
     if (is_call_of(*expr, collation_function::kCollationFor)) {
         TRY(replace_collation_for(expr, all));
         return Derived{Strength::kDefault};

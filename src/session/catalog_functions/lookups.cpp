@@ -5,6 +5,7 @@
 #include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/list.h"
 #include "types/oid/object_names.h"
+#include "types/text/encoding.h"
 
 namespace aerolith {
 namespace {
@@ -101,6 +102,33 @@ Result<Value> look_up_type_modifier(CatalogView& session, const std::vector<Valu
     return Value::int4(TRY(Binder(environment, parameters).bind_type_name(*syntax)).typmod);
 }
 
+Value version_or_null(const Collation* collation) {
+    const std::string version = collation ? provider_version(*collation) : "";
+    return version.empty() ? Value::null({type_oid::kText}) : Value::text(version);
+}
+
+Result<Value> collation_actual_version(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    if (const auto own = session.catalog().objects<CollationDescriptor>().find(oid))
+        return version_or_null(find_collation(own->key()));
+    const std::span<const Collation> all = all_collations();
+    const auto found = std::ranges::find(all, oid, &Collation::oid);
+    if (found == all.end())
+        return error(SqlState::kUndefinedObject, "collation with OID {} does not exist", oid);
+    return version_or_null(found->provider == 'd' ? session.catalog().default_collation()
+                                                  : &*found);
+}
+
+Result<Value> database_collation_version(CatalogView& session,
+                                         const std::vector<Value>& arguments) {
+    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const auto found = session.catalog().databases().find(oid);
+    if (found == session.catalog().databases().end())
+        return error(SqlState::kUndefinedObject, "database with OID {} does not exist", oid);
+    const std::optional<DatabaseLocale>& locale = found->second->locale;
+    return version_or_null(locale ? find_collation(locale->collation) : nullptr);
+}
+
 constexpr CatalogFunction kLookupFunctions[] = {
     {"aerolith_role", role_by_exact_name},
     {"to_regclass", look_up<type_oid::kRegclass>},
@@ -110,6 +138,8 @@ constexpr CatalogFunction kLookupFunctions[] = {
     {"to_regoper", look_up<type_oid::kRegoper>},
     {"to_regoperator", look_up<2204>},
     {"to_regcollation", look_up<4191>},
+    {"pg_collation_actual_version", collation_actual_version},
+    {"pg_database_collation_actual_version", database_collation_version},
     {"to_regtypemod", look_up_type_modifier},
     {"to_regrole", look_up<type_oid::kRegrole>},
     {"to_regnamespace", look_up<type_oid::kRegnamespace>},

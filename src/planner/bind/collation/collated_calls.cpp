@@ -192,6 +192,19 @@ Status collate_distinct(Expr& call, std::span<const DerivedCollation> arguments,
     return {};
 }
 
+Status collate_hypothetical_set(Expr& call, std::span<const DerivedCollation> arguments,
+                                const CollationKeys& keys) {
+    std::vector<SortKey>& order = call.get<AggregateCall>().order;
+    for (std::size_t i = 0; i < order.size(); ++i) {
+        const std::size_t wanted = 1 + i, input = wanted + order.size();
+        DerivedCollation both = arguments[wanted];
+        TRY(both.combine(arguments[input], keys.catalog(), call.location));
+        for (ExprPtr* value : {&call.children[wanted], &call.children[input], &order[i].expr})
+            TRY(keys.replace_key(*value, both, KeyUse::kOrder));
+    }
+    return {};
+}
+
 }  // namespace
 
 Status collate_call(ExprPtr& call, const DerivedCollation& arguments, const CollationKeys& keys) {
@@ -235,6 +248,8 @@ Status collate_call(SetFunctionItem& call, const DerivedCollation& arguments,
 Status collate_aggregate(Expr& call, std::span<const DerivedCollation> arguments,
                          std::span<const DerivedCollation> order, const CollationKeys& keys) {
     auto& aggregate = call.get<AggregateCall>();
+    if (is_hypothetical_set(*aggregate.function))
+        return collate_hypothetical_set(call, arguments, keys);
     const std::string_view name = aggregate.function->signature.name;
     if (is_hypothetical_set(*aggregate.function)) {
         // Each hypothetical value is compared with its own sort key.
