@@ -1,6 +1,7 @@
 #include "parser/ast/routine.h"
 
 #include "catalog/built_in_access.h"
+#include "catalog/library_symbols.h"
 #include "catalog/trigger_types.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
@@ -109,7 +110,8 @@ class RoutineMaker {
         TRY(require_language(function_.language, context_));
         if (find_language(function_.language) && !find_language(function_.language)->is_trusted)
             return not_supported(fmt::format("a function in language \"{}\"", function_.language));
-        if (function_.language != "sql" && function_.language != "plpgsql") {
+        if (function_.language != "sql" && function_.language != "plpgsql" &&
+            !TRY(link_library_symbol())) {
             return error(SqlState::kUndefinedObject, "language \"{}\" does not exist",
                          function_.language)
                 .hint("Use CREATE EXTENSION to load the language into the database.");
@@ -130,6 +132,27 @@ class RoutineMaker {
     }
 
   private:
+    /// Returns false unless the statement declares one of kLibrarySymbols. The native code trusts its arguments.
+    Result<bool> link_library_symbol() {
+        const auto as =
+            std::ranges::find(statement_.options, OptionKind::kAs, &ast::RoutineOption::kind);
+        if (function_.language != kNativeLanguage || as == statement_.options.end()) return false;
+        for (const LibrarySymbol& known : kLibrarySymbols) {
+            if (known.symbol != as->text2 ||
+                (known.library != as->text && known.library != fmt::format("$libdir/{}", as->text)))
+                continue;
+            if (!function_.strict || !function_.returns_set ||
+                function_.input_types() != std::vector<Oid>(known.arguments, type_oid::kText) ||
+                (function_.result != type_oid::kRecord && type_info(function_.result).kind != 'c'))
+                return error(SqlState::kInvalidFunctionDefinition,
+                             "a function for \"{}\" must be strict and match {}", known.symbol,
+                             known.declaration);
+            function_.body = known.declaration;
+            return true;
+        }
+        return false;
+    }
+
     Result<Type> type_of(const ast::RoutineType& type) {
         if (!type.is_reference) {
             ast::TypeName plain = *type.name;
@@ -426,7 +449,8 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     const RoutinePtr replaced = same_signature(function, context);
     TRY(put_routine(function, statement.replace, context));
     // Validate the body after storing the routine, because it may be recursive.
-    if (Status checked = context.check_routine(function); !checked.ok())
+    if (Status checked = library_symbol_of(function) ? Status() : context.check_routine(function);
+        !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
     if (replaced && !computes_the_same(replaced->descriptor, function))
         TRY(rebuild_indexes_that_call(function.oid, context));

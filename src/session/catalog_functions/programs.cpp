@@ -1,6 +1,7 @@
 #include "session/catalog_functions/programs.h"
 
 #include "catalog/foreign_key_triggers.h"
+#include "catalog/library_symbols.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -121,6 +122,9 @@ Result<Value> get_function_definition(CatalogView& session, const std::vector<Va
     for (const std::string& setting : function.settings) text += setting_text(setting);
     if (function.standard_body)
         return Value::text(text + TRY(standard_body(session, function)) + "\n");
+    if (const LibrarySymbol* linked = library_symbol_of(function))
+        return Value::text(fmt::format("{}AS '{}', $function${}$function$\n", text, linked->library,
+                                       linked->symbol));
     return Value::text(
         text + "AS " +
         dollar_quoted(function.body, function.kind == 'p' ? "procedure" : "function") + "\n");

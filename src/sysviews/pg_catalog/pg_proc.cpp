@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/library_symbols.h"
 #include "catalog/native_code.h"
 #include "catalog/object_parts.h"
 #include "catalog/plpgsql_oids.h"
@@ -96,6 +97,8 @@ Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routin
         row.set("proargdefaults", TreeAddress{function.oid}.text());
     if (function.standard_body)
         row.set("prosqlbody", TreeAddress{function.oid, kInvalidOid, true}.text());
+    else if (const LibrarySymbol* linked = library_symbol_of(function))
+        row.set("prosrc", linked->symbol).set("probin", linked->library);
     else
         row.set("prosrc", function.body);
     if (!function.settings.empty()) row.set("proconfig", array_text(function.settings));
