@@ -1,0 +1,46 @@
+#!/bin/bash
+# The options of role memberships survive pg_dumpall, and the jobs of pg_cron survive pg_dump.
+set -euo pipefail
+bin=/usr/lib/postgresql/15/bin
+sql() { psql -X -q -At -v ON_ERROR_STOP=1 "$@"; }
+expect() { diff -u <(echo "$1") <(echo "$2"); }
+
+sql <<'SQL'
+CREATE ROLE "z'; top"; CREATE ROLE middle; CREATE ROLE low NOINHERIT; CREATE ROLE plain LOGIN;
+GRANT "z'; top" TO middle WITH INHERIT FALSE, ADMIN TRUE;
+GRANT middle TO low WITH INHERIT TRUE, SET FALSE GRANTED BY plain;
+GRANT middle TO plain;
+ALTER ROLE low SET work_mem = '7MB';
+SQL
+memberships() {
+    sql -c "SELECT roleid::regrole::text, member::regrole::text, grantor::regrole, admin_option,
+                pg_has_role(member, roleid, 'USAGE'), pg_has_role(member, roleid, 'SET')
+            FROM pg_auth_members ORDER BY 1, 2"
+}
+before=$(memberships)
+roles=$("$bin/pg_dumpall" --roles-only | grep -vx "CREATE ROLE $(sql -c 'SELECT current_user');")
+sql -c "DROP ROLE \"z'; top\", middle, low, plain"
+sql <<<"$roles"
+expect "$before" "$(memberships)"
+
+# The setting gives a role no way to grant itself anything.
+if sql -c "SET ROLE plain" -c "ALTER ROLE plain SET aerolith.memberships TO 'GRANT pg_monitor TO plain'"; then exit 1; fi
+
+# Only the database that cron.database_name specifies runs jobs in other databases.
+sql -d postgres -c "CREATE DATABASE app" -c "CREATE EXTENSION pg_cron" \
+    -c "SELECT cron.schedule_in_database('other', '1 seconds', 'CREATE TABLE IF NOT EXISTS done ()', 'app')"
+until [[ $(sql -d app -c "SELECT to_regclass('done')") == done ]]; do sleep 0.1; done
+sql -d postgres -c "DROP EXTENSION pg_cron"
+
+succeeded() { sql -d app -c "SELECT count(*) FROM cron.job_run_details WHERE status = 'succeeded'"; }
+sql -d app -c "CREATE EXTENSION pg_cron" -c "GRANT USAGE ON SCHEMA cron TO plain" -c "SET ROLE plain" \
+    -c "SELECT cron.schedule('tick', '1 seconds', 'SELECT 1')"
+until (($(succeeded) > 0)); do sleep 0.1; done
+jobs=$(sql -d app -c "TABLE cron.job")
+dump=$("$bin/pg_dump" app)
+sql -d postgres -c "DROP DATABASE app WITH (FORCE)" -c "CREATE DATABASE app"
+sql -d app --single-transaction <<<"$dump"
+expect "$jobs" "$(sql -d app -c "TABLE cron.job")"
+restored=$(succeeded)
+until (($(succeeded) > restored)); do sleep 0.1; done
+expect t "$(sql -d app -c "SET ROLE plain" -c "SELECT cron.schedule('@daily', 'SELECT 1') > 1")"
