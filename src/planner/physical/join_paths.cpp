@@ -11,6 +11,19 @@ bool can_filter_side(const LogicalJoin& op, std::size_t side) {
     return op.join == JoinKind::kInner || (side == 1) == (op.join == JoinKind::kRight);
 }
 
+/// Replaces the columns that `input` computes without reading rows, as in FROM items, (SELECT $1 AS origin) q. The
+/// result still reads `input` if it needs others.
+OrderKey with_fixed_values(const OrderKey& key, const LogicalOp& input, PathSearch& search) {
+    if (input.kind != LogicalKind::kProject) return key;
+    ColumnSources sources(input, search);
+    for (const ProjectItem& item : static_cast<const LogicalProject&>(input).items)
+        sources.add(item.column.id, *item.expr);
+    const SortOrder translated = sources.translate(SortOrder{key});
+    if (translated.empty()) return key;
+    const OrderKey below = with_fixed_values(translated[0], input.child(), search);
+    return reads_any_of(*below.expr, id_set(output_columns(input.child()))) ? key : below;
+}
+
 }  // namespace
 
 JoinInputs::JoinInputs(const LogicalJoin& op, const PathGoal& goal, PathSearch& search)
@@ -50,6 +63,8 @@ SortOrder JoinInputs::order_of(std::size_t side) const {
                 same_expr(*other, *key.expr))
                 key.expr = own;
         }
+        if (key.precision == OrderKey::Precision::kRelaxed && op.join == JoinKind::kInner)
+            key = with_fixed_values(key, op.child(1 - side), search);
         if (reads_any_of(*key.expr, columns[1 - side])) break;
         order.push_back(key);
     }
