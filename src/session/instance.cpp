@@ -13,7 +13,6 @@
 
 #include "catalog/authority.h"
 #include "common/fast_paths.h"
-#include "common/process_memory.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
 #include "jobs/job_scheduler.h"
@@ -21,7 +20,6 @@
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
 #include "session/session_impl.h"
-#include "storage/segments/segment_store.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
@@ -357,29 +355,6 @@ std::vector<SessionSample> Instance::Parts::sample_sessions() {
                                activity.fingerprint.load(std::memory_order_relaxed)});
     }
     return samples;
-}
-
-void Instance::Parts::watch_memory() {
-    process_memory::update_memory_pressure();
-    if (!process_memory::is_short()) return;
-    if (const std::int64_t lack = process_memory::limit_bytes() / 10 - process_memory::room();
-        lack > 0)
-        storage->store().segments().evict_lru(static_cast<std::size_t>(lack));
-    if (!process_memory::has_room_for(process_memory::limit_bytes() / 20)) vectors->evict_one();
-    if (!process_memory::is_exhausted()) return;
-    constexpr std::int64_t kTooLittleToMatter = 8 << 20;
-    std::lock_guard lock(sessions_mutex);
-    const SessionEntry* chosen = nullptr;
-    std::int64_t most = kTooLittleToMatter;
-    for (const auto& [id, entry] : sessions) {
-        const std::int64_t bytes = entry.use->bytes.load(std::memory_order_relaxed);
-        if (bytes <= most) continue;
-        // Fail one statement at a time: it needs some time to release its memory.
-        if (entry.cancel->is_cancelled_for_memory()) return;
-        most = bytes;
-        chosen = &entry;
-    }
-    if (chosen) chosen->cancel->cancel_for_memory();
 }
 
 Status Instance::Parts::check_member() const {
