@@ -17,9 +17,8 @@ inline std::vector<BoundParameter> input_parameters(const FunctionDescriptor& ro
 /// the same name.
 class ArgumentNames final : public Variables {
   public:
-    ArgumentNames(std::string function, std::vector<BoundParameter> inputs,
-                  const Collation* collation = nullptr)
-        : function_(std::move(function)), inputs_(std::move(inputs)), collation_(collation) {}
+    ArgumentNames(std::string function, std::vector<BoundParameter> inputs)
+        : function_(std::move(function)), inputs_(std::move(inputs)) {}
 
     Result<std::optional<Variable>> find(std::span<const std::string_view> name) override {
         const auto found = std::ranges::find(inputs_, name.back(), &BoundParameter::name);
@@ -33,13 +32,11 @@ class ArgumentNames final : public Variables {
         std::ranges::transform(inputs_, types.begin(), &BoundParameter::type);
         return types;
     }
-    const Collation* call_collation() const override { return collation_; }
     Conflict conflict() const override { return Conflict::kColumn; }
 
   private:
     const std::string function_;
     const std::vector<BoundParameter> inputs_;
-    const Collation* const collation_;
 };
 
 }  // namespace aerolith

@@ -50,6 +50,11 @@ bool can_inline(const BindContext& context, const FunctionDescriptor& function,
         std::ranges::count(environment.inlined, function.oid) > 0)
         return false;
     const std::vector<Oid> inputs = function.input_types();
+    // The parameters of a BEGIN ATOMIC body do not inherit the collation of the arguments.
+    if (function.standard_body && std::ranges::any_of(inputs, has_collatable_values) &&
+        (context.uses.has_collations() ||
+         (environment.variables && environment.variables->call_collation())))
+        return false;
     return function.language == "sql" && function.kind == 'f' && !function.strict &&
            !function.security_definer && function.settings.empty() &&
            arguments.size() == inputs.size() && std::ranges::all_of(inputs, is_plain);

@@ -90,9 +90,7 @@ Result<ExprPtr> bind_stored(BindContext& context, const BoundTree& tree,
 
 Result<BoundStatement> bind_stored_statement(const BoundTree& tree, BindEnvironment& environment) {
     const std::shared_ptr<const ast::Statement> root = TRY(decode_statement(tree.nodes));
-    ArgumentNames arguments(
-        tree.label, tree.parameters,
-        environment.variables ? environment.variables->call_collation() : nullptr);
+    ArgumentNames arguments(tree.label, tree.parameters);
     ParameterTypes parameters(arguments.parameter_types(), false);
     BindContext context(environment, parameters);
     const InsideTree inside(context, tree, &arguments);
