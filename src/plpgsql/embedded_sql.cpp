@@ -2,6 +2,7 @@
 #include "plpgsql/program.h"
 #include "types/array/array.h"
 #include "types/array/array_in_place.h"
+#include "types/text/collation.h"
 #include "types/type_info.h"
 
 namespace aerolith::plpgsql {
@@ -98,9 +99,15 @@ class EmbeddedSql::Names final : public Variables {
         sql_.records_.emplace_back(number, shape);
         for (std::size_t i = 0; i < shape->fields.size(); ++i) {
             const RowTypeField& field = shape->fields[i];
+            // Unlike a variable, a field does not inherit the collation of the call.
+            const bool is_default = !field.collation && call_collation() &&
+                                    base_type(field.type).oid != type_oid::kName &&
+                                    !domain_collation(field.type.oid) &&
+                                    type_info(field.type.oid).collation != kInvalidOid;
             if (rest.empty() || field.name == rest[0])
                 found.places.push_back({field.name, shape->first + static_cast<std::uint32_t>(i),
-                                        field.type, field.collation});
+                                        field.type,
+                                        is_default ? find_collation("default") : field.collation});
         }
         found.is_record = rest.empty();
         found.row_type = base_type(function_.type_of(number)).oid;

@@ -14,6 +14,7 @@
 #include "ddl/tables/typed_table.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "planner/bind/binder.h"
+#include "planner/bind/collation/keys.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/range/range_type_info.h"
 #include "types/type_info.h"
@@ -253,6 +254,11 @@ class TypeChange {
                              action.definition.name, type_.name);
             attributes.push_back(
                 TRY(attribute_of(action.definition, attributes.size() + 1, context_)));
+            // An index on the type would compare the new attribute by bytes.
+            const DerivedCollation added = DerivedCollation::of_declaration(
+                find_collation(attributes.back().collation), attributes.back().type.oid);
+            if (!TRY(CollationKeys(context_.catalog()).rule(added, KeyUse::kEquality)).empty())
+                TRY(check_unused(false));
             return {};
         }
         const auto found = std::ranges::find(attributes, action.text, &ColumnDescriptor::name);

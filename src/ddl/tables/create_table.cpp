@@ -18,7 +18,9 @@
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/table_like.h"
 #include "ddl/tables/typed_table.h"
+#include "planner/bind/collation/keys.h"
 #include "planner/bind/variables.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -180,6 +182,11 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     for (std::size_t i = 0; i < bound.fields.size(); ++i) {
         const ResultField& field = bound.fields[i];
         const std::string name(i < into.columns.size() ? into.columns[i].name : field.name);
+        if (field.collation == kIndeterminateCollation)
+            return error(SqlState::kIndeterminateCollation,
+                         "no collation was derived for column \"{}\" with collatable type {}", name,
+                         format_type({field.type.oid}))
+                .hint("Use the COLLATE clause to set the collation explicitly.");
         TRY(builder.place_column({0, name, field.type}))->collation = field.collation;
     }
     if (statement.materialized_view) TRY(make_materialized_view(table, statement, bound, context));

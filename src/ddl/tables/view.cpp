@@ -11,6 +11,7 @@
 #include "functions/text/text_functions.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/create_view.h"
+#include "planner/bind/collation/keys.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -121,6 +122,11 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
                                                    : bound.fields[i].name;
         column.type = bound.fields[i].type;
         column.collation = bound.fields[i].collation;
+        if (column.collation == kIndeterminateCollation)
+            return error(SqlState::kIndeterminateCollation,
+                         "could not determine which collation to use for view column \"{}\"",
+                         column.name)
+                .hint("Use the COLLATE clause to set the collation explicitly.");
         if (view.find_column(column.name))
             return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
                          column.name);

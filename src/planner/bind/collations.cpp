@@ -81,6 +81,7 @@ Status Collations::apply(RoutinePtr& procedure, std::vector<ExprPtr>& arguments)
 
 std::string Collations::name_of(ColumnId column, Type type) const {
     const Derived derived = of_column(column, type.oid);
+    if (derived.conflict) return std::string(kIndeterminateCollation);
     if (derived.strength < Strength::kImplicit || has_record_values(type.oid))
         return domain_collation(type.oid) ? "default" : "";
     const bool is_of_type =

@@ -23,6 +23,10 @@ bool is_bare(std::string_view name) {
 /// Returns whether the relation's unqualified name resolves to it in the search path.
 Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    if (oid >= kFirstUserOid && !session.catalog().relation(oid) &&
+        !session.catalog().index(oid).index)
+        for (const auto& [own, type] : session.catalog().types())
+            if (type->relation == oid) return Value::boolean(is_bare(shown_type(session, {own})));
     std::string name = session.eval().relation_name(oid);
     if (name.empty()) return Value::null({type_oid::kBool});
     Result<Oid> found = session.eval().relation_oid(name);

@@ -5,6 +5,9 @@
 
 namespace aerolith {
 
+/// The ResultField::collation of a column whose implicit collations conflict. find_collation() returns null for it.
+inline constexpr std::string_view kIndeterminateCollation = "?";
+
 /// The purpose for which a value is replaced by its collation key (functions/text/collation_key.h).
 enum class KeyUse : std::uint8_t {
     kEquality,  ///< only a nondeterministic collation needs a key
