@@ -1,0 +1,30 @@
+#!/bin/bash
+# Sharding, colocation and placement survive pg_dump and a restore. Needs a cluster of three nodes.
+set -euo pipefail
+sql() { psql -X -q -At -v ON_ERROR_STOP=1 "$@"; }
+dump() { /usr/lib/postgresql/15/bin/pg_dump "$1" | grep -vE '^(\\(un)?restrict |[0-9])'; }
+
+sql -c "CREATE DATABASE sharded" -c "CREATE DATABASE sharded_again"
+# By name, pg_dump would create and fill "items" before "orders".
+sql -d sharded <<'SQL'
+SELECT format('ALTER NODE %s SET (region = eu)', node) FROM aerolith.nodes \gexec
+CREATE TABLE orders (id bigint PRIMARY KEY) WITH (sharding = hash, shards = 3, placement = 'region=eu');
+CREATE TABLE items (id bigint PRIMARY KEY REFERENCES orders) WITH (sharding = hash, colocated_with = orders);
+CREATE TABLE notes (id text PRIMARY KEY) WITH (replicas = 1);
+INSERT INTO orders SELECT generate_series(1, 100);
+INSERT INTO items SELECT * FROM orders;
+SQL
+/usr/lib/postgresql/15/bin/pg_dump sharded | sql -d sharded_again >/dev/null
+diff -u <(dump sharded) <(dump sharded_again)
+diff -u - <(sql -d sharded_again <<'SQL'
+SELECT relname, reloptions FROM pg_class WHERE relname IN ('items', 'notes', 'orders') ORDER BY 1;
+SELECT count(*), count(DISTINCT consensus_group) FROM aerolith.shards WHERE relation::text IN ('items', 'orders');
+SELECT count(*) FROM orders JOIN items USING (id);
+SQL
+) <<'EXPECTED'
+items|{sharding=hash,shards=3,colocated_with=public.orders}
+notes|{replicas=1}
+orders|{sharding=hash,shards=3,placement=region=eu}
+6|3
+100
+EXPECTED
