@@ -1,4 +1,5 @@
 #include <fmt/format.h>
+#include <libxml/SAX2.h>
 #include <libxml/parser.h>
 #include <libxml/parserInternals.h>
 
@@ -33,6 +34,7 @@ class XmlChecker {
             events.processingInstruction = nullptr;
         }
         events.resolveEntity = nullptr;
+        events.getEntity = find_entity;
         events.serror = note_error;
         parser_.reset(xmlCreateIOParserCtxt(&events, nullptr, read_more, nullptr, this,
                                             XML_CHAR_ENCODING_UTF8));
@@ -78,14 +80,22 @@ class XmlChecker {
     }
 
     /// Called from C code, so an exception is saved and rethrown after libxml2 has returned.
+    bool is_stopped() {
+        try {
+            if (!stopped_) stop_point();
+        } catch (...) {
+            stopped_ = std::current_exception();
+        }
+        return stopped_ != nullptr;
+    }
+    /// The parser may read an entity's text again for each reference, without reading more input.
+    static xmlEntityPtr find_entity(void* context, const xmlChar* name) {
+        auto& self = *static_cast<XmlChecker*>(static_cast<xmlParserCtxtPtr>(context)->_private);
+        return self.is_stopped() ? nullptr : xmlSAX2GetEntity(context, name);
+    }
     static int read_more(void* context, char* out, int size) {
         auto& self = *static_cast<XmlChecker*>(context);
-        try {
-            stop_point();
-        } catch (...) {
-            self.stopped_ = std::current_exception();
-            return -1;
-        }
+        if (self.is_stopped()) return -1;
         const std::string_view piece =
             self.text_.substr(self.given_, static_cast<std::size_t>(size));
         piece.copy(out, piece.size());
