@@ -5,3 +5,7 @@ set(psql_run ${CMAKE_CURRENT_SOURCE_DIR}/run.sh ${scripts})
 file(GLOB own_scripts CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/aerolith/*.sql)
 aerolith_suite(psql with_server --binary ${server} -- ${psql_run} ${own_scripts})
 aerolith_suite(oracle.psql with_server --server postgres -- ${psql_run})
+set(missing_functions ${CMAKE_CURRENT_SOURCE_DIR}/missing_functions.sh)
+aerolith_suite(psql.missing_functions with_server --binary ${server} --
+               ${missing_functions} ${CMAKE_SOURCE_DIR}/docs/reference/missing-functions.md)
+aerolith_suite(oracle.psql.missing_functions with_server --server postgres -- ${missing_functions})

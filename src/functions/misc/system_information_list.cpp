@@ -99,6 +99,8 @@ constexpr FunctionSpec kSystemInformationFunctions[] = {
                     "Relation that has the given tablespace and pg_relation_filenode().")),
     volatile_(internal(3952, "brin_summarize_new_values(regclass) -> integer",
                        strict_catalog_kernel<"brin_summarize">)),
+    volatile_(internal(4014, "brin_desummarize_range(regclass, bigint) -> void",
+                       strict_catalog_kernel<"brin_desummarize">)),
     volatile_(internal(3999, "brin_summarize_range(regclass, bigint) -> integer",
                        strict_catalog_kernel<"brin_summarize">)),
     stable(internal(3000, "has_foreign_data_wrapper_privilege(name, text, text) -> boolean",

@@ -63,6 +63,11 @@ Result<Value> summarize_brin(CatalogView& session, const std::vector<Value>& arg
     return Value::int4(0);
 }
 
+Result<Value> desummarize_brin(CatalogView& session, const std::vector<Value>& arguments) {
+    TRY(summarize_brin(session, arguments));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
 /// Produces one row, like get_object_address(); see SessionRows for the calling convention.
 Result<Value> identify_as_address(CatalogView& session, const std::vector<Value>& arguments) {
     if (arguments.size() == 3) return Value::int8(1);
@@ -98,6 +103,7 @@ constexpr CatalogFunction kSystemInformationCalls[] = {
     {"pg_listening_channels", listening_channels},
     {"pg_filenode_relation", relation_of_filenode},
     {"brin_summarize", summarize_brin},
+    {"brin_desummarize", desummarize_brin},
     {"pg_identify_object_as_address", identify_as_address},
     {"pg_get_object_address", get_object_address},
 };

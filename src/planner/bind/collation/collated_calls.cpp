@@ -252,17 +252,6 @@ Status collate_aggregate(Expr& call, std::span<const DerivedCollation> arguments
     if (is_hypothetical_set(*aggregate.function))
         return collate_hypothetical_set(call, arguments, keys);
     const std::string_view name = aggregate.function->signature.name;
-    if (is_hypothetical_set(*aggregate.function)) {
-        // Each hypothetical value is compared with its own sort key.
-        for (std::size_t i = 0; i < order.size(); ++i) {
-            DerivedCollation both = arguments[1 + i];
-            TRY(both.combine(order[i], keys.catalog(), call.location));
-            for (ExprPtr* operand : {&call.children[1 + i], &call.children[1 + order.size() + i],
-                                     &aggregate.order[i].expr})
-                TRY(keys.replace_key(*operand, both, KeyUse::kOrder));
-        }
-        return {};
-    }
     for (std::size_t i = 0; i < order.size(); ++i) {
         if (!TRY(keys.replace_key(aggregate.order[i].expr, order[i], KeyUse::kOrder)) ||
             !aggregate.function->spec->ordered_set || name == "percentile_disc")
