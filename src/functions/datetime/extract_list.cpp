@@ -257,6 +257,14 @@ Result<std::optional<double>> as_float(EvalContext& context, std::string_view un
     return std::optional<double>();
 }
 
+/// PostgreSQL adds the zone's offset to the epoch in floating point, which can change the last digit.
+Result<std::optional<double>> timetz_part(EvalContext& context, std::string_view unit,
+                                          Interval value) {
+    if (find_date_field(unit) != kEpoch)
+        return as_float<Interval, extract_timetz>(context, unit, value);
+    return std::optional(static_cast<double>(value.microseconds) / 1e6 + value.days);
+}
+
 /// Returns the length of a unit in microseconds, or nullopt for a unit longer than a day.
 std::optional<std::int64_t> length_of(DateField field) {
     switch (field) {
@@ -454,7 +462,7 @@ constexpr FunctionSpec kExtractFunctions[] = {
              vectorise<as_float<I8, extract_time>>,
              "Extracts a field, such as the hour or minute, from a time of day."),
     function(1273, "date_part(text, time with time zone) -> double precision",
-             vectorise<as_float<Interval, extract_timetz>>,
+             vectorise<timetz_part>,
              "Extracts a field, such as the hour or minute, from a time of day."),
     function(1172, "date_part(text, interval) -> double precision",
              vectorise<as_float<Interval, extract_interval>>,
