@@ -15,7 +15,7 @@ namespace {
 Result<XPathDocument::Path> prepare_xpath(EvalContext& context, std::string_view path,
                                           std::string_view value, std::string_view namespaces,
                                           XPathDocument& document) {
-    std::vector<std::string_view> names;
+    std::vector<std::optional<std::string_view>> names;
     if (!namespaces.empty()) {
         const ArrayView array(namespaces);
         if (array.size() > 0 && (array.dimension_count() != 2 || array.dimension(1).size != 2))
@@ -23,16 +23,18 @@ Result<XPathDocument::Path> prepare_xpath(EvalContext& context, std::string_view
                 .detail(
                     "The array must be two-dimensional with length of the second axis equal to 2.");
         for (ArrayView::Cursor name = array.elements(); name.next();) {
-            if (name.is_null())
-                return Error(SqlState::kNullValueNotAllowed,
-                             "neither namespace name nor URI may be null");
-            names.push_back(name.datum().as<std::string_view>());
+            names.emplace_back();
+            if (!name.is_null()) names.back() = name.datum().as<std::string_view>();
         }
     }
     if (path.empty()) return Error(SqlState::kDataException, "empty XPath expression");
     TRY(parse_for_xpath(context, value, document));
-    for (std::size_t i = 0; i < names.size(); i += 2)
-        TRY(document.add_namespace(names[i], names[i + 1]));
+    for (std::size_t i = 0; i < names.size(); i += 2) {
+        if (!names[i] || !names[i + 1])
+            return Error(SqlState::kNullValueNotAllowed,
+                         "neither namespace name nor URI may be null");
+        TRY(document.add_namespace(*names[i], *names[i + 1]));
+    }
     return document.compile(path, SqlState::kInternalError);
 }
 
