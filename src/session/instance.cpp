@@ -2,9 +2,7 @@
 
 #include "catalog/maintain_privilege.h"
 #include "catalog/published_types.h"
-#include "session/cron/cron_scheduler.h"
 #include "session/event_triggers/event_triggers.h"
-#include "session/expiry/expiry_scheduler.h"
 
 #include "functions/registry.h"
 
@@ -18,7 +16,7 @@
 #include "jobs/job_scheduler.h"
 #include "security/md5_password.h"
 #include "session/instance_parts.h"
-#include "session/jobs/job_session.h"
+#include "session/jobs/start_scheduler.h"
 #include "session/session_impl.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/node/cluster_node.h"
@@ -207,26 +205,6 @@ static BackupPlan backup_plan(const SettingFiles& settings) {
             static_cast<std::size_t>(settings.integer("aerolith.backup_keep")),
             std::chrono::milliseconds(settings.integer("aerolith.archive_interval")),
             static_cast<double>(settings.integer("aerolith.backup_busy_share")) / 100};
-}
-
-static std::shared_ptr<JobScheduler> start_job_scheduler(
-    Instance& instance, std::function<bool()> leads,
-    std::function<void(Severity, const std::string&)> report) {
-    Instance::Parts& parts = instance.parts();
-    const auto run = [&instance, &parts](DurableJob& job) {
-        if (job.stored().record.kind == CronTask::kJob) return run_cron_job(job, instance);
-        run_in_session(job, parts);
-    };
-    const auto due_jobs = [expiry = std::make_shared<ExpiryScheduler>(parts),
-                           cron = std::make_shared<CronScheduler>(instance)](
-                              std::span<const StoredJob> stored, CancelToken& cancel) {
-        auto due = expiry->due_jobs(stored, cancel);
-        if (due.ok()) cron->add_due_jobs(*due, cancel);
-        return due;
-    };
-    return std::make_shared<JobScheduler>(JobScheduler::Host{
-        *parts.storage, [&parts] { return parts.has_joined.load() && !parts.terminating.load(); },
-        std::move(leads), run, std::move(report), due_jobs});
 }
 
 Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {

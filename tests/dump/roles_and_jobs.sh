@@ -4,6 +4,7 @@ set -euo pipefail
 bin=/usr/lib/postgresql/15/bin
 sql() { psql -X -q -At -v ON_ERROR_STOP=1 "$@"; }
 expect() { diff -u <(echo "$1") <(echo "$2"); }
+await() { sql -d app -c "DO \$\$ BEGIN WHILE NOT ($1) LOOP COMMIT; PERFORM pg_sleep(0.05); END LOOP; END \$\$"; }
 
 sql <<'SQL'
 CREATE ROLE "z'; top"; CREATE ROLE middle; CREATE ROLE low NOINHERIT; CREATE ROLE plain LOGIN;
@@ -29,18 +30,17 @@ if sql -c "SET ROLE plain" -c "ALTER ROLE plain SET aerolith.memberships TO 'GRA
 # Only the database that cron.database_name specifies runs jobs in other databases.
 sql -d postgres -c "CREATE DATABASE app" -c "CREATE EXTENSION pg_cron" \
     -c "SELECT cron.schedule_in_database('other', '1 seconds', 'CREATE TABLE IF NOT EXISTS done ()', 'app')"
-until [[ $(sql -d app -c "SELECT to_regclass('done')") == done ]]; do sleep 0.1; done
+await "EXISTS (SELECT FROM pg_class WHERE relname = 'done')"
 sql -d postgres -c "DROP EXTENSION pg_cron"
 
-succeeded() { sql -d app -c "SELECT count(*) FROM cron.job_run_details WHERE status = 'succeeded'"; }
+succeeded="(SELECT count(*) FROM cron.job_run_details WHERE status = 'succeeded')"
 sql -d app -c "CREATE EXTENSION pg_cron" -c "GRANT USAGE ON SCHEMA cron TO plain" -c "SET ROLE plain" \
     -c "SELECT cron.schedule('tick', '1 seconds', 'SELECT 1')"
-until (($(succeeded) > 0)); do sleep 0.1; done
+await "$succeeded > 0"
 jobs=$(sql -d app -c "TABLE cron.job")
 dump=$("$bin/pg_dump" app)
 sql -d postgres -c "DROP DATABASE app WITH (FORCE)" -c "CREATE DATABASE app"
 sql -d app --single-transaction <<<"$dump"
 expect "$jobs" "$(sql -d app -c "TABLE cron.job")"
-restored=$(succeeded)
-until (($(succeeded) > restored)); do sleep 0.1; done
+await "$succeeded > $(sql -d app -c "SELECT $succeeded")"
 expect t "$(sql -d app -c "SET ROLE plain" -c "SELECT cron.schedule('@daily', 'SELECT 1') > 1")"

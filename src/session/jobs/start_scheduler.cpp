@@ -1,0 +1,30 @@
+#include "session/jobs/start_scheduler.h"
+
+#include "session/cron/cron_scheduler.h"
+#include "session/expiry/expiry_scheduler.h"
+#include "session/instance_parts.h"
+#include "session/jobs/job_session.h"
+
+namespace aerolith {
+
+std::shared_ptr<JobScheduler> start_job_scheduler(
+    Instance& instance, std::function<bool()> leads,
+    std::function<void(Severity, const std::string&)> report) {
+    Instance::Parts& parts = instance.parts();
+    const auto run = [&instance, &parts](DurableJob& job) {
+        if (job.stored().record.kind == CronTask::kJob) return run_cron_job(job, instance);
+        run_in_session(job, parts);
+    };
+    const auto due_jobs = [expiry = std::make_shared<ExpiryScheduler>(parts),
+                           cron = std::make_shared<CronScheduler>(instance)](
+                              std::span<const StoredJob> stored, CancelToken& cancel) {
+        auto due = expiry->due_jobs(stored, cancel);
+        if (due.ok()) cron->add_due_jobs(*due, cancel);
+        return due;
+    };
+    return std::make_shared<JobScheduler>(JobScheduler::Host{
+        *parts.storage, [&parts] { return parts.has_joined.load() && !parts.terminating.load(); },
+        std::move(leads), run, std::move(report), due_jobs});
+}
+
+}  // namespace aerolith
