@@ -108,10 +108,11 @@ class RoutineMaker {
         }
         if (function_.language.empty()) return invalid("no language specified").take_error();
         TRY(require_language(function_.language, context_));
-        if (find_language(function_.language) && !find_language(function_.language)->is_trusted)
+        const bool is_linked = TRY(link_library_symbol());
+        if (!is_linked && find_language(function_.language) &&
+            !find_language(function_.language)->is_trusted)
             return not_supported(fmt::format("a function in language \"{}\"", function_.language));
-        if (function_.language != "sql" && function_.language != "plpgsql" &&
-            !TRY(link_library_symbol())) {
+        if (function_.language != "sql" && function_.language != "plpgsql" && !is_linked) {
             return error(SqlState::kUndefinedObject, "language \"{}\" does not exist",
                          function_.language)
                 .hint("Use CREATE EXTENSION to load the language into the database.");

@@ -190,6 +190,17 @@ Status element_terms(std::string_view array, TermList& out) {
     return {};
 }
 
+/// PostgreSQL's limit for gist__int_ops is 2 * numranges - 1. The option is not stored, so this is its highest limit.
+Status few_element_terms(std::string_view array, TermList& out) {
+    constexpr std::size_t kMaxElements = 503;
+    if (const std::size_t count = TRY(set_of(array)).size(); count > kMaxElements)
+        return error(SqlState::kProgramLimitExceeded,
+                     "input array is too big ({} maximum allowed, {} current), use "
+                     "gist__intbig_ops opclass instead",
+                     kMaxElements, count);
+    return element_terms(array, out);
+}
+
 Result<TermQuery> has_any(std::string_view operand) {
     TermQuery query = TermQuery::no_rows();
     for (std::int32_t number : TRY(set_of(operand))) query.allow(has_element(number));
@@ -268,12 +279,13 @@ BuiltInExtension intarray_extension() {
         {"intarray_del_elem(int4[], int4) -> int4[]", vectorise<remove_element>, {{"-"}}},
     };
     for (std::string_view name : {"gist__int_ops", "gist__intbig_ops", "gin__int_ops"})
-        extension.operator_classes.push_back({.name = name,
-                                              .type = type_oid::kInt4Array,
-                                              .is_default = name == "gist__int_ops",
-                                              .terms = element_terms,
-                                              .operators = kOperators,
-                                              .method = name.substr(0, name.find('_'))});
+        extension.operator_classes.push_back(
+            {.name = name,
+             .type = type_oid::kInt4Array,
+             .is_default = name == "gist__int_ops",
+             .terms = name == "gist__int_ops" ? few_element_terms : element_terms,
+             .operators = kOperators,
+             .method = name.substr(0, name.find('_'))});
     return extension;
 }
 
