@@ -1,5 +1,7 @@
 #include "session/backend/session_statistics.h"
 
+#include "session/run/queries.h"
+
 namespace aerolith {
 
 void SessionStatistics::end_transaction(bool committed) {
@@ -25,6 +27,9 @@ void SessionStatistics::begin_statement(const StatementShape& shape) {
 void SessionStatistics::end_statement(const RawStatement& raw, std::string_view sql,
                                       StatementTable::Run run) {
     if (!settings_.hot().counts_statements || raw.shape.fingerprint == 0) return;
+    if (!is_query_kind(raw.kind) && raw.kind != ast::StatementKind::kExecute &&
+        !settings_.boolean("pg_stat_statements.track_utility"))
+        return;
     const std::string_view text =
         sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length));
     process_.node.statements.add(process_.role, process_.database, raw.shape, text, run);
