@@ -100,6 +100,19 @@ void add_leaf_indexes(const RelationDescriptor& table, Oid index, const Catalog&
     }
 }
 
+Result<RelationPtr> lock_clustered(const ast::RelationName& name, StatementContext& context) {
+    for (Oid locked = kInvalidOid;;) {
+        RelationPtr table = TRY(find_relation(name, context));
+        TRY(require_maintain(*table, context));
+        if (!table->has_rows())
+            return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
+                         table->name);
+        if (std::exchange(locked, table->oid) == table->oid) return table;
+        TRY(context.transaction().lock_relation(locked, RelationLockMode::kAccessExclusive));
+        TRY(context.refresh_catalog());
+    }
+}
+
 Status cluster(const ast::ClusterStatement& statement, StatementContext& context) {
     std::vector<Oid> indexes;
     if (statement.relation.name.empty()) {
@@ -107,9 +120,7 @@ Status cluster(const ast::ClusterStatement& statement, StatementContext& context
             for (const IndexDescriptor& index : table->indexes)
                 if (index.clustered && !table->temporary) indexes.push_back(index.oid);
     } else {
-        TRY(require_maintain(*TRY(find_relation(statement.relation, context)), context));
-        const RelationPtr table =
-            TRY(lock_indexed(statement.relation, RelationLockMode::kAccessExclusive, context));
+        const RelationPtr table = TRY(lock_clustered(statement.relation, context));
         const IndexDescriptor& index =
             *TRY(cluster_index(*table, statement.index, context.catalog()));
         if (!table->partition_key) return cluster_rows(table, index, context);

@@ -36,8 +36,11 @@ Status set_for_role(const ast::AlterRoleSetStatement& statement, StatementContex
     RoleDescriptor role = *TRY(role_of(statement.role, context));
     TRY(check_may_set(role, context));
     if (const ast::SetStatement& set = *statement.set;
-        set.name == kMembershipsSetting && set.values.size() == 1 && statement.database.empty())
-        return restore_memberships(set.values[0].constant->text, context);
+        set.name == kMembershipsSetting && statement.database.empty()) {
+        if (set.set_kind == ast::SetKind::kReset) return {};  // nothing is stored
+        if (set.values.size() == 1)
+            return restore_memberships(set.values[0].constant->text, context);
+    }
     Oid database = kInvalidOid;
     if (!statement.database.empty()) {
         const DatabaseDescriptor* named = context.catalog().find_database(statement.database);
