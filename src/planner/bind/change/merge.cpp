@@ -80,8 +80,10 @@ Result<RelationPtr> find_merge_target(BindContext& context, const ast::MergeStat
         if (level->kind != RelationKind::kView) break;
         // Also reports a view that is not updatable, or that refers to itself.
         const std::uint8_t event = ViewChange::event_of(kind_of_action(statement.when[0]));
-        TRY(ViewChange::as_target(level, event ? event : TriggerDescriptor::kDelete,
-                                  context.environment));
+        Result<RelationPtr> updatable = ViewChange::as_target(
+            level, event ? event : TriggerDescriptor::kDelete, context.environment);
+        if (!updatable.ok())
+            return updatable.take_error().hint("");  // MERGE uses no rules or triggers
         level = TRY(SimpleView::of(*level, context.environment)).base;
     }
     TRY(find_target(context, name, TriggerDescriptor::kDelete));
