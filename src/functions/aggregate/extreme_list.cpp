@@ -3,6 +3,7 @@
 #include "functions/families.h"
 #include "functions/typed_order.h"
 #include "types/number_loops.h"
+#include "types/record/record.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -78,6 +79,9 @@ struct Extreme {
         if (!keeps_first) TRY(comparison_of(type, false));
         VectorView view = values.view();
         const bool are_numbers = has_order_of_numbers(type.oid);
+        const bool are_records =
+            !keeps_first && (type.oid == type_oid::kRecord || type.kind == 'c');
+        Status compared;
         dispatch_physical(values.physical(), [&]<class T>() {
             for (std::size_t row = 0; row < count; ++row) {
                 std::size_t index = view.index(row);
@@ -91,12 +95,18 @@ struct Extreme {
                         continue;
                 }
                 Datum value = Datum::of<T>(view.get_at<T>(index));
+                // TypeInfo::compare cannot report fields that have no order.
+                if (are_records && state.any) {
+                    Result<int> order = compare_records(value.as<std::string_view>(),
+                                                        state.best.template as<std::string_view>());
+                    if (!order.ok()) compared = order.take_error();
+                }
                 if (!is_better(type, value, state)) continue;
                 state.type = type.oid;
                 keep(state, value, std::is_same_v<T, std::string_view>, arena);
             }
         });
-        return {};
+        return compared;
     }
     static Status combine(EvalContext&, const std::byte* from, std::byte* into, Arena& arena) {
         const State& other = at(const_cast<std::byte*>(from));

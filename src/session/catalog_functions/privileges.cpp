@@ -5,6 +5,7 @@
 #include "catalog/tablespaces.h"
 #include "common/name_list.h"
 #include "ddl/catalog/catalog_view.h"
+#include "ddl/catalog/large_object_store.h"
 #include "functions/registry.h"
 #include "session/catalog_functions/list.h"
 #include "types/array/array.h"
@@ -237,6 +238,19 @@ Result<Value> has_function_privilege(CatalogView& session, const std::vector<Val
                      session, split);
 }
 
+Result<Value> has_largeobject_privilege(CatalogView& session, const std::vector<Value>& arguments) {
+    constexpr AclKind kKind = AclKind::kLargeObject;
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const std::vector<Question> questions =
+        TRY(parse_questions(split.rest[1].as<std::string_view>(), all_privileges(kKind)));
+    LargeObjectStore store(session);
+    const auto object = TRY(store.find(store.now(), oid_of(split.rest[0])));
+    if (!object) return Value::null({type_oid::kBool});
+    return Value::boolean(answer_for(session, questions, split.role,
+                                     effective_acl(object->acl, kKind, object->owner),
+                                     object->owner, kKind));
+}
+
 Result<Value> has_type_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     const Arguments split = TRY(split_arguments(session, arguments, 2));
     const TypeInfo* info =
@@ -386,6 +400,7 @@ constexpr CatalogFunction kPrivilegeFunctions[] = {
      has_object_privilege<ForeignServerDescriptor, AclKind::kForeignServer>},
     {"has_table_privilege", has_table_privilege},
     {"has_tablespace_privilege", has_tablespace_privilege},
+    {"has_largeobject_privilege", has_largeobject_privilege},
     {"has_type_privilege", has_type_privilege},
     {"makeaclitem", make_acl_item},
     {"pg_has_role", has_role},
