@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 22;
+constexpr std::uint32_t kNewestClusterVersion = 23;
 bool simulates_next_release = false;
 
 }  // namespace
