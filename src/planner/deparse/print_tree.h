@@ -11,6 +11,7 @@
 namespace aerolith {
 
 class EvalContext;
+struct VirtualTable;
 
 struct PrintOptions {
     CatalogNames names;
