@@ -5,6 +5,7 @@
 #include <fmt/format.h>
 
 #include "parser/ast/all.h"
+#include "parser/ast/xml.h"
 #include "parser/parser.h"
 
 namespace aerolith::testing {
@@ -251,6 +252,9 @@ std::string dump(const Expr* expr) {
             return fmt::format("json query {}({}, {})", static_cast<int>(query.function),
                                dump(query.document), dump(query.path));
         }
+        case ExprKind::kXml:
+            return fmt::format("{}({})", xml_form_name(expr->as<XmlExpr>().form),
+                               all(expr->as<XmlExpr>().arguments));
         case ExprKind::kCurrentOf:
             return "current of " + std::string(expr->as<CurrentOf>().cursor);
     }
