@@ -1,5 +1,6 @@
 #include "planner/deparse/node_simplicity.h"
 
+#include "functions/xml/sql_xml.h"
 #include "planner/deparse/json_syntax.h"
 #include "types/type_info.h"
 
@@ -23,6 +24,13 @@ bool is_bool_node(const Expr& expr) {
     return expr.kind == ExprKind::kAnd || expr.kind == ExprKind::kOr || expr.kind == ExprKind::kNot;
 }
 
+/// Returns whether `expr` is IS JSON or IS DOCUMENT.
+bool is_format_test(const Expr& expr) {
+    return JsonSyntax::function_of(expr) == "is_json" ||
+           (expr.kind == ExprKind::kFunction &&
+            expr.call().function->spec->oid == xml_function::kIsDocument);
+}
+
 /// Returns whether `parent` already delimits its operands with its own syntax.
 bool encloses(const Expr& parent) {
     switch (parent.kind) {
@@ -39,7 +47,7 @@ bool encloses(const Expr& parent) {
             return true;
         case ExprKind::kFunction:
             return !parent.call().op && !parent.call().is_cast && !parent.call().sql_syntax &&
-                   JsonSyntax::function_of(parent) != "is_json";
+                   !is_format_test(parent);
         default:
             return false;
     }
@@ -87,7 +95,7 @@ bool is_simple_node(const Expr& node, const Expr& parent) {
     bool test = node.kind == ExprKind::kIsNull || node.kind == ExprKind::kIsNotNull ||
                 node.kind == ExprKind::kBooleanTest || node.kind == ExprKind::kDistinct ||
                 node.kind == ExprKind::kAnyAll || node.kind == ExprKind::kSubquery ||
-                JsonSyntax::function_of(node) == "is_json";
+                is_format_test(node);
     if (!is_operator(node)) return !test || is_bool_node(parent) || encloses(parent);
     if (is_operator(parent)) {
         char inner = precedence_class(node), outer = precedence_class(parent);

@@ -51,14 +51,13 @@ XmlSyntax Deparser::xml_syntax() {
 }
 
 void Deparser::put_xml(const Expr& expr) {
-    XmlSyntax syntax = xml_syntax();
     if (expr.call().function->spec->oid == xml_function::kIsDocument) {
-        syntax.value = [&, value = syntax.value](const Expr& operand, bool show_implicit) {
-            const std::string text = value(operand, show_implicit);
-            return pretty_ ? '(' + text + ')' : text;
-        };
+        open();
+        put_paren(*expr.children[0], false, expr);
+        out_ += " IS DOCUMENT";
+        return close();
     }
-    const std::string text = syntax.call(expr);
+    const std::string text = xml_syntax().call(expr);
     out_ += text;
 }
 

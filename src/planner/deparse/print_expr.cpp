@@ -1,4 +1,3 @@
-#include "functions/xml/sql_xml.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
@@ -53,12 +52,7 @@ std::string Deparser::print(const Expr& expr, bool show_implicit) {
 }
 
 void Deparser::put_paren(const Expr& expr, bool show_implicit, const Expr& parent) {
-    // IS DOCUMENT prints no parentheses of its own, and binds less tightly than an operator.
-    const bool is_bare_test = expr.kind == ExprKind::kFunction &&
-                              expr.call().function->spec->oid == xml_function::kIsDocument &&
-                              parent.kind != ExprKind::kAnd && parent.kind != ExprKind::kOr &&
-                              parent.kind != ExprKind::kNot && (pretty_ || !is_cast(parent));
-    bool needed = is_bare_test || (pretty_ && !is_simple_node(expr, parent));
+    bool needed = pretty_ && !is_simple_node(expr, parent);
     if (needed) out_ += '(';
     put(expr, show_implicit);
     if (needed) out_ += ')';
