@@ -12,6 +12,7 @@ namespace {
 /// comment cannot be undone, but a change to them is detected.
 constexpr const char* kClusterState = R"(
 SELECT 1, format('DROP DATABASE %I WITH (FORCE)', datname) FROM pg_database
+UNION ALL SELECT 2, format('DROP TABLESPACE %I', spcname) FROM pg_tablespace
 UNION ALL SELECT 2, format('ALTER ROLE %s%s RESET %I', coalesce(quote_ident(rolname), 'ALL'),
                            ' IN DATABASE ' || quote_ident(datname), split_part(setting, '=', 1))
   FROM pg_db_role_setting LEFT JOIN pg_roles r ON r.oid = setrole
