@@ -40,7 +40,8 @@ bool is_transaction_command(const std::string& sql) {
 bool is_internal_error(const Answer& answer) {
     // PostgreSQL gives these errors of the user the code XX000 too.
     static const std::regex kAsPostgres(
-        "^(unrecognized (interval typmod|object type abbreviation)|invalid memory alloc request)");
+        "^(unrecognized (interval typmod|object type abbreviation)|invalid memory alloc request|"
+        "invalid XPath expression|could not create XPath object)");
     return answer.sqlstate.starts_with("XX") && !std::regex_search(answer.message, kAsPostgres);
 }
 
