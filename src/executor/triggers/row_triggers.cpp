@@ -77,7 +77,13 @@ void Triggers::set_updated(std::vector<std::int16_t> columns) {
 }
 
 bool Triggers::may_change(std::int16_t column) const {
-    return std::ranges::count(updated_, column) > 0 || fires_before(TriggerDescriptor::kUpdate);
+    if (std::ranges::count(updated_, column) > 0 || fires_before(TriggerDescriptor::kUpdate))
+        return true;
+    // PostgreSQL recomputes all generated columns if such a trigger exists, even if it does not fire.
+    return std::ranges::any_of(table_->triggers, [&](const TriggerDescriptor& trigger) {
+        return trigger.timing == 'b' && trigger.each_row &&
+               (trigger.events & TriggerDescriptor::kUpdate) && table_->column(column).generated;
+    });
 }
 
 bool Triggers::fires(const TriggerDescriptor& trigger, char timing, bool each_row,
