@@ -26,7 +26,11 @@ Chunk selected(Chunk rows, Selection some) {
 
 struct PartitionRouter::Stop {
     Stop(const PhysicalRoute& route, ExecContext& context)
-        : route(route), condition(route.condition, context), next(route.partitions.size()) {}
+        : route(route), condition(route.condition, context), next(route.partitions.size()) {
+        for (std::size_t i = 0; i < route.key.size(); ++i)
+            if (route.table->partition_key->columns[i].expression)
+                key_expressions.push_back(make_evaluator(*route.key[i], context));
+    }
 
     /// Removes from `some` the rows that belong to this table, and returns them.
     Result<Selection> take(const Chunk& rows, Selection& some) const {
@@ -43,6 +47,7 @@ struct PartitionRouter::Stop {
     const PhysicalRoute& route;
     const Predicate condition;
     std::vector<std::unique_ptr<Stop>> next;
+    std::vector<EvaluatorPtr> key_expressions;
     /// For a table with many partitions.
     std::shared_ptr<const PartitionIndex> index;
     EvaluatorPtr first_key;
@@ -98,13 +103,17 @@ Status PartitionRouter::find(Stop& stop, const Chunk& rows, Selection some,
         for (std::uint32_t row : some) found[row] = &stop;
         return {};
     }
+    if (some.empty()) return {};
+    // The bounds may not need the whole key. A stored row whose key cannot be computed would make it impossible to add a
+    // partition later.
+    for (const EvaluatorPtr& key : stop.key_expressions) TRY(key->evaluate(selected(rows, some)));
     const auto offer = [&](std::size_t i, Selection& candidates) -> Status {
         std::unique_ptr<Stop>& next = stop.next[i];
         if (!next) next = std::make_unique<Stop>(stop.route.partitions[i], context_);
         return find(*next, rows, TRY(next->take(rows, candidates)), found);
     };
     constexpr std::size_t kMinIndexedPartitions = 8;
-    if (stop.next.size() >= kMinIndexedPartitions && context_.session.catalog && !some.empty()) {
+    if (stop.next.size() >= kMinIndexedPartitions && context_.session.catalog) {
         for (auto& [partition, guessed] :
              TRY(guess_partitions(stop, rows, std::exchange(some, {})))) {
             if (partition < stop.next.size()) TRY(offer(partition, guessed));
