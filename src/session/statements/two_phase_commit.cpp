@@ -27,6 +27,9 @@ Status ready_to_prepare(std::string_view id, Backend& backend) {
                      id);
     if (backend.notifications().pending().position() > 0)
         return cannot_prepare("executed LISTEN, UNLISTEN, or NOTIFY");
+    if (backend.process().slot->locks().holds_lock_at_both_levels())
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot PREPARE while holding both session-level and transaction-level locks on the same object");
     return {};
 }
 

@@ -1,5 +1,7 @@
 #include "txn/locks/lock_owner.h"
 
+#include <algorithm>
+
 namespace aerolith {
 
 Error lock_timeout_error() {
@@ -10,6 +12,12 @@ void LockOwner::join_since(std::size_t position) {
     for (auto held = held_.rbegin(); held != held_.rend() && held->position >= position; ++held)
         held->position = position;
     position_ = position + 1;
+}
+
+bool LockOwner::holds_lock_at_both_levels() const {
+    boost::unordered_flat_set<LockTag, LockTagHash> session_tags;
+    for (const SessionHeld& held : session_held_) session_tags.insert(held.tag);
+    return std::ranges::any_of(held_, [&](const Held& held) { return session_tags.contains(held.tag); });
 }
 
 void LockOwner::remove_row_locks() {

@@ -66,6 +66,8 @@ class LockOwner {
     /// Merges all lock acquisitions since `position` into one. They count as one acquisition even if there were none.
     /// REQUIRES: no lock has spilled to disk since then.
     void join_since(std::size_t position);
+    /// Returns whether the transaction has locked an object on which the session holds a session-level lock.
+    bool holds_lock_at_both_levels() const;
     /// Returns the approximate memory that the owner's row locks use, in this object and in the lock table.
     std::size_t row_lock_bytes() const {
         return row_entries_ * kLockBytes + claimed_.in_order.size() * kClaimBytes;
