@@ -2,6 +2,7 @@
 
 #include "common/scoped_value.h"
 #include "planner/physical/parallel.h"
+#include "planner/physical/subquery_keys.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -169,17 +170,8 @@ std::shared_ptr<PhysicalSubquery> PhysicalBuilder::build_subquery(const Subquery
             node->kind = ExprKind::kSlot;
             node->payload.emplace<ColumnId>(shift + slot);
         });
-        bool equality = comparison->kind == ExprKind::kFunction && comparison->call().op &&
-                        comparison->call().op->kind == OperatorSpec::Kind::kEqual &&
-                        call.kind == SubqueryKind::kAny;
-        if (equality && physical->constant && comparison->children[1]->kind == ExprKind::kSlot &&
-            comparison->children[1]->column() == shift &&
-            comparison->children[0]->type.oid == comparison->children[1]->type.oid &&
-            type_info(comparison->children[0]->type.oid).hash) {
-            physical->hashable = true;
-            physical->hash_keys.push_back(comparison->children[0]->clone());
-        }
         physical->comparison = std::move(comparison);
+        physical->hash_keys = subquery_keys(*physical);
     }
     return physical;
 }

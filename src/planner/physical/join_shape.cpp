@@ -12,7 +12,8 @@ bool contains_all(const std::set<ColumnId>& ids, const Expr& expr) {
     return !read.empty() && std::ranges::includes(ids, read);
 }
 
-/// Returns a hashable type to which both can be converted without changing equality, or kInvalidOid if there is none.
+}  // namespace
+
 Oid common_key_type(Oid a, Oid b) {
     if (a == b) return type_info(a).hash ? a : kInvalidOid;
     if (is_integer_type(a) && is_integer_type(b)) return type_oid::kInt8;
@@ -21,8 +22,6 @@ Oid common_key_type(Oid a, Oid b) {
     };
     return is_float(a) && is_float(b) ? type_oid::kFloat8 : kInvalidOid;
 }
-
-}  // namespace
 
 EquiCondition equi_condition(const Expr& condition, const std::set<ColumnId>& left,
                              const std::set<ColumnId>& right) {

@@ -8,6 +8,9 @@ inline std::set<ColumnId> id_set(const std::vector<ColumnId>& ids) {
     return {ids.begin(), ids.end()};
 }
 
+/// Returns a hashable type to which both can be converted without changing equality, or kInvalidOid if there is none.
+Oid common_key_type(Oid a, Oid b);
+
 /// A join condition `left = right` in which each operand reads one side of the join, and both can be hashed as `type`.
 struct EquiCondition {
     const Expr* left = nullptr;  ///< null if the condition is not such an equality

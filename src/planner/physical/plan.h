@@ -32,6 +32,12 @@
 
 namespace aerolith {
 
+/// One equality of `(a, b) IN (SELECT ...)`.
+struct SubqueryKey {
+    ExprPtr outer, inner;    ///< over the slots of the outer row, and over those of the subquery's row
+    Oid type = kInvalidOid;  ///< the type as which both are hashed
+};
+
 /// The plan of a subquery inside an expression.
 struct PhysicalSubquery {
     SubqueryKind kind = SubqueryKind::kScalar;
@@ -46,11 +52,8 @@ struct PhysicalSubquery {
     /// For ANY / ALL: the comparison, over the outer row's `outer_width` slots followed by the subquery's.
     ExprPtr comparison;
     std::uint32_t outer_width = 0;
-    /// True for an uncorrelated, non-volatile `left = ANY (subquery)`, which is answered for all rows from one hash
-    /// table of the results.
-    bool hashable = false;
-    // If `hashable`: the keys to look up, computed from the outer row
-    std::vector<ExprPtr> hash_keys;
+    /// If not empty, the comparison is answered for all rows from a hash table of the subquery's keys.
+    std::vector<SubqueryKey> hash_keys;
 };
 
 /// The estimated cost of planning a simple statement, in microseconds.
