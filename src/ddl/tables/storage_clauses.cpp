@@ -35,7 +35,7 @@ struct Parameter {
 
 constexpr Parameter kTableParameters[] = {
     {"fillfactor", Parameter::Kind::kInteger, 10, 100, 100},
-    {"parallel_workers", Parameter::Kind::kInteger, 0, 1024, -1},
+    {"parallel_workers", Parameter::Kind::kInteger, 0, 1024, -1, true},
     {"toast_tuple_target", Parameter::Kind::kInteger, 128, 8160, 2032},
     {"autovacuum_enabled", Parameter::Kind::kBoolean, 0, 1, 1, true},
     {"user_catalog_table", Parameter::Kind::kBoolean, 0, 1, 0},
