@@ -38,8 +38,8 @@ struct ColumnStatistics {
     std::vector<std::uint16_t> sample;
 };
 
-/// The statistics of index expressions, by the index's OID and the zero-based position of the key column.
-using IndexExpressionStatistics = std::map<std::pair<Oid, std::uint32_t>, ColumnStatistics>;
+/// The statistics of expressions, by the OID of an index or statistics object and the zero-based position in it.
+using ExpressionStatistics = std::map<std::pair<Oid, std::uint32_t>, ColumnStatistics>;
 
 /// The statistics that ANALYZE collects for a statistics object (PostgreSQL's pg_stats_ext).
 struct ColumnGroupStatistics {
@@ -50,7 +50,10 @@ struct ColumnGroupStatistics {
         double value = 0;
     };
 
+    /// The attnums of the columns, followed by elements of `expression_numbers`.
     std::vector<std::int16_t> columns;
+    /// A negative number for each expression of the object. Equal expressions of one table have the same number.
+    std::vector<std::int16_t> expression_numbers;
     /// The number of distinct combinations of each subset of two or more columns.
     std::vector<Measure> distinct;
     /// The fraction of rows in which `subset` determines `dependent`, where it is not zero.
@@ -75,7 +78,7 @@ struct TableStatistics {
     double rows = 0;
     double bytes = 0;
     std::map<std::int16_t, ColumnStatistics> columns;  // by attnum
-    IndexExpressionStatistics expressions;
+    ExpressionStatistics expressions;
     std::map<Oid, ColumnGroupStatistics> groups;  // by statistics object
 };
 

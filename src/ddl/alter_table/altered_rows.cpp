@@ -51,14 +51,7 @@ Result<std::unique_ptr<AlteredRows>> AlteredRows::make(const RelationPtr& before
 }
 
 EvaluatorPtr AlteredRows::evaluator(ExprPtr bound, const RelationDescriptor& table) {
-    const std::vector<ScanColumn> columns = table_columns(table);
-    rewrite(bound, [&](ExprPtr& node) {
-        if (node->kind != ExprKind::kColumn) return;
-        const auto found = std::ranges::find(columns, node->column(), &ScanColumn::id);
-        ASSERT(found != columns.end());
-        node->kind = ExprKind::kSlot;
-        node->payload.emplace<ColumnId>(static_cast<ColumnId>(found - columns.begin()));
-    });
+    resolve_table_slots(bound, table);
     resolved_.push_back(std::move(bound));
     return make_evaluator(*resolved_.back(), *exec_);
 }

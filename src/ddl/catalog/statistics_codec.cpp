@@ -9,7 +9,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint8_t kStatisticsFormat = 2;
+constexpr std::uint8_t kStatisticsFormat = 3;
 
 /// Fixed-width values are stored in binary, so those of an enum survive the renaming of a label. Other values are stored
 /// as text, because their binary form can contain type OIDs, which differ in a copy of the database.
@@ -96,8 +96,10 @@ Result<ColumnStatistics> get_column_statistics(ByteReader& in,
 }
 
 void put_group_statistics(const ColumnGroupStatistics& group, ByteWriter& out) {
-    out.put(static_cast<std::uint32_t>(group.columns.size()));
-    for (const std::int16_t number : group.columns) out.put(number);
+    for (const auto* numbers : {&group.columns, &group.expression_numbers}) {
+        out.put(static_cast<std::uint32_t>(numbers->size()));
+        for (const std::int16_t number : *numbers) out.put(number);
+    }
     for (const auto* measures : {&group.distinct, &group.dependencies}) {
         out.put(static_cast<std::uint32_t>(measures->size()));
         for (const auto& each : *measures) out.put(each.subset).put(each.dependent).put(each.value);
@@ -110,8 +112,9 @@ void put_group_statistics(const ColumnGroupStatistics& group, ByteWriter& out) {
 Result<ColumnGroupStatistics> get_group_statistics(ByteReader& in,
                                                    const std::function<Oid(Oid)>& map_oid) {
     ColumnGroupStatistics group;
-    for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
-        group.columns.push_back(TRY(in.get<std::int16_t>()));
+    for (auto* numbers : {&group.columns, &group.expression_numbers})
+        for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left)
+            numbers->push_back(TRY(in.get<std::int16_t>()));
     for (auto* measures : {&group.distinct, &group.dependencies})
         for (auto left = TRY(in.get<std::uint32_t>()); left > 0; --left) {
             ColumnGroupStatistics::Measure& each = measures->emplace_back();

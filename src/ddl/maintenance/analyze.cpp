@@ -1,10 +1,13 @@
 #include "ddl/maintenance/analyze.h"
 
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
 #include "ddl/maintenance/row_sample.h"
+#include "ddl/maintenance/sampled_expressions.h"
 #include "ddl/maintenance/table_job.h"
 #include "ddl/tables/parents.h"
+#include "executor/counts/transaction_counts.h"
 #include "runtime/failpoint.h"
 
 namespace aerolith {
@@ -17,6 +20,13 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     if (table->partition_key)
         members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
     RowSample sample(table, context.catalog(), context.eval(), job);
+    std::optional<ScopedRoleSwitch> owner;
+    std::optional<SampledExpressions> expressions;
+    if (job && has_statistics_expressions(table->oid, context.catalog())) {
+        owner.emplace(table->owner, context);
+        TRY(expressions.emplace(context).bind(*table));
+        sample.add_expressions(*expressions);
+    }
     const LatestRowsSnapshot newest(context);
     const bool shows_children = progress && table->partition_key;
     const auto is_leaf = [](const RelationPtr& member) { return !member->partition_key; };
@@ -45,6 +55,21 @@ Status analyze_table(const RelationPtr& table, StatementContext& context) {
     return run_as_table_job("ANALYZE", table->name, *table, context, [&](Job& job) -> Status {
         return context.store().put(table->oid, TRY(learn(table, context, &job, &progress)));
     });
+}
+
+Status analyze_automatically(Oid oid, Job& job, StatementContext& context) {
+    if (TRY(context.transaction().lock_relation(oid, RelationLockMode::kShareUpdateExclusive,
+                                                WaitPolicy::kSkipLocked)) ==
+        LockOutcome::kNotAvailable)
+        return {};
+    TRY(context.refresh_catalog());
+    const RelationPtr table = context.catalog().relation(oid);
+    if (!table) return {};
+    const TableStatistics statistics = TRY(learn(table, context, &job, nullptr));
+    TRY(context.store().put(oid, statistics));
+    context.counts().analyzed(oid, true);
+    TRY(context.catalog_changed());
+    return context.next_transaction();
 }
 
 Status count_rows(const RelationPtr& table, StatementContext& context) {

@@ -8,6 +8,13 @@ namespace aerolith {
 /// As in PostgreSQL, longer values are not kept and are assumed to be distinct.
 inline constexpr std::size_t kWidestValue = 1024;
 
+/// A column or an expression whose values are sampled.
+struct SampledColumn {
+    std::int16_t number =
+        0;  ///< the attnum, or the negative number of an expression (SampledExpressions)
+    Type type;
+};
+
 /// One column value of a sampled row.
 struct SampledValue {
     Value value;            // the value; NULL also if it is too wide to keep

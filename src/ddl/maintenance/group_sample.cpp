@@ -70,10 +70,13 @@ class GroupSummariser {
         : sample_(sample), object_(object), target_(target), eval_(eval) {}
 
     Result<ColumnGroupStatistics> run() {
+        group_.expression_numbers.assign(sample_.expression_numbers.begin(),
+                                         sample_.expression_numbers.end());
         for (std::size_t position = 0; position < sample_.columns.size(); ++position) {
-            const std::int16_t number = sample_.columns[position];
-            const TypeInfo& type = type_info(sample_.table.column(number).type.oid);
-            if (!type.compare || std::ranges::count(object_.columns, number) == 0) continue;
+            const std::int16_t number = sample_.columns[position].number;
+            const TypeInfo& type = type_info(sample_.columns[position].type.oid);
+            const auto& members = number < 0 ? group_.expression_numbers : object_.columns;
+            if (!type.compare || std::ranges::count(members, number) == 0) continue;
             TRY(eval_.check_interrupts());
             group_.columns.push_back(number);
             positions_.push_back(position);

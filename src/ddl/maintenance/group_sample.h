@@ -10,8 +10,8 @@ namespace aerolith {
 
 /// The sampled rows of a table, from which the statistics of a column group are computed.
 struct GroupSample {
-    const RelationDescriptor& table;
-    std::span<const std::int16_t> columns;  ///< the attnum of each value in a row
+    std::span<const SampledColumn> columns;
+    std::span<const std::int16_t> expression_numbers;  ///< of the statistics object
     std::span<const std::vector<SampledValue>> rows;
     double table_rows = 0;
 };

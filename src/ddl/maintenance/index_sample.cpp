@@ -71,11 +71,11 @@ Result<std::vector<SampledValue>> sample_entry(std::string_view entry,
 
 }  // namespace
 
-Result<IndexExpressionStatistics> sample_index(const IndexDescriptor& index,
-                                               const IndexSampling& sampling,
-                                               const Snapshot& snapshot, Transaction& transaction) {
+Result<ExpressionStatistics> sample_index(const IndexDescriptor& index,
+                                          const IndexSampling& sampling, const Snapshot& snapshot,
+                                          Transaction& transaction) {
     constexpr std::size_t kEntriesPerPause = 8192;
-    IndexExpressionStatistics statistics;
+    ExpressionStatistics statistics;
     const std::span columns(index.columns.data(), sampled_key_columns(index));
     if (columns.empty()) return statistics;
     std::string prefix;

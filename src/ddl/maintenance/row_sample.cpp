@@ -7,6 +7,7 @@
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/maintenance/group_sample.h"
 #include "ddl/maintenance/index_sample.h"
+#include "ddl/maintenance/sampled_expressions.h"
 #include "ddl/objects/statistics_object.h"
 #include "executor/operators/segment_scan.h"
 #include "executor/overflow/overflow_reader.h"
@@ -33,7 +34,7 @@ std::size_t target_of(const ColumnDescriptor& column, EvalContext& eval) {
 std::size_t target_of(const StatisticsDescriptor& object, const RelationDescriptor& table,
                       EvalContext& eval) {
     if (object.target >= 0) return static_cast<std::size_t>(object.target);
-    std::size_t target = 0;
+    std::size_t target = object.expressions.empty() ? 0 : target_of(ColumnDescriptor(), eval);
     for (const ColumnDescriptor& column : table.columns)
         if (std::ranges::count(object.columns, column.number) > 0)
             target = std::max(target, target_of(column, eval));
@@ -157,7 +158,17 @@ RowSample::RowSample(RelationPtr table, const Catalog& catalog, EvalContext& eva
       live_(TableFormat(table_).live_columns()),
       max_rows_(sample_rows(*table_, objects_, eval)),
       random_(table_->oid) {
-    for (std::int16_t number : live_) classes_.push_back(default_class_of(table_->column(number)));
+    for (std::int16_t number : live_) {
+        columns_.push_back({number, table_->column(number).type});
+        classes_.push_back(default_class_of(table_->column(number)));
+    }
+}
+
+void RowSample::add_expressions(const SampledExpressions& expressions) {
+    computed_ = &expressions;
+    for (std::int16_t number = 0; const Type& type : expressions.types())
+        columns_.push_back({--number, type});
+    classes_.resize(columns_.size());
 }
 
 Status RowSample::make_resumable(DurableJob& job) {
@@ -214,9 +225,11 @@ RowSample::Drawn RowSample::draw(std::size_t count) {
 
 RowSample::RowSink RowSample::row_sink(const TableFormat& format, const Drawn& drawn) {
     return [this, in_order = ColumnOrder(format.table(), *table_),
-            place = drawn.places.begin()](const Chunk& some) mutable {
-        const Chunk rows = in_order(some);
+            place = drawn.places.begin()](const Chunk& some) mutable -> Status {
+        Chunk rows = in_order(some);
+        if (computed_) TRY(computed_->append_to(rows));
         for (std::size_t row = 0; row < rows.size; ++row) keep(rows, row, *place++);
+        return {};
     };
 }
 
@@ -263,11 +276,9 @@ Status RowSample::read_rows(const TableFormat& format, const KeySpan& span,
         for (const std::uint32_t row : drawn.rows) chosen.add(batch.key(row), batch.value(row));
         chosen.finish();
         const RowSink keep_next = row_sink(format, drawn);
-        TRY(decode_live(format, chosen, snapshot, transaction,
-                        [&](const Chunk& some, const std::string_view*) {
-                            keep_next(some);
-                            return Status();
-                        }));
+        TRY(decode_live(
+            format, chosen, snapshot, transaction,
+            [&](const Chunk& some, const std::string_view*) { return keep_next(some); }));
     }
 }
 
@@ -289,7 +300,7 @@ Status RowSample::read_segment(const TableFormat& format, SegmentCursor& cursor,
         }
         const RowSink keep_next = row_sink(format, drawn);
         TRY(values.read(stored, snapshot, [&](Chunk& some, std::size_t) -> Result<bool> {
-            keep_next(some);
+            TRY(keep_next(some));
             return true;
         }));
     }
@@ -303,42 +314,71 @@ void RowSample::keep(const Chunk& rows, std::size_t row, std::size_t place) {
                          classes_[i] && has_terms_counted(place) ? kWidestWithTerms : kWidestValue);
 }
 
+ColumnStatistics RowSample::summarise_column(std::size_t position, std::size_t target,
+                                             std::span<const std::size_t> joint_places) {
+    const TypeInfo& info = type_info(columns_[position].type.oid);
+    CommonTerms terms;
+    if (classes_[position] && job_)
+        terms = common_terms(rows_, position, *classes_[position], target);
+    std::vector<SampledValue> joint;
+    joint.reserve(joint_places.size());
+    for (const std::size_t place : joint_places) joint.push_back(rows_[place][position]);
+    ColumnSample column;
+    for (std::vector<SampledValue>& row : rows_) column.add(std::move(row[position]));
+    ColumnStatistics summary =
+        summarise(std::move(column), rows_.size(), static_cast<double>(seen_), target, info);
+    summary.terms = std::move(terms);
+    if (info.compare) summary.sample = sample_codes(summary, joint, info);
+    return summary;
+}
+
+Status RowSample::summarise_expressions(std::span<const std::size_t> joint_places,
+                                        TableStatistics& statistics) {
+    for (std::size_t i = live_.size(); i < columns_.size() && !rows_.empty(); ++i) {
+        TRY(eval_.check_interrupts());
+        std::size_t target = 1;
+        std::vector<ExpressionStatistics::key_type> uses;
+        for (const StatisticsDescriptor& object : objects_) {
+            const std::vector<std::int16_t>& numbers = computed_->numbers_of(object.oid);
+            for (std::uint32_t position = 0; position < numbers.size(); ++position) {
+                if (numbers[position] != columns_[i].number) continue;
+                uses.emplace_back(object.oid, position);
+                target = std::max(target, target_of(object, *table_, eval_));
+            }
+        }
+        const ColumnStatistics summary = summarise_column(i, target, joint_places);
+        for (const auto& use : uses) statistics.expressions[use] = summary;
+    }
+    return {};
+}
+
 Result<TableStatistics> RowSample::finish() {
     TableStatistics statistics;
     statistics.rows = static_cast<double>(seen_);
     statistics.expressions = std::move(expressions_);
     for (const StatisticsDescriptor& object : objects_) {
         const std::size_t target = target_of(object, *table_, eval_);
-        if (!job_ || rows_.empty() || target == 0 || object.columns.size() < 2) continue;
-        const GroupSample sample{*table_, live_, rows_, statistics.rows};
+        if (!job_ || rows_.empty() || target == 0) continue;
+        GroupSample sample{columns_, {}, rows_, statistics.rows};
+        if (computed_) sample.expression_numbers = computed_->numbers_of(object.oid);
         statistics.groups[object.oid] = TRY(summarise_group(sample, object, target, eval_));
     }
     std::vector<std::size_t> joint_places;
-    while (live_.size() > 1 && rows_.size() >= kJointRows && joint_places.size() < kJointRows)
+    while (columns_.size() > 1 && rows_.size() >= kJointRows && joint_places.size() < kJointRows)
         joint_places.push_back(random_() % rows_.size());
     for (std::size_t i = 0; i < live_.size(); ++i) {
         TRY(eval_.check_interrupts());
         const std::size_t target = target_of(table_->column(live_[i]), eval_);
         if (target == 0) continue;
-        const TypeInfo& info = type_info(table_->column(live_[i]).type.oid);
-        CommonTerms terms;
-        if (classes_[i] && job_) terms = common_terms(rows_, i, *classes_[i], target);
-        std::vector<SampledValue> joint;
-        joint.reserve(joint_places.size());
-        for (const std::size_t place : joint_places) joint.push_back(rows_[place][i]);
-        ColumnSample column;
-        for (std::vector<SampledValue>& row : rows_) column.add(std::move(row[i]));
-        ColumnStatistics summary =
-            summarise(std::move(column), rows_.size(), statistics.rows, target, info);
-        summary.terms = std::move(terms);
+        ColumnStatistics summary = summarise_column(i, target, joint_places);
         if (const double declared =
                 declared_distinct(table_->column(live_[i]), table_->partition_key.has_value());
             declared != 0)
             summary.distinct = declared > 0 ? declared : -declared * statistics.rows;
-        if (info.compare) summary.sample = sample_codes(summary, joint, info);
         statistics.bytes += summary.average_width * statistics.rows;
         statistics.columns[live_[i]] = std::move(summary);
     }
+    TRY(summarise_expressions(joint_places, statistics));
     return statistics;
 }
 

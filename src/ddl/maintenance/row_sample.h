@@ -11,6 +11,7 @@
 
 namespace aerolith {
 
+class SampledExpressions;
 class SegmentCursor;
 
 /// A uniform reservoir sample of a table's rows (Vitter's Algorithm R), from which ANALYZE computes statistics. Decodes
@@ -21,6 +22,9 @@ class RowSample {
     /// computed for terms, index expressions and statistics objects.
     RowSample(RelationPtr table, const Catalog& catalog, EvalContext& eval, Job* job);
 
+    /// Also samples the expressions of the table's statistics objects. Call before read(). REQUIRES: the scan is not
+    /// resumable, and `expressions` outlives this object.
+    void add_expressions(const SampledExpressions& expressions);
     /// Makes the scan resumable: restores the checkpoint of `job`, unless the table was altered since, and saves
     /// further checkpoints to it. Call before read(). REQUIRES: the table is not partitioned.
     Status make_resumable(DurableJob& job);
@@ -37,7 +41,7 @@ class RowSample {
         Selection rows;
         std::vector<std::size_t> places;  // their slots in the reservoir
     };
-    using RowSink = std::function<void(const Chunk& rows)>;
+    using RowSink = std::function<Status(const Chunk& rows)>;
 
     /// Saves a checkpoint that covers all rows before the key `position`, if one is due.
     Status checkpoint(std::string position);
@@ -50,6 +54,11 @@ class RowSample {
     /// Returns a callback that stores the chosen rows, one batch at a time.
     RowSink row_sink(const TableFormat& format, const Drawn& drawn);
     void keep(const Chunk& rows, std::size_t row, std::size_t place);
+    /// Computes the statistics of `columns_[position]`, and consumes its values.
+    ColumnStatistics summarise_column(std::size_t position, std::size_t target,
+                                      std::span<const std::size_t> joint_places);
+    Status summarise_expressions(std::span<const std::size_t> joint_places,
+                                 TableStatistics& statistics);
 
     const RelationPtr table_;
     EvalContext& eval_;
@@ -58,9 +67,11 @@ class RowSample {
     const std::vector<std::int16_t> live_;
     const std::size_t max_rows_;
     std::mt19937_64 random_;  // fixed seed: the same rows give the same plans
+    const SampledExpressions* computed_ = nullptr;
+    std::vector<SampledColumn> columns_;  // `live_`, followed by the expressions of `computed_`
     std::vector<const OperatorClass*> classes_;
     std::vector<std::vector<SampledValue>> rows_;
-    IndexExpressionStatistics expressions_;
+    ExpressionStatistics expressions_;
     std::uint64_t seen_ = 0, rested_at_ = 0, saved_at_ = 0;
     std::function<void()> throttle_ = [] {};
     DurableJob* durable_job_ = nullptr;

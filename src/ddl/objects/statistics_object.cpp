@@ -1,13 +1,16 @@
 #include "ddl/objects/statistics_object.h"
 
+#include "catalog/column_type.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/object_kind.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/table_builder.h"
 #include "parser/ast/expressions.h"
 #include "parser/ast/statistics.h"
+#include "planner/bind/binder.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -51,6 +54,13 @@ Status add_statistics_key(const ast::IndexElement& key, const RelationDescriptor
         define_expression(*key.expr, BoundTree::Kind::kKey, &table, context.bind_environment()));
     if (const auto* column = key.expr->try_as<ast::ColumnRef>())
         return add_statistics_column(column->parts.back(), table, object);
+    BindEnvironment environment = context.bind_environment();
+    ParameterTypes parameters({}, false);
+    const Type type =
+        TRY(Binder(environment, parameters).bind_stored(*tree, &table, table_columns(table)))->type;
+    if (!check_column_type("", type).ok())
+        return error(SqlState::kInvalidTableDefinition, "expression has pseudo-type {}",
+                     format_type(type));
     for (const StoredTree& earlier : object.expressions)
         if (TRY(same_expression(earlier, table, tree, table, context)))
             return Error(SqlState::kDuplicateColumn,
@@ -96,6 +106,7 @@ Status erase_group_statistics(Oid oid, StatementContext& context) {
     if (!known || !known->groups.contains(oid)) return {};
     TableStatistics others = *known;
     others.groups.erase(oid);
+    std::erase_if(others.expressions, [&](const auto& entry) { return entry.first.first == oid; });
     TRY(context.store().put(table, others));
     return context.catalog_changed();
 }
@@ -142,10 +153,6 @@ Result<std::string> execute_create_statistics(const ast::Statement& syntax,
         TRY(put_with_chosen_name(object, *table, context));
     else if (!TRY(put_new_object(object, context)))
         TRY(report_existing(object.kWords, object.name, statement.if_not_exists, context));
-    if (!object.expressions.empty())
-        context.notice(Severity::kWarning,
-                       "expressions in a statistics object have no effect: ANALYZE examines only "
-                       "indexed expressions");
     return std::string("CREATE STATISTICS");
 }
 

@@ -15,6 +15,17 @@
 
 namespace aerolith {
 
+void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table) {
+    const std::vector<ScanColumn> columns = table_columns(table);
+    rewrite(bound, [&](ExprPtr& node) {
+        if (node->kind != ExprKind::kColumn) return;
+        const auto found = std::ranges::find(columns, node->column(), &ScanColumn::id);
+        ASSERT(found != columns.end());
+        node->kind = ExprKind::kSlot;
+        node->payload.emplace<ColumnId>(static_cast<ColumnId>(found - columns.begin()));
+    });
+}
+
 std::vector<ScanColumn> table_columns(const RelationDescriptor& table) {
     std::vector<ScanColumn> columns;
     for (const ColumnDescriptor& column : table.columns) {

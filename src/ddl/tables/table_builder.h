@@ -126,6 +126,8 @@ class TableBuilder {
 
 /// Returns the table's live columns for binding expressions outside a plan. Each column's id is its column number.
 std::vector<ScanColumn> table_columns(const RelationDescriptor& table);
+/// Makes an expression that was bound over table_columns() read from chunks with those columns.
+void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table);
 
 /// Returns the column whose NOT NULL constraint was given this name, or null.
 const ColumnDescriptor* not_null_column(const RelationDescriptor& table, std::string_view name);

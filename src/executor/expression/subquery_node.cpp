@@ -35,7 +35,8 @@ class SubqueryNode final : public Evaluator {
         for (const Correlation& correlation : subquery_.correlations)
             outer_.push_back(make_evaluator(*correlation.outer, context));
         if (subquery_.comparison) comparison_ = make_evaluator(*subquery_.comparison, context);
-        if (!subquery_.hash_keys.empty()) hashed_ = std::make_unique<HashedSubquery>(subquery_, context);
+        if (!subquery_.hash_keys.empty())
+            hashed_ = std::make_unique<HashedSubquery>(subquery_, context);
     }
 
     Result<Vector> evaluate(const Chunk& chunk) override {

@@ -24,10 +24,12 @@ const ast::Statement* create_statistics(BuildContext& b, Cursor c) {
     create->keys = b.list(keys);
     c.accept(sql::K_FROM);
     const auto tables = from_list(b, c);
-    if (tables.size() > 1 || !tables[0]->is<ast::RelationRef>() ||
-        tables[0]->as<ast::RelationRef>().sample)
+    if (tables.size() > 1)
         refuse(Error(SqlState::kFeatureNotSupported,
                      "only a single relation is allowed in CREATE STATISTICS"));
+    if (!tables[0]->is<ast::RelationRef>() || tables[0]->as<ast::RelationRef>().sample)
+        refuse(Error(SqlState::kFeatureNotSupported,
+                     "CREATE STATISTICS only supports relation names in the FROM clause"));
     create->table = tables[0]->as<ast::RelationRef>().name;
     return create;
 }

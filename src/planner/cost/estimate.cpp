@@ -100,7 +100,10 @@ void Estimator::register_index_expressions(const LogicalScan& scan) {
             estimates.statistics = &found->second;
             estimates.unique = false;
             estimates.terms = nullptr;
-            estimates.number = 0;
+            const auto group = scan.statistics->groups.find(index.index);
+            estimates.number = group == scan.statistics->groups.end()
+                                   ? std::int16_t{0}
+                                   : group->second.expression_numbers.at(position);
             expressions_.insert(
                 {column->first, {strip_relabels(*expr).clone(), std::move(estimates)}});
         }

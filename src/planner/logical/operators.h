@@ -87,7 +87,7 @@ struct ScanColumn {
 };
 inline constexpr std::int16_t kRowKeyColumn = 0;
 
-/// The bound key expressions and predicate of an index.
+/// The bound key expressions and predicate of an index, or the expressions of a statistics object.
 struct IndexExpressions {
     Oid index = kInvalidOid;
     std::vector<ExprPtr> columns;    // per index column: its expression, or null for a plain column

@@ -27,15 +27,18 @@ Input input_of(const PhysicalNode& source) {
 /// Returns the storage parameter parallel_workers of the table that `source` scans, or nullopt if there is none.
 std::optional<int> requested_workers(const PhysicalNode& source) {
     if (source.kind != PlanKind::kScan) return std::nullopt;
-    const std::string_view text = static_cast<const PhysicalScan&>(source).table->option("parallel_workers");
+    const std::string_view text =
+        static_cast<const PhysicalScan&>(source).table->option("parallel_workers");
     int workers = 0;
-    if (std::from_chars(text.data(), text.data() + text.size(), workers).ec != std::errc()) return std::nullopt;
+    if (std::from_chars(text.data(), text.data() + text.size(), workers).ec != std::errc())
+        return std::nullopt;
     return workers;
 }
 
 /// By default, adds one worker each time the data size triples, as PostgreSQL does.
 int worker_count(const PhysicalNode& source, double bytes, const ParallelSettings& settings) {
-    if (const std::optional<int> requested = requested_workers(source)) return std::min(*requested, settings.workers);
+    if (const std::optional<int> requested = requested_workers(source))
+        return std::min(*requested, settings.workers);
     if (bytes < settings.min_bytes) return 0;
     double ratio = bytes / std::max(settings.min_bytes, 1.0);
     int workers = settings.min_bytes == 0

@@ -34,7 +34,8 @@ namespace aerolith {
 
 /// One equality of `(a, b) IN (SELECT ...)`.
 struct SubqueryKey {
-    ExprPtr outer, inner;    ///< over the slots of the outer row, and over those of the subquery's row
+    ExprPtr outer,
+        inner;  ///< over the slots of the outer row, and over those of the subquery's row
     Oid type = kInvalidOid;  ///< the type as which both are hashed
 };
 

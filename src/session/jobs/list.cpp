@@ -1,5 +1,7 @@
 #include "ddl/alter_table/online_alter_table.h"
 #include "ddl/indexes/index_build.h"
+#include "ddl/maintenance/analyze.h"
+#include "ddl/maintenance/sampled_expressions.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
 #include "session/expiry/row_expiry.h"
@@ -19,6 +21,11 @@ Status resume_alteration(DurableJob& job, Backend& session) {
 }
 
 Status resume_analysis(DurableJob& job, Backend& session) {
+    Oid table = kInvalidOid;
+    TRY(job.read_task(table));
+    if (has_statistics_expressions(table, session.catalog()))
+        return job.run(session.cancel_token(),
+                       [&] { return analyze_automatically(table, job.shown(), session); });
     Status done;
     run_blocking(nullptr, [&](std::atomic<bool>&) {
         done = session.parts().analyzer->run(job, session.cancel_token());

@@ -15,11 +15,12 @@ std::shared_ptr<JobScheduler> start_job_scheduler(
         if (job.stored().record.kind == CronTask::kJob) return run_cron_job(job, instance);
         run_in_session(job, parts);
     };
-    const auto due_jobs = [expiry = std::make_shared<ExpiryScheduler>(parts),
+    const auto due_jobs = [&parts, expiry = std::make_shared<ExpiryScheduler>(parts),
                            cron = std::make_shared<CronScheduler>(instance)](
                               std::span<const StoredJob> stored, CancelToken& cancel) {
         auto due = expiry->due_jobs(stored, cancel);
         if (due.ok()) cron->add_due_jobs(*due, cancel);
+        if (due.ok()) parts.analyzer->add_due_jobs(*due);
         return due;
     };
     return std::make_shared<JobScheduler>(JobScheduler::Host{

@@ -2,6 +2,7 @@
 
 #include "common/metered.h"
 #include "ddl/maintenance/row_sample.h"
+#include "ddl/maintenance/sampled_expressions.h"
 #include "ddl/maintenance/table_job.h"
 #include "executor/parallel/restricted_eval.h"
 #include "session/instance_parts.h"
@@ -140,6 +141,11 @@ Result<bool> AutoAnalyzer::is_unchanged(Oid database, const RelationDescriptor& 
 Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
     constexpr std::uint64_t kMinBytesForDurableJob = 4u << 20;
     if (!TRY(store(database, *table, nullptr))) return {};
+    if (has_statistics_expressions(table->oid, *TRY(node_.catalog(database)))) {
+        const std::lock_guard lock(due_mutex_);
+        due_[{database, table->oid}] = table;
+        return {};
+    }
     if (node_.table_sizes->bytes(table->storage) < kMinBytesForDurableJob)
         return run_as_job(std::string(kJob), table->name,
                           [&](Job& job) { return sample(database, table, job, nullptr, stop_); });
@@ -152,6 +158,14 @@ Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
     Status done = run(job, stop_);
     stop_.clear_statement();
     return done;
+}
+
+void AutoAnalyzer::add_due_jobs(std::vector<std::unique_ptr<DurableJob>>& due) {
+    const std::lock_guard lock(due_mutex_);
+    for (const auto& [key, table] : std::exchange(due_, {}))
+        due.push_back(std::make_unique<DurableJob>(*node_.storage, std::string(kJob), table->name,
+                                                   JobOrigin{key.first, table->owner, table->owner},
+                                                   table->oid));
 }
 
 Status AutoAnalyzer::run(DurableJob& job, CancelToken& cancel) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <memory>
+#include <mutex>
 
 #include "catalog/catalog.h"
 #include "executor/counts/count_table.h"
@@ -28,6 +29,9 @@ class AutoAnalyzer {
     static constexpr std::string_view kJob = "AUTO ANALYZE";
     /// Runs or resumes the durable job that analyzes one large table. May be called on any thread, and blocks it.
     Status run(DurableJob& job, CancelToken& cancel);
+    /// Appends a job for each due table that has statistics on expressions. Those can run user-defined code, so they need
+    /// a session and must not delay other tables. Thread-safe.
+    void add_due_jobs(std::vector<std::unique_ptr<DurableJob>>& due);
 
   private:
     bool step();
@@ -52,6 +56,9 @@ class AutoAnalyzer {
 
     Instance::Parts& node_;
     CancelToken stop_;
+    std::mutex due_mutex_;
+    std::map<std::pair<Oid, Oid>, RelationPtr>
+        due_;                  // tables by database and OID; see add_due_jobs()
     std::int64_t last_round_;  // monotonic nanoseconds
     std::unique_ptr<Service> service_;
 };

@@ -29,7 +29,8 @@ Status ready_to_prepare(std::string_view id, Backend& backend) {
         return cannot_prepare("executed LISTEN, UNLISTEN, or NOTIFY");
     if (backend.process().slot->locks().holds_lock_at_both_levels())
         return Error(SqlState::kFeatureNotSupported,
-                     "cannot PREPARE while holding both session-level and transaction-level locks on the same object");
+                     "cannot PREPARE while holding both session-level and transaction-level locks "
+                     "on the same object");
     return {};
 }
 

@@ -1,6 +1,8 @@
 #include "catalog/row_security.h"
 #include "catalog/tree_owners.h"
+#include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
+#include "sysviews/column_statistics_row.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
@@ -13,13 +15,20 @@ std::string statistics_kind_array(const StatisticsDescriptor& object) {
                        fmt::join(object.kinds + (object.expressions.empty() ? "" : "e"), ","));
 }
 
+/// PostgreSQL numbers the expressions of each object separately, from -1 downwards.
+int shown_number(const ColumnGroupStatistics& group, std::int16_t number) {
+    const auto& numbers = group.expression_numbers;
+    return number > 0 ? number
+                      : static_cast<int>(numbers.begin() - std::ranges::find(numbers, number)) - 1;
+}
+
 /// Returns the text form of pg_ndistinct or pg_dependencies.
 std::string measures_text(const ColumnGroupStatistics& group,
                           const std::vector<ColumnGroupStatistics::Measure>& measures) {
     const auto numbers = [&](unsigned mask) {
         std::vector<int> chosen;
         for (std::size_t i = 0; i < group.columns.size(); ++i)
-            if ((mask >> i) & 1U) chosen.push_back(group.columns[i]);
+            if ((mask >> i) & 1U) chosen.push_back(shown_number(group, group.columns[i]));
         return fmt::to_string(fmt::join(chosen, ", "));
     };
     std::vector<std::string> items;
@@ -60,6 +69,44 @@ void set_common_combinations(RowBuilder& row, const ColumnGroupStatistics& group
         .set("most_common_base_freqs", braced(base_frequencies));
 }
 
+/// A statistics object for which ANALYZE has collected data.
+struct AnalyzedObject {
+    const StatisticsDescriptor& object;
+    RelationPtr table;
+    TableStatisticsPtr statistics;
+    std::vector<std::string> expressions = {};  // as SQL
+
+    /// Sets the columns that identify the object.
+    void identify(RowBuilder& row, const Catalog& catalog) const {
+        row.set("schemaname", catalog.schema(table->schema)->name).set("tablename", table->name);
+        row.set("statistics_schemaname", catalog.schema(object.schema)->name)
+            .set("statistics_name", object.name);
+        if (const RoleDescriptor* owner = catalog.role(object.owner))
+            row.set("statistics_owner", owner->name);
+        row.set("inherited", table->partition_key.has_value());
+    }
+};
+
+/// Lists only the objects of tables that the current role owns, and reads without row security.
+Result<std::vector<AnalyzedObject>> analyzed_objects(CatalogView& session) {
+    const Catalog& catalog = session.catalog();
+    const Oid role = session.current_role();
+    AccessChecker authority(catalog, session.database());
+    std::vector<AnalyzedObject> found;
+    for (const auto& [oid, object] : catalog.objects<StatisticsDescriptor>()) {
+        AnalyzedObject each{*object, catalog.relation(object->table),
+                            catalog.statistics(object->table)};
+        if (!each.statistics || !each.statistics->groups.contains(oid) ||
+            !authority.owns(role, each.table->owner) ||
+            has_row_security(*each.table, role, authority))
+            continue;
+        for (const StoredTree& tree : object->expressions)
+            each.expressions.push_back(TRY(shown_expression(session, tree, each.table.get())));
+        found.push_back(std::move(each));
+    }
+    return found;
+}
+
 }  // namespace
 
 Status produce_pg_statistic_ext(SystemViewContext& context, const VirtualTable::Emit& emit) {
@@ -74,33 +121,36 @@ Status produce_pg_statistic_ext(SystemViewContext& context, const VirtualTable::
     return {};
 }
 
-/// Lists only the tables that the current role owns, and reads without row security.
+Status produce_pg_stats_ext_exprs(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("pg_catalog", "pg_stats_ext_exprs", emit);
+    for (const AnalyzedObject& each : TRY(analyzed_objects(context.session))) {
+        for (const auto& [key, column] : each.statistics->expressions) {
+            if (key.first != each.object.oid) continue;
+            each.identify(row, context.session.catalog());
+            set_column_statistics(row, column, each.statistics->rows, context.session.format());
+            TRY(row.set("expr", each.expressions.at(key.second)).emit());
+        }
+    }
+    return {};
+}
+
 Status produce_pg_stats_ext(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_stats_ext", emit);
-    const Catalog& catalog = context.session.catalog();
-    const Oid role = context.session.current_role();
-    AccessChecker authority(catalog, context.session.database());
-    for (const auto& [oid, object] : catalog.objects<StatisticsDescriptor>()) {
-        const RelationPtr table = catalog.relation(object->table);
-        const TableStatisticsPtr statistics = catalog.statistics(object->table);
-        if (!statistics || !statistics->groups.contains(oid) ||
-            !authority.owns(role, table->owner) || has_row_security(*table, role, authority))
-            continue;
-        const ColumnGroupStatistics& group = statistics->groups.at(oid);
-        row.set("schemaname", catalog.schema(table->schema)->name).set("tablename", table->name);
-        row.set("statistics_schemaname", catalog.schema(object->schema)->name)
-            .set("statistics_name", object->name);
-        if (const RoleDescriptor* owner = catalog.role(object->owner))
-            row.set("statistics_owner", owner->name);
+    for (const AnalyzedObject& each : TRY(analyzed_objects(context.session))) {
+        const ColumnGroupStatistics& group = each.statistics->groups.at(each.object.oid);
+        each.identify(row, context.session.catalog());
         std::vector<std::string> names;
-        for (const std::int16_t number : group.columns) names.push_back(table->column(number).name);
-        row.set("attnames", array_text(names)).set("kinds", statistics_kind_array(*object));
+        for (const std::int16_t number : group.columns)
+            if (number > 0) names.push_back(each.table->column(number).name);
+        if (!names.empty()) row.set("attnames", array_text(names));
+        if (!each.expressions.empty()) row.set("exprs", array_text(each.expressions));
+        row.set("kinds", statistics_kind_array(each.object));
         if (!group.distinct.empty()) row.set("n_distinct", measures_text(group, group.distinct));
         if (!group.dependencies.empty())
             row.set("dependencies", measures_text(group, group.dependencies));
         if (!group.frequencies.empty())
             set_common_combinations(row, group, context.session.format());
-        TRY(row.set("inherited", table->partition_key.has_value()).emit());
+        TRY(row.emit());
     }
     return {};
 }

@@ -1,23 +1,10 @@
-#include <cmath>
-
 #include "catalog/row_security.h"
 #include "session/system_view_context.h"
-#include "sysviews/distinct_share.h"
+#include "sysviews/column_statistics_row.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "types/type_info.h"
 
 namespace aerolith {
-namespace {
-
-std::string values_text(const std::vector<Value>& values, const FormatSettings& format) {
-    std::vector<std::string> texts;
-    for (const Value& value : values)
-        type_info(value.type().oid).print(value.datum(), format, texts.emplace_back());
-    return array_text(texts);
-}
-
-}  // namespace
 
 /// Lists only the columns that the current role may read.
 Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& emit) {
@@ -35,22 +22,9 @@ Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& em
             row.set("schemaname", session.catalog().schema(relation->schema)->name)
                 .set("tablename", relation->name);
             row.set("attname", relation->column(number).name)
-                .set("inherited", relation->partition_key.has_value())
-                .set("null_frac", static_cast<float>(column.null_fraction));
-            row.set("avg_width", std::lround(column.average_width));
-            row.set("n_distinct",
-                    static_cast<float>(distinct_share(column.distinct, statistics->rows)));
-            if (!column.common_values.empty()) {
-                std::vector<std::string> frequencies;
-                frequencies.reserve(column.common_frequencies.size());
-                for (double frequency : column.common_frequencies)
-                    frequencies.push_back(fmt::format("{}", static_cast<float>(frequency)));
-                row.set("most_common_vals", values_text(column.common_values, session.format()));
-                row.set("most_common_freqs", array_text(frequencies));
-            }
-            if (!column.histogram.empty())
-                row.set("histogram_bounds", values_text(column.histogram, session.format()));
-            TRY(row.set("correlation", static_cast<float>(column.correlation)).emit());
+                .set("inherited", relation->partition_key.has_value());
+            set_column_statistics(row, column, statistics->rows, session.format());
+            TRY(row.emit());
         }
     }
     return {};

@@ -129,9 +129,28 @@ Result<IndexExpressions> bind_index(BindContext& context, const RelationDescript
     return bound;
 }
 
+namespace {
+
+void bind_statistics_expressions(BindContext& context, LogicalScan& scan) {
+    const auto unnoted = context.uses.pause_column_tracking();
+    for (const auto& [oid, group] : scan.statistics->groups) {
+        const auto object = context.environment.catalog.objects<StatisticsDescriptor>().find(oid);
+        if (!object || group.expression_numbers.empty()) continue;
+        IndexExpressions& bound = scan.index_expressions.emplace_back(IndexExpressions{oid});
+        for (const StoredTree& tree : object->expressions) {
+            Result<ExprPtr> expr = bind_stored(context, *tree, scan.table.get(), scan.columns);
+            bound.columns.push_back(expr.ok() ? std::move(*expr) : nullptr);
+        }
+    }
+}
+
+}  // namespace
+
 void bind_scan_indexes(BindContext& context, LogicalScan& scan) {
     if (context.recorder.is_on()) return;
     const auto compared_only = context.uses.without_calls();
+    // The estimator takes the first of equal expressions, and only that of a statistics object belongs to a group.
+    if (scan.statistics) bind_statistics_expressions(context, scan);
     for (const IndexDescriptor& index : scan.table->indexes) {
         if (!has_expressions(index)) continue;
         Result<IndexExpressions> bound = bind_index(context, *scan.table, index, scan.columns);

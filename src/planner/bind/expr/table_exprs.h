@@ -38,7 +38,8 @@ Result<ExprPtr> assign_to_column(BindContext& context, ExprPtr value,
 Result<IndexExpressions> bind_index(BindContext& context, const RelationDescriptor& table,
                                     const IndexDescriptor& index,
                                     const std::vector<ScanColumn>& row);
-/// Adds the bound expressions of the table's indexes to `scan`, so that the planner can match conditions against them.
+/// Adds the bound expressions of the table's indexes and statistics objects to `scan`, so that the planner can match
+/// conditions against them.
 void bind_scan_indexes(BindContext& context, LogicalScan& scan);
 
 }  // namespace aerolith
