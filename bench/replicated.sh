@@ -20,12 +20,16 @@ load() { # load <server>
     run_pgbench $1 -i -s "$scale" -q > "$work/init" 2>&1 || { cat "$work/init"; exit 1; }
     run_pgbench $1 -n -T "$((2 * seconds))" -M prepared -c 8 -j 1 > /dev/null 2>&1
 }
-declare -A tps p99
+declare -A tps p99 cpu
+our_pids=()
 measure() { # measure <server> <name in the table>
     for clients in 1 8 32; do
         rm -f "$work"/log.*
+        before=$(all_cpu_millis)
         run_pgbench $1 -n -T "$seconds" -M prepared -c $clients -j 1 -l --log-prefix="$work/log" > "$work/out" 2>&1 || { cat "$work/out"; exit 1; }
         tps[$2.$clients]=$(awk '/^tps/ {print $3}' "$work/out")
+        cpu[$2.$clients]=$(awk -v before="$before" -v after="$(all_cpu_millis)" \
+            '/actually processed/ { printf "%.0f", (after - before) * 1000 / $NF }' "$work/out")
         p99[$2.$clients]=$(cat "$work"/log.* | awk '{print $3}' | sort -n | awk '{a[NR] = $1} END {printf "%.1f", a[int(NR * 0.99)] / 1000}')
     done
 }
@@ -50,6 +54,7 @@ for mode in crash unsigned byzantine; do
     cluster_pid=$!
     for _ in $(seq 300); do sql ours -c 'SELECT 1' > /dev/null 2>&1 && break; sleep 0.1; done
     load ours
+    mapfile -t our_pids < <(pgrep -P "$cluster_pid")
     leader=$(sql ours -c 'SELECT node FROM aerolith.nodes WHERE is_leader')
     port[ours]=$((first_port + leader - 1))
     measure ours $mode
@@ -63,4 +68,9 @@ for clients in 1 8 32; do
     shown() { printf '%.0f (%s)' "${tps[$1.$clients]}" "${p99[$1.$clients]}"; }
     printf '%-34s %12s %12s %12s %12s %12s   x %.2f\n' "tpcb-like, prepared, $clients clients" "$(shown crash)" "$(shown other)" "$(shown unsigned)" \
         "$(shown byzantine)" "$(shown postgresql)" "$(awk -v l="${tps[crash.$clients]}" -v p="${tps[postgresql.$clients]}" 'BEGIN { print l / p }')"
+done
+printf '\n%s\n' "CPU of all nodes, us per transaction"
+for clients in 1 8 32; do
+    printf '%-34s %12s %12s %12s %12s\n' "tpcb-like, prepared, $clients clients" "${cpu[crash.$clients]}" "${cpu[other.$clients]}" \
+        "${cpu[unsigned.$clients]}" "${cpu[byzantine.$clients]}"
 done
