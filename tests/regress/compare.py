@@ -21,7 +21,9 @@ ENVIRONMENT = {"PGTZ": "America/Los_Angeles", "PGDATESTYLE": "Postgres, MDY", "P
 RUN_FILES = """createdb regression && export PGDATABASE=regression || exit
 for name in $NAMES; do
     [ -t 2 ] && printf '%s\\033[K\\r' "$name" >&2
-    timeout 300 $CLIENT <"$FOLDER/$name.in" >"$FOLDER/$name.out" 2>&1
+    $CLIENT <"$FOLDER/$name.in" >"$FOLDER/$name.out" 2>&1
+    # The locks of a prepared transaction that a file left behind would block later files.
+    psql -XAtc "SELECT format('ROLLBACK PREPARED %L;', gid) FROM pg_prepared_xacts" | psql -Xq
 done
 psql -Xqc ''"""
 
@@ -32,7 +34,7 @@ def read(path):
 
 class SqlSuite:
     """A folder with psql scripts in sql/. The unit of comparison is a statement."""
-    client = "psql -Xq -v HIDE_TABLEAM=on -v HIDE_TOAST_COMPRESSION=on"
+    client = "timeout 300 psql -Xq -v HIDE_TABLEAM=on -v HIDE_TOAST_COMPRESSION=on"
 
     def __init__(self, folder, strict):
         self.folder, self.strict = folder, strict
@@ -56,7 +58,7 @@ class SqlSuite:
 
 class IsolationSuite:
     """A folder with specifications for isolationtester in specs/. The unit of comparison is a permutation."""
-    client = f"{ISOLATION_TESTER} dbname=regression"
+    client = f"timeout 40 {ISOLATION_TESTER} dbname=regression"
     setup = []
 
     def __init__(self, folder):
