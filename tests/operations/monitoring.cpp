@@ -87,6 +87,9 @@ void statistics_keep_themselves(Cluster& cluster) {
     await_known_rows("counted", "1090");
     client.await_rows("SELECT autoanalyze_count > 0, n_mod_since_analyze, n_live_tup" + kOfCounted,
                       "t|0|1090");
+    client.ask("CREATE STATISTICS parity ON (id % 2) FROM grown");
+    client.ask("INSERT INTO grown SELECT generate_series(1, 200)");
+    client.await_rows("SELECT n_distinct FROM pg_stats_ext_exprs", "2");
 }
 
 void waits_are_seen(Cluster& cluster) {
