@@ -263,6 +263,7 @@ class DescriptorMapper {
         VALUE(number), TREE(expression), MESSAGE(type), VALUE(descending), VALUE(nulls_first);
         VALUE(operator_class), VALUE(collation), VALUE(form), VALUE(sort_collation);
         VALUE(collation_version), OPTIONAL_VALUE(statistics_target);
+        VALUE(user_class), VALUE(hash_function);
     }
 
     void map(IndexDescriptor& d, catalog_proto::IndexDescriptor& m) {

@@ -40,8 +40,8 @@ MEMBERS(ExtensionDescriptor, d.oid, d.name, d.schema, d.owner, d.comment, d.memb
         d.relocatable, d.required, d.configuration, d.dependents)
 MEMBERS(DatabaseLocale, d.provider, d.lc_collate, d.lc_ctype, d.locale, d.version, d.collation)
 MEMBERS(DatabaseDescriptor, d.oid, d.name, d.owner, d.allow_connections, d.is_template,
-        d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.tablespace, d.default_acls, d.extensions,
-        d.locale)
+        d.connection_limit, d.acl, d.comment, d.settings, d.plpgsql, d.tablespace, d.default_acls,
+        d.extensions, d.locale)
 MEMBERS(SchemaDescriptor, d.oid, d.name, d.owner, d.acl, d.comment, d.built_in_acls)
 MEMBERS(Membership, d.role, d.grantor, d.admin, d.inherit, d.no_set)
 MEMBERS(RoleSettings, d.database, d.settings)
@@ -55,7 +55,8 @@ MEMBERS(ColumnDescriptor, d.number, d.name, d.type, d.not_null, d.dropped, d.ide
         d.storage, d.compression, d.is_local, d.collation, d.options, d.foreign_options,
         d.not_null_name)
 MEMBERS(IndexColumn, d.number, d.expression, d.type, d.descending, d.nulls_first, d.operator_class,
-        d.collation, d.form, d.sort_collation, d.collation_version, d.statistics_target)
+        d.collation, d.form, d.sort_collation, d.collation_version, d.statistics_target,
+        d.user_class, d.hash_function)
 MEMBERS(IndexDescriptor, d.oid, d.storage, d.name, d.unique, d.primary, d.nulls_not_distinct,
         d.constraint, d.columns, d.included, d.attribute_names, d.stores_included, d.predicate,
         d.options, d.comment, d.method, d.valid, d.parent, d.clustered, d.tablespace, not_stored)

@@ -40,7 +40,8 @@ PartitionIndex::PartitionIndex(const RelationDescriptor& table, const Catalog& c
     : type_(base_type(table.partition_key->columns[0].type).oid),
       strategy_(table.partition_key->strategy),
       has_one_column_(table.partition_key->columns.size() == 1),
-      is_collated_(has_collated_keys(table.partition_key->columns[0])) {
+      is_opaque_(has_collated_keys(table.partition_key->columns[0]) ||
+                 table.partition_key->columns[0].user_class) {
     for (const Oid oid : catalog.children(table.oid)) add(*catalog.relation(oid));
     std::ranges::sort(intervals_, [&](const Interval& a, const Interval& b) {
         if (a.low.has_value() != b.low.has_value()) return !a.low;
@@ -75,7 +76,7 @@ void PartitionIndex::add(const RelationDescriptor& partition) {
 }
 
 bool PartitionIndex::takes(Oid type) const {
-    return !is_collated_ && comparison_family(type) == comparison_family(type_);
+    return !is_opaque_ && comparison_family(type) == comparison_family(type_);
 }
 
 int PartitionIndex::compare(const Value& left, const Value& right) const {
@@ -96,7 +97,7 @@ std::span<const PartitionIndex::Interval> PartitionIndex::overlapping(const Valu
 }
 
 void PartitionIndex::find_equal(const Value& value, std::vector<Oid>& out) const {
-    if (is_collated_) return find_between(nullptr, nullptr, out);
+    if (is_opaque_) return find_between(nullptr, nullptr, out);
     if (strategy_ == 'h') {
         const Result<std::uint64_t> hash = partition_hash(value);
         if (!has_one_column_ || !hash.ok()) return find_between(nullptr, nullptr, out);

@@ -41,7 +41,7 @@ class PartitionIndex {
     Oid type_;
     char strategy_;
     bool has_one_column_;
-    bool is_collated_;  // the bounds do not compare as their type does, so every lookup finds all
+    bool is_opaque_;  // keys do not compare or hash as their type does, so every lookup finds all
     std::vector<Interval> intervals_;  // ascending
     std::map<std::int32_t, std::map<std::int32_t, Oid>> by_modulus_;
     std::vector<Oid> all_;

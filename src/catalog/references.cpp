@@ -36,6 +36,9 @@ References references_of(Oid object, const Catalog& catalog) {
         for (const IndexDescriptor& index : relation->indexes)
             for (const IndexColumn& key : index.columns)
                 found.required.insert(user_collation_oid(key.collation));
+        if (relation->partition_key)
+            for (const IndexColumn& key : relation->partition_key->columns)
+                found.others.insert({key.user_class, key.hash_function});
         for (const TriggerDescriptor& trigger : relation->triggers)
             found.others.insert(trigger.function);
         for (const ConstraintDescriptor& constraint : relation->constraints)

@@ -167,10 +167,15 @@ void DropPlan::visit(Item item) {
     items_.push_back(std::move(item));
 }
 
-/// Finds the triggers that call a function.
+/// Finds the triggers and the partition key that use a function or an operator class.
 void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& object,
                           std::vector<Item>& found) {
     const Oid oid = object.head.oid;
+    if (relation->partition_key)
+        for (const IndexColumn& key : relation->partition_key->columns)
+            if (key.user_class == oid || key.hash_function == oid)
+                found.push_back(
+                    {relation, 0, relation->oid, false, describe(*relation), object.text()});
     for (const TriggerDescriptor& trigger : relation->triggers) {
         if (trigger.function != oid || trigger.parent) continue;
         found.push_back(object_item(table_object(relation, trigger.oid, context_), object.text()));

@@ -66,14 +66,22 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
     return {};
 }
 
-Result<bool> TableBuilder::is_constant(const ast::Expr& syntax) {
+Result<IndexColumn> TableBuilder::partition_expression(const ast::Expr& syntax) {
     BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
-    const ExprPtr bound =
-        TRY(Binder(environment, parameters)
-                .bind_table_expression(syntax, &table_, table_columns(table_), ExprPlace::kIndex));
-    return !contains_kind(*bound, ExprKind::kColumn) &&
-           volatility_of(*bound) == Volatility::kImmutable;
+    const ExprPtr bound = TRY(Binder(environment, parameters)
+                                  .bind_table_expression(syntax, &table_, table_columns(table_),
+                                                         ExprPlace::kPartitionKey));
+    constexpr SqlState kInvalid = SqlState::kInvalidObjectDefinition;
+    if (type_info(bound->type.oid).kind == 'p' && !syntax.is<ast::ColumnRef>())
+        return error(SqlState::kInvalidTableDefinition,
+                     "partition key column {} has pseudo-type {}",
+                     table_.partition_key->columns.size() + 1, format_type(bound->type));
+    if (volatility_of(*bound) != Volatility::kImmutable)
+        return Error(kInvalid, "functions in partition key expression must be marked IMMUTABLE");
+    if (!contains_kind(*bound, ExprKind::kColumn))
+        return Error(kInvalid, "cannot use constant expression as partition key");
+    return index_expression({.expr = &syntax});
 }
 
 Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescriptor& index) {

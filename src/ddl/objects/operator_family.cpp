@@ -150,6 +150,12 @@ SchemaObject object_of(const OperatorClassDescriptor& operator_class, StatementC
     return class_or_family_object(operator_class, context);
 }
 
+std::shared_ptr<const OperatorClassDescriptor> find_user_class(const ast::ObjectName& name,
+                                                               std::string_view method,
+                                                               StatementContext& context) {
+    return find_for_method<OperatorClassDescriptor>(QualifiedName(name), method, context);
+}
+
 Status check_not_user_class(const ast::ObjectName& name, std::string_view method, Type type,
                             StatementContext& context) {
     const Oid base = base_type(type).oid;

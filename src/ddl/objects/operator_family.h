@@ -9,4 +9,9 @@ namespace aerolith {
 Status check_not_user_class(const ast::ObjectName& name, std::string_view method, Type type,
                             StatementContext& context);
 
+/// Returns the user-defined operator class with this name, or null if there is none.
+std::shared_ptr<const OperatorClassDescriptor> find_user_class(const ast::ObjectName& name,
+                                                               std::string_view method,
+                                                               StatementContext& context);
+
 }  // namespace aerolith

@@ -64,14 +64,12 @@ class BoundReader {
                 if (word->parts[0] == "minvalue") return BoundValue{Kind::kMinimum};
                 if (word->parts[0] == "maxvalue") return BoundValue{Kind::kMaximum};
             }
-            return Error(SqlState::kFeatureNotSupported,
-                         "cannot use column reference in partition bound expression")
-                .at(syntax.location);
         }
         BindEnvironment environment = context_.bind_environment();
         ParameterTypes parameters({}, false);
         Binder binder(environment, parameters);
-        ExprPtr expr = TRY(binder.bind_table_expression(syntax, nullptr, {}, ExprPlace::kDefault));
+        ExprPtr expr =
+            TRY(binder.bind_table_expression(syntax, nullptr, {}, ExprPlace::kPartitionBound));
         if (!binder.coercer().can_coerce(expr->type.oid, column.type.oid, CastContext::kAssignment))
             return error(SqlState::kDatatypeMismatch,
                          "specified value cannot be cast to type {} for column \"{}\"",
@@ -95,10 +93,7 @@ class BoundReader {
         return bound;
     }
 
-    Result<std::vector<BoundValue>> read_end(ast::ExprList syntax, std::string_view word) {
-        if (syntax.size() != key_.columns.size())
-            return error(SqlState::kInvalidTableDefinition,
-                         "{} must specify exactly one value per partitioning column", word);
+    Result<std::vector<BoundValue>> read_end(ast::ExprList syntax) {
         std::vector<BoundValue> end;
         for (const ast::Expr* expr : syntax) {
             BoundValue value = TRY(read_value(*expr, key_.columns[end.size()]));
@@ -116,9 +111,14 @@ class BoundReader {
     }
 
     Result<PartitionBound> read_range(const ast::PartitionBound& syntax) {
+        const std::size_t width = key_.columns.size();
+        if (syntax.values.size() != width || syntax.upper.size() != width)
+            return error(SqlState::kInvalidTableDefinition,
+                         "{} must specify exactly one value per partitioning column",
+                         syntax.values.size() != width ? "FROM" : "TO");
         PartitionBound bound;
-        bound.values = TRY(read_end(syntax.values, "FROM"));
-        bound.upper = TRY(read_end(syntax.upper, "TO"));
+        bound.values = TRY(read_end(syntax.values));
+        bound.upper = TRY(read_end(syntax.upper));
         location_ = syntax.values[0]->location;
         if (TRY(ordered(bound.values)) < TRY(ordered(bound.upper))) return bound;
         return error(SqlState::kInvalidObjectDefinition,
@@ -130,13 +130,37 @@ class BoundReader {
             .at(location_);
     }
 
-    static Result<PartitionBound> read_hash(const ast::PartitionBound& syntax) {
+    /// Compares the modulus with those of its two neighbours in the order of the bounds.
+    Status check_modulus(int modulus, int remainder) const {
+        std::map<std::pair<int, int>, std::string> others;
+        for (Oid oid : context_.catalog().children(parent_.oid)) {
+            const RelationPtr other = context_.catalog().relation(oid);
+            others[{other->partition_bound->modulus, other->partition_bound->remainder}] =
+                other->name;
+        }
+        const auto mismatch = [&](std::string_view relation, const auto& other) {
+            return Error(SqlState::kInvalidObjectDefinition,
+                         "every hash partition modulus must be a factor of the next larger modulus")
+                .detail(fmt::format(
+                    "The new modulus {} is not {} {}, the modulus of existing partition \"{}\".",
+                    modulus, relation, other->first.first, other->second));
+        };
+        const auto next = others.upper_bound({modulus, remainder});
+        if (next != others.begin() && modulus % std::prev(next)->first.first != 0)
+            return mismatch("divisible by", std::prev(next));
+        if (next != others.end() && next->first.first % modulus != 0)
+            return mismatch("a factor of", next);
+        return {};
+    }
+
+    Result<PartitionBound> read_hash(const ast::PartitionBound& syntax) {
         if (syntax.modulus <= 0)
             return Error(SqlState::kInvalidTableDefinition,
                          "modulus for hash partition must be an integer value greater than zero");
         if (syntax.remainder >= syntax.modulus)
             return Error(SqlState::kInvalidTableDefinition,
                          "remainder for hash partition must be less than modulus");
+        TRY(check_modulus(syntax.modulus, syntax.remainder));
         return PartitionBound{.modulus = syntax.modulus, .remainder = syntax.remainder};
     }
 
@@ -161,11 +185,8 @@ class BoundReader {
             return TRY(ordered(one.values)) < TRY(ordered(other.upper)) &&
                    TRY(ordered(other.values)) < TRY(ordered(one.upper));
         if (key_.strategy == 'h') {
-            const auto [smaller, larger] = std::minmax(one.modulus, other.modulus);
-            if (larger % smaller == 0) return one.remainder % smaller == other.remainder % smaller;
-            return Error(
-                SqlState::kInvalidObjectDefinition,
-                "every hash partition modulus must be a factor of the next larger modulus");
+            const std::int32_t smaller = std::min(one.modulus, other.modulus);
+            return one.remainder % smaller == other.remainder % smaller;
         }
         std::set<std::string> listed;
         for (const BoundValue& value : one.values) listed.insert(TRY(ordered({&value, 1})));

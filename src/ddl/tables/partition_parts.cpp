@@ -2,7 +2,6 @@
 
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
-#include "catalog/system_columns.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/table_like.h"
@@ -18,28 +17,6 @@ Numbers renumbered(Numbers numbers, const RelationDescriptor& from, const Relati
     for (std::int16_t& number : numbers)
         if (number != 0) number = to.find_column(from.column(number).name)->number;
     return numbers;
-}
-
-Result<IndexColumn> key_column(const ast::PartitionElement& element, RelationDescriptor& table,
-                               StatementContext& context) {
-    if (!element.operator_class.empty())
-        return not_supported("an operator class in a partition key", element.location);
-    if (element.expr) {
-        TableBuilder builder(table, context);
-        if (TRY(builder.is_constant(*element.expr)))
-            return Error(SqlState::kInvalidObjectDefinition,
-                         "cannot use constant expression as partition key");
-        return builder.index_expression({.expr = element.expr});
-    }
-    if (const ColumnDescriptor* column = table.find_column(element.column))
-        return IndexColumn{column->number, nullptr, column->type};
-    if (find_system_column(element.column))
-        return error(SqlState::kInvalidObjectDefinition,
-                     "cannot use system column \"{}\" in partition key", element.column)
-            .at(element.location);
-    return error(SqlState::kUndefinedColumn, "column \"{}\" named in partition key does not exist",
-                 element.column)
-        .at(element.location);
 }
 
 Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor& table) {
@@ -105,7 +82,7 @@ Status take_foreign_key(const ConstraintDescriptor& key, const RelationDescripto
     const auto meaning = [](const ConstraintDescriptor& of) {
         return std::tie(of.referenced_table, of.columns, of.referenced_columns, of.match_type,
                         of.on_update, of.on_delete, of.set_columns, of.deferrable, of.deferred,
-                        of.validated, of.not_enforced);
+                        of.not_enforced);
     };
     auto own = std::ranges::find(partition.constraints, key.oid, &ConstraintDescriptor::parent);
     if (own == partition.constraints.end())
@@ -114,6 +91,7 @@ Status take_foreign_key(const ConstraintDescriptor& key, const RelationDescripto
         });
     if (own != partition.constraints.end()) {
         std::tie(copy.oid, copy.name, copy.comment) = std::tie(own->oid, own->name, own->comment);
+        copy.validated |= own->validated && !copy.not_enforced;
         *own = std::move(copy);
         return {};
     }
@@ -156,35 +134,6 @@ Status take_trigger(const TriggerDescriptor& trigger, const RelationDescriptor& 
 
 }  // namespace
 
-Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& syntax,
-                         StatementContext& context) {
-    if (syntax.strategy != "list" && syntax.strategy != "range" && syntax.strategy != "hash")
-        return error(SqlState::kInvalidParameterValue, "unrecognized partitioning strategy \"{}\"",
-                     syntax.strategy);
-    if (syntax.strategy == "list" && syntax.elements.size() > 1)
-        return Error(SqlState::kInvalidObjectDefinition,
-                     "cannot use \"list\" partition strategy with more than one column");
-    PartitionKey& key = table.partition_key.emplace(PartitionKey{syntax.strategy[0]});
-    for (const ast::PartitionElement& element : syntax.elements) {
-        IndexColumn& added = key.columns.emplace_back(TRY(key_column(element, table, context)));
-        if (!element.collation.empty())
-            added.collation = TRY(key_collation(element.collation, added.type, context));
-        use_key_rule(added, TRY(TableBuilder(table, context).key_rules(added)),
-                     key.strategy == 'r');
-        if (const Oid type = key.columns.back().type.oid; !type_info(type).encode_key)
-            return error(SqlState::kUndefinedObject,
-                         "data type {} has no default operator class for access method \"{}\"",
-                         format_type({type}), key.strategy == 'h' ? "hash" : "btree");
-    }
-    for (const ColumnDescriptor& column : table.columns) {
-        if (!column.generated || !TRY(is_in_partition_key(table, column.number, context))) continue;
-        return Error(SqlState::kInvalidObjectDefinition,
-                     "cannot use generated column in partition key")
-            .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
-    }
-    return {};
-}
-
 Status check_partitioned(const RelationDescriptor& table) {
     if (!table.partition_key) return {};
     for (const ConstraintDescriptor& constraint : table.constraints) {
@@ -202,10 +151,6 @@ Status check_partitioned(const RelationDescriptor& table) {
         if (constraint.no_inherit)
             return error(SqlState::kInvalidTableDefinition,
                          "cannot add NO INHERIT constraint to partitioned table \"{}\"",
-                         table.name);
-        if (constraint.kind == 'f' && !constraint.validated && !constraint.not_enforced)
-            return error(SqlState::kWrongObjectType,
-                         "cannot add NOT VALID foreign key on partitioned table \"{}\"",
                          table.name);
     }
     for (const IndexDescriptor& index : table.indexes)

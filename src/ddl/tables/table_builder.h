@@ -56,8 +56,8 @@ class TableBuilder {
     Result<KeyRules> key_rules(const IndexColumn& column);
     /// Sets IndexColumn::form for each column of an index that is about to be built; see choose_key_forms().
     Status choose_forms(IndexDescriptor& index, std::span<const std::string> excluding = {});
-    /// Returns whether a key expression has the same value for every row, after functions are inlined.
-    Result<bool> is_constant(const ast::Expr& syntax);
+    /// Validates an expression as the next column of the partition key.
+    Result<IndexColumn> partition_expression(const ast::Expr& syntax);
     /// Returns the numbers of the columns that the index's keys, expressions and predicate read, in ascending order.
     Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
     /// Validates, as CREATE INDEX would, the indexes that read `columns` after their types have changed. If

@@ -7,6 +7,7 @@
 
 #include "common/bytes.h"
 #include "functions/families.h"
+#include "functions/misc/catalog_kernel.h"
 #include "functions/spec.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -17,10 +18,9 @@ namespace {
 class Lookup3 {
   public:
     static std::uint64_t of(std::string_view bytes) {
-        constexpr std::uint64_t kSeed = 0x7A5B22367996DCFD;
         Lookup3 hash(static_cast<std::uint32_t>(bytes.size()));
-        hash.state_[0] += static_cast<std::uint32_t>(kSeed >> 32);
-        hash.state_[1] += static_cast<std::uint32_t>(kSeed);
+        hash.state_[0] += static_cast<std::uint32_t>(kPartitionHashSeed >> 32);
+        hash.state_[1] += static_cast<std::uint32_t>(kPartitionHashSeed);
         hash.mix();
         for (; bytes.size() >= kBlock; bytes.remove_prefix(kBlock)) {
             hash.add(bytes.data());
@@ -90,12 +90,8 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
     return Lookup3::of(key);
 }
 
-std::uint64_t combine_key_hashes(std::uint64_t hash, std::uint64_t next) {
-    return hash ^ (next + 0x49a0f4dd15e5a8e3 + (hash << 54) + (hash >> 7));
-}
-
-Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments, std::size_t count,
-                                Vector& out) {
+Status in_hash_partition(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                         Vector& out) {
     const Vector &moduli = arguments[1], &remainders = arguments[2];
     for (std::size_t row = 0; row < count; ++row) {
         if (arguments[0].is_null(row) || moduli.is_null(row) || remainders.is_null(row)) {
@@ -103,15 +99,8 @@ Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments,
             continue;
         }
         const auto modulus = moduli.at(row).as<std::int32_t>();
-        if (modulus <= 0)
-            return Error(SqlState::kInvalidParameterValue,
-                         "modulus for hash partition must be an integer value greater than zero");
         const auto remainder = remainders.at(row).as<std::int32_t>();
-        if (remainder < 0 || remainder >= modulus)
-            return error(SqlState::kInvalidParameterValue,
-                         "remainder for hash partition must be {}",
-                         remainder < 0 ? "an integer value greater than or equal to zero"
-                                       : "less than modulus");
+        TRY(check_hash_bound(modulus, remainder));
         std::uint64_t hash = 0;
         for (const Vector& key : arguments.subspan(3)) {
             if (key.is_null(row)) continue;
@@ -125,15 +114,34 @@ Status satisfies_hash_partition(EvalContext&, std::span<const Vector> arguments,
 }
 
 constexpr FunctionSpec kHashPartitionFunctions[] = {
-    on_null(function(kSatisfiesHashPartition,
-                     "satisfies_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
-                     satisfies_hash_partition,
-                     "Tests whether key values belong to the hash partition with the given modulus "
-                     "and remainder.",
-                     {})),
+    on_null(
+        internal(kInHashPartition,
+                 "aerolith_in_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
+                 in_hash_partition)),
+    stable(on_null(
+        function(kSatisfiesHashPartition,
+                 "satisfies_hash_partition(oid, integer, integer, variadic \"any\") -> boolean",
+                 catalog_kernel<"satisfies_hash_partition">,
+                 "Tests whether key values belong to the hash partition with the given modulus "
+                 "and remainder.",
+                 {}))),
 };
 
 }  // namespace
+
+Result<std::uint64_t> partition_column_hash(Oid type, Datum value) {
+    return hash_value(type, value);
+}
+
+Status check_hash_bound(std::int32_t modulus, std::int32_t remainder) {
+    if (modulus <= 0)
+        return Error(SqlState::kInvalidParameterValue,
+                     "modulus for hash partition must be an integer value greater than zero");
+    if (remainder >= 0 && remainder < modulus) return {};
+    return error(
+        SqlState::kInvalidParameterValue, "remainder for hash partition must be {}",
+        remainder < 0 ? "an integer value greater than or equal to zero" : "less than modulus");
+}
 
 Result<std::uint64_t> partition_hash(const Value& key) {
     if (key.is_null()) return std::uint64_t{0};

@@ -211,7 +211,7 @@ Result<Collations::Derived> Collations::derive_operation(ExprPtr& expr) {
             return operands[0].fields[field.position];
         return Derived::of_declaration(field.collation, expr->type.oid);
     }
-    if (is_call_of(*expr, kSatisfiesHashPartition)) {
+    if (is_call_of(*expr, kSatisfiesHashPartition) || is_call_of(*expr, kInHashPartition)) {
         for (std::size_t i = 0; i < operands.size(); ++i)
             TRY(keys_.replace_key(expr->children[i], operands[i], KeyUse::kEquality));
         return Derived();

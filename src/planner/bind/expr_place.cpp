@@ -49,6 +49,10 @@ std::string_view place_name(ExprPlace place) {
             return "EXECUTE parameters";
         case ExprPlace::kCallArgument:
             return "CALL arguments";
+        case ExprPlace::kPartitionKey:
+            return "partition key expressions";
+        case ExprPlace::kPartitionBound:
+            return "partition bound";
         case ExprPlace::kTransform:
             return "transform expressions";
         case ExprPlace::kSystemTime:

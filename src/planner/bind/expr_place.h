@@ -38,6 +38,8 @@ enum class ExprPlace : std::uint8_t {
     kParameterValue,
     kCallArgument,
     kTransform,  ///< the USING expression of ALTER COLUMN TYPE
+    kPartitionKey,
+    kPartitionBound,
     kSystemTime,
     kExpiry,
     kOther,

@@ -128,7 +128,7 @@ class PartitionTest {
                 if (const auto comparison = Comparison::of(bound, columns_))
                     return compare(*comparison);
                 return bound.kind == ExprKind::kFunction &&
-                               bound.call().function->spec->oid == kSatisfiesHashPartition
+                               bound.call().function->spec->oid == kInHashPartition
                            ? hash_test(bound)
                            : unknown();
         }

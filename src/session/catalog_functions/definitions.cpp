@@ -46,6 +46,12 @@ Result<std::string> index_column_text(CatalogView& session, const RelationDescri
 
 std::string operator_class_text(CatalogView& session, const IndexColumn& column) {
     const Catalog& catalog = session.catalog();
+    if (const auto own = catalog.objects<OperatorClassDescriptor>().find(column.user_class)) {
+        if (std::ranges::count(session.search_path(), own->schema) > 0)
+            return quoted(session, own->name);
+        return quoted(session, catalog.schema(own->schema)->name) + "." +
+               quoted(session, own->name);
+    }
     const ExtensionDescriptor* extension = nullptr;
     for (const OperatorClass* each : extension_operator_classes())
         if (!each->is_default && each->name == column.operator_class)
@@ -60,7 +66,8 @@ std::string index_column_options(CatalogView& session, const IndexColumn& column
     std::string text = column.collation.empty()
                            ? ""
                            : " COLLATE " + shown_names(session).collation(column.collation);
-    if (!column.operator_class.empty()) text += " " + operator_class_text(session, column);
+    if (column.user_class || !column.operator_class.empty())
+        text += " " + operator_class_text(session, column);
     if (column.descending) return text + (column.nulls_first ? " DESC" : " DESC NULLS LAST");
     return text + (column.nulls_first ? " NULLS FIRST" : "");
 }

@@ -2,7 +2,9 @@
 #include "catalog/partitions.h"
 
 #include "ddl/catalog/catalog_view.h"
+#include "functions/misc/hash_partition.h"
 #include "session/catalog_functions/list.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -71,10 +73,73 @@ Result<Value> root(CatalogView& session, const std::vector<Value>& arguments) {
     return regclass(nodes.empty() ? kInvalidOid : nodes.back().oid);
 }
 
+Result<std::uint64_t> key_column_hash(const IndexColumn& column, const Value& key,
+                                      CatalogView& session) {
+    if (!column.hash_function) return partition_column_hash(base_type(key.type()).oid, key.datum());
+    const ScalarFunction* function = session.catalog().function(column.hash_function);
+    if (!function)
+        return error(SqlState::kUndefinedFunction, "function with OID {} does not exist",
+                     column.hash_function);
+    const Vector arguments[] = {Vector::constant(key),
+                                Vector::constant(Value::int8(kPartitionHashSeed))};
+    Vector hash(Type{type_oid::kInt8});
+    TRY(call_function(*function, session.eval(), arguments, 1, hash));
+    if (hash.is_null(0))
+        return error(SqlState::kNullValueNotAllowed, "hash function {} returned NULL",
+                     function->signature.name);
+    return static_cast<std::uint64_t>(hash.at(0).as<std::int64_t>());
+}
+
+Status check_hashed_values(const PartitionKey& key, std::span<const Value> values,
+                           const Catalog& catalog) {
+    constexpr SqlState kInvalid = SqlState::kInvalidParameterValue;
+    if (values.size() != key.columns.size())
+        return error(kInvalid,
+                     "number of partitioning columns ({}) does not match number of partition keys "
+                     "provided ({})",
+                     key.columns.size(), values.size());
+    for (std::size_t i = 0; i < values.size(); ++i) {
+        const Oid wanted = base_type(key.columns[i].type).oid,
+                  given = base_type(values[i].type()).oid;
+        const CastSpec* cast = catalog.cast(given, wanted);
+        // Under a nondeterministic collation, the binder has replaced the value with its comparison key.
+        if (given == wanted || (cast && cast->method == CastMethod::kBinary) ||
+            key.columns[i].form == IndexColumn::Form::kComparisonKey)
+            continue;
+        return error(kInvalid,
+                     "column {} of the partition key has type {}, but supplied value is of type {}",
+                     i + 1, format_type({wanted}), format_type({given}));
+    }
+    return {};
+}
+
+Result<Value> satisfies_hash_partition(CatalogView& session, const std::vector<Value>& arguments) {
+    if (std::ranges::any_of(std::span(arguments).first(3), &Value::is_null))
+        return Value::boolean(false);
+    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const auto modulus = arguments[1].as<std::int32_t>(),
+               remainder = arguments[2].as<std::int32_t>();
+    TRY(check_hash_bound(modulus, remainder));
+    const RelationPtr table = session.catalog().relation(oid);
+    if (!table) return error(SqlState::kUndefinedTable, "could not open relation with OID {}", oid);
+    if (!table->partition_key || table->partition_key->strategy != 'h')
+        return error(SqlState::kInvalidParameterValue, "\"{}\" is not a hash partitioned table",
+                     table->name);
+    const std::span<const Value> keys = std::span(arguments).subspan(3);
+    TRY(check_hashed_values(*table->partition_key, keys, session.catalog()));
+    std::uint64_t hash = 0;
+    for (std::size_t i = 0; i < keys.size(); ++i)
+        if (!keys[i].is_null())
+            hash = combine_key_hashes(
+                hash, TRY(key_column_hash(table->partition_key->columns[i], keys[i], session)));
+    return Value::boolean(std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder));
+}
+
 constexpr CatalogFunction kPartitionCalls[] = {
     {"pg_partition_ancestors", rows<ancestors_of>},
     {"pg_partition_tree", rows<tree_of>},
     {"pg_partition_root", root},
+    {"satisfies_hash_partition", satisfies_hash_partition},
 };
 
 }  // namespace

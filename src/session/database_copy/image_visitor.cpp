@@ -109,6 +109,7 @@ class ImageWalker {
     }
     void walk(IndexColumn& d) {
         walk(d.expression, d.type), collation(d.collation), collation(d.sort_collation);
+        walk(d.user_class, d.hash_function);
     }
     void walk(IndexDescriptor& d) {
         walk(d.oid, d.storage, d.constraint, d.columns, d.predicate, d.parent);

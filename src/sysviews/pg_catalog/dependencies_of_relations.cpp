@@ -142,7 +142,8 @@ class RelationDependencies {
         }
         for (std::string_view name : collations) TRY(rows_.on_collation(self, name));
         for (Oid oid : classes)
-            if (is_of_extension(oid)) TRY(rows_.add(self, {kClassOfOperatorClasses, oid}));
+            if (oid >= kFirstUserOid || is_of_extension(oid))
+                TRY(rows_.add(self, {kClassOfOperatorClasses, oid}));
         return read;
     }
 

@@ -22,6 +22,7 @@ bool is_of_extension(Oid operator_class) {
 }
 
 Oid listed_class(const IndexColumn& column, std::string_view method) {
+    if (column.user_class) return column.user_class;
     if (const OperatorClass* added = find_extension_class(column, method)) return added->oid;
     if (method == "gin") {
         const Result<const OperatorClass*> found = operator_class_of(column);

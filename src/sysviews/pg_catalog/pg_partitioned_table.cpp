@@ -2,6 +2,7 @@
 #include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/fixed_rows.h"
+#include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
@@ -14,11 +15,10 @@ Status produce_pg_partitioned_table(SystemViewContext& context, const VirtualTab
     for (const auto& [oid, table] : catalog.relations()) {
         if (!table->partition_key) continue;
         const PartitionKey& key = *table->partition_key;
-        const Oid method = access_method(key.strategy == 'h' ? "hash" : "btree");
         std::vector<Oid> numbers, classes, collations;
         for (const IndexColumn& column : key.columns) {
             numbers.push_back(static_cast<Oid>(column.number));
-            classes.push_back(default_operator_class(method, column.type.oid));
+            classes.push_back(listed_class(column, key.strategy == 'h' ? "hash" : "btree"));
             const Collation* collation =
                 find_collation(column.collation.empty() && column.number > 0
                                    ? table->column(column.number).collation

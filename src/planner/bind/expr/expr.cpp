@@ -1,5 +1,6 @@
 #include "planner/bind/expr/expr.h"
 
+#include "catalog/system_columns.h"
 #include "planner/bind/call/aggregates.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/collations.h"
@@ -253,11 +254,34 @@ Result<ExprPtr> bind_sql_value(BindContext& context, const ast::SqlValueFunction
     return context.recorder.verbatim(std::move(value), text);
 }
 
+/// Fails if `place` is an expression over a table's row that cannot read this system column.
+Status check_system_column(const ast::ColumnRef& ref, ExprPlace place) {
+    const bool is_key = place == ExprPlace::kIndex || place == ExprPlace::kIndexPredicate;
+    if (ref.star || !find_system_column(ref.parts.back())) return {};
+    if (is_key)
+        return Error(SqlState::kFeatureNotSupported,
+                     "index creation on system columns is not supported");
+    if (place == ExprPlace::kPartitionKey)
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "partition key expressions cannot contain system column references");
+    if (place == ExprPlace::kCheck)
+        return error(SqlState::kInvalidColumnReference,
+                     "system column \"{}\" reference in check constraint is invalid",
+                     ref.parts.back())
+            .at(ref.location);
+    if (place == ExprPlace::kGenerated)
+        return error(SqlState::kInvalidColumnReference,
+                     "cannot use system column \"{}\" in column generation expression",
+                     ref.parts.back())
+            .at(ref.location);
+    return {};
+}
+
 Result<ExprPtr> bind_name(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,
                           ExprPlace place) {
-    if (place == ExprPlace::kDefault)
-        return Error(SqlState::kFeatureNotSupported,
-                     "cannot use column reference in DEFAULT expression")
+    if (place == ExprPlace::kDefault || place == ExprPlace::kPartitionBound)
+        return error(SqlState::kFeatureNotSupported, "cannot use column reference in {} expression",
+                     place == ExprPlace::kDefault ? "DEFAULT" : "partition bound")
             .at(ref.location);
     return place == ExprPlace::kMergeWhen
                ? bind_merge_column(context, ref, scope)
@@ -268,6 +292,7 @@ Result<ExprPtr> bind_name(BindContext& context, const ast::ColumnRef& ref, const
 Result<ExprPtr> bind_name_or_system_user(BindContext& context, const ast::ColumnRef& ref,
                                          const Scope& scope, ExprPlace place) {
     Result<ExprPtr> bound = bind_name(context, ref, scope, place);
+    if (!bound.ok()) TRY(check_system_column(ref, place));
     if (bound.ok() || ref.star || ref.parts.size() != 1 || ref.parts[0] != "system_user" ||
         (place != ExprPlace::kDefault && bound.error().state() != SqlState::kUndefinedColumn))
         return bound;

@@ -56,6 +56,10 @@ std::string_view place_without_subqueries(ExprPlace place) {
             return "EXECUTE parameter";
         case ExprPlace::kCallArgument:
             return "CALL argument";
+        case ExprPlace::kPartitionKey:
+            return "partition key expression";
+        case ExprPlace::kPartitionBound:
+            return "partition bound";
         case ExprPlace::kTransform:
             return "transform expression";
         case ExprPlace::kExpiry:

@@ -72,8 +72,9 @@ Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax,
     if (place == ExprPlace::kPolicy)
         return context.coercer.coerce_to_boolean(std::move(bound), "POLICY");
     // The literal of a default or an argument takes the type it is assigned to.
-    if (place == ExprPlace::kDefault || place == ExprPlace::kParameterValue ||
-        place == ExprPlace::kTransform || place == ExprPlace::kGenerated)
+    if (place == ExprPlace::kDefault || place == ExprPlace::kPartitionBound ||
+        place == ExprPlace::kParameterValue || place == ExprPlace::kTransform ||
+        place == ExprPlace::kGenerated)
         return bound;
     return context.coercer.resolve_unknown(std::move(bound));
 }

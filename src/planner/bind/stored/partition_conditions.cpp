@@ -18,7 +18,14 @@ namespace {
 ExprPtr combined(ExprKind kind, std::vector<ExprPtr> operands) {
     std::erase(operands, nullptr);
     if (operands.size() < 2) return operands.empty() ? nullptr : std::move(operands.front());
-    return make_expr(kind, {type_oid::kBool}, std::move(operands));
+    std::vector<ExprPtr> flat;
+    for (ExprPtr& operand : operands) {
+        if (operand->kind == kind)
+            std::ranges::move(operand->children, std::back_inserter(flat));
+        else
+            flat.push_back(std::move(operand));
+    }
+    return make_expr(kind, {type_oid::kBool}, std::move(flat));
 }
 
 ExprPtr combined(ExprKind kind, ExprPtr left, ExprPtr right) {
@@ -138,11 +145,17 @@ class PartitionConditions {
             return compare(at, is_lower ? (is_above ? ">" : ">=") : (is_above ? "<=" : "<"),
                            end[at]);
         }
-        ExprPtr strictly = TRY(compare(at, is_lower ? ">" : "<", end[at]));
-        ExprPtr equal = TRY(compare(at, "=", end[at]));
-        ExprPtr rest = TRY(beyond(end, at + 1, is_lower));
-        return combined(ExprKind::kOr, std::move(strictly),
-                        combined(ExprKind::kAnd, std::move(equal), std::move(rest)));
+        std::vector<ExprPtr> arms, rest;
+        arms.push_back(TRY(compare(at, is_lower ? ">" : "<", end[at])));
+        ExprPtr next = TRY(beyond(end, at + 1, is_lower));
+        if (next->kind == ExprKind::kOr)
+            rest = std::move(next->children);
+        else
+            rest.push_back(std::move(next));
+        const ExprPtr equal = TRY(compare(at, "=", end[at]));
+        for (ExprPtr& arm : rest)
+            arms.push_back(combined(ExprKind::kAnd, equal->clone(), std::move(arm)));
+        return combined(ExprKind::kOr, std::move(arms));
     }
 
     Result<ExprPtr> in_range(const PartitionBound& bound) {
@@ -150,8 +163,15 @@ class PartitionConditions {
         terms.reserve(keys_.size() + 2);
         for (const ExprPtr& key : keys_)
             terms.push_back(unary_test(ExprKind::kIsNotNull, key->clone()));
-        terms.push_back(TRY(beyond(bound.values, 0, true)));
-        terms.push_back(TRY(beyond(bound.upper, 0, false)));
+        std::size_t at = 0;
+        for (; at + 1 < keys_.size(); ++at) {
+            const BoundValue &low = bound.values[at], &high = bound.upper[at];
+            if (low.kind != ValueKind::kValue || high.kind != low.kind || high.bytes != low.bytes)
+                break;
+            terms.push_back(TRY(compare(at, "=", low)));
+        }
+        terms.push_back(TRY(beyond(bound.values, at, true)));
+        terms.push_back(TRY(beyond(bound.upper, at, false)));
         return combined(ExprKind::kAnd, std::move(terms));
     }
 
@@ -162,7 +182,12 @@ class PartitionConditions {
         arguments.push_back(make_constant(Value::int4(bound.modulus)));
         arguments.push_back(make_constant(Value::int4(bound.remainder)));
         for (const ExprPtr& key : keys_) arguments.push_back(key->clone());
-        return call_builtin(context_, "satisfies_hash_partition", std::move(arguments), -1);
+        const bool is_general =
+            context_.recorder.is_on() ||
+            std::ranges::any_of(parent_.partition_key->columns, &IndexColumn::user_class);
+        return call_builtin(context_,
+                            is_general ? "satisfies_hash_partition" : "aerolith_in_hash_partition",
+                            std::move(arguments), -1);
     }
 
     BindContext& context_;

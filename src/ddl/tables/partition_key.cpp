@@ -1,0 +1,139 @@
+// The PARTITION BY clause.
+#include "catalog/system_columns.h"
+#include "ddl/access/authorize.h"
+#include "ddl/objects/definitions.h"
+#include "ddl/objects/operator_family.h"
+#include "ddl/tables/partition_parts.h"
+#include "ddl/tables/table_builder.h"
+#include "functions/registry.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+Result<IndexColumn> partition_column(const ast::PartitionElement& element,
+                                     RelationDescriptor& table, StatementContext& context) {
+    if (element.expr) return TableBuilder(table, context).partition_expression(*element.expr);
+    if (const ColumnDescriptor* column = table.find_column(element.column))
+        return IndexColumn{column->number, nullptr, column->type};
+    if (find_system_column(element.column))
+        return error(SqlState::kInvalidObjectDefinition,
+                     "cannot use system column \"{}\" in partition key", element.column)
+            .at(element.location);
+    return error(SqlState::kUndefinedColumn, "column \"{}\" named in partition key does not exist",
+                 element.column)
+        .at(element.location);
+}
+
+/// Returns the operator or function with this number that the class or its family has for the class's type.
+Oid class_member(const OperatorClassDescriptor& of, bool is_function, int number,
+                 const Catalog& catalog) {
+    const auto family = catalog.objects<OperatorFamilyDescriptor>().find(of.family);
+    for (const auto* members : {&of.members, family ? &family->members : &of.members})
+        for (const FamilyMember& each : *members)
+            if (each.is_function == is_function && each.number == number && each.left == of.type &&
+                each.right == of.type)
+                return each.object;
+    return kInvalidOid;
+}
+
+/// Unique indexes rely on equal keys being in the same partition.
+bool has_built_in_equality(const OperatorClassDescriptor& of, const Catalog& catalog) {
+    const OperatorSpec* equals = Registry::instance().find_operator("=", of.type, of.type);
+    const Oid member = class_member(of, false, 1, catalog);
+    const auto own = catalog.operators().find(member);
+    return equals && (own ? own->spec.function == equals->function : member == equals->oid);
+}
+
+Status use_hash_class(IndexColumn& column, const OperatorClassDescriptor& chosen,
+                      const Catalog& catalog) {
+    const Oid type = base_type(column.type).oid;
+    if (type != chosen.type && !(type == type_oid::kVarchar && chosen.type == type_oid::kText))
+        return error(SqlState::kDatatypeMismatch,
+                     "operator class \"{}\" does not accept data type {}", chosen.name,
+                     format_type({column.type.oid}));
+    column.user_class = chosen.oid;
+    column.hash_function = class_member(chosen, true, 2, catalog);
+    const ScalarFunction* function = catalog.function(column.hash_function);
+    if (!function || function->signature.returns_set ||
+        function->signature.result != type_oid::kInt8 ||
+        function->signature.arguments != std::vector<Oid>{chosen.type, type_oid::kInt8})
+        return error(
+            SqlState::kInvalidObjectDefinition,
+            "operator class \"{}\" of access method hash is missing support function 2 for type {}",
+            chosen.name, format_type({chosen.type}));
+    if (has_collated_keys(column) || !has_built_in_equality(chosen, catalog))
+        return not_supported("a hash operator class with its own equality in a partition key");
+    return {};
+}
+
+Status use_partition_class(IndexColumn& column, const ast::ObjectName& name,
+                           std::string_view method, StatementContext& context) {
+    if (name.qualified()) TRY(require_schema_usage(QualifiedName(name).schema, context));
+    const auto chosen = find_user_class(name, method, context);
+    if (chosen && method == "hash") return use_hash_class(column, *chosen, context.catalog());
+    const TypeInfo& type = type_info(base_type(column.type).oid);
+    const std::string_view stem = type.oid == type_oid::kVarchar ? "text"
+                                  : type.is_array()              ? "array"
+                                  : type.kind == 'e'             ? "enum"
+                                                                 : type.name;
+    if (!chosen) {
+        if (!type.encode_key || !name.base().ends_with("_ops"))
+            return error(SqlState::kUndefinedObject,
+                         "operator class \"{}\" does not exist for access method \"{}\"",
+                         name.base(), method);
+        if (name.base() == fmt::format("{}_ops", stem)) return {};
+        // The pattern classes compare bytes.
+        if (stem == "text" && !has_collated_keys(column) &&
+            (name.base() == "text_pattern_ops" || name.base() == "varchar_pattern_ops")) {
+            column.operator_class = name.base();
+            return {};
+        }
+    }
+    return not_supported(
+        fmt::format("the operator class \"{}\" in this partition key", name.base()), name.location);
+}
+
+}  // namespace
+
+Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& syntax,
+                         StatementContext& context) {
+    constexpr std::size_t kMaxKeyColumns = 32;
+    if (syntax.elements.size() > kMaxKeyColumns)
+        return error(SqlState::kTooManyColumns, "cannot partition using more than {} columns",
+                     kMaxKeyColumns);
+    if (syntax.strategy != "list" && syntax.strategy != "range" && syntax.strategy != "hash")
+        return error(SqlState::kInvalidParameterValue, "unrecognized partitioning strategy \"{}\"",
+                     syntax.strategy);
+    if (syntax.strategy == "list" && syntax.elements.size() > 1)
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "cannot use \"list\" partition strategy with more than one column");
+    PartitionKey& key = table.partition_key.emplace(PartitionKey{syntax.strategy[0]});
+    const std::string_view method = key.strategy == 'h' ? "hash" : "btree";
+    for (const ast::PartitionElement& element : syntax.elements) {
+        IndexColumn& added =
+            key.columns.emplace_back(TRY(partition_column(element, table, context)));
+        if (!element.collation.empty())
+            added.collation = TRY(key_collation(element.collation, added.type, context));
+        use_key_rule(added, TRY(TableBuilder(table, context).key_rules(added)),
+                     key.strategy == 'r');
+        if (!element.operator_class.empty())
+            TRY(use_partition_class(added, element.operator_class, method, context));
+        if (!type_info(added.type.oid).encode_key)
+            return error(SqlState::kUndefinedObject,
+                         "data type {} has no default operator class for access method \"{}\"",
+                         format_type({added.type.oid}), method)
+                .hint(fmt::format("You must specify a {0} operator class or define a default {0} "
+                                  "operator class for the data type.",
+                                  method));
+    }
+    for (const ColumnDescriptor& column : table.columns) {
+        if (!column.generated || !TRY(is_in_partition_key(table, column.number, context))) continue;
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "cannot use generated column in partition key")
+            .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
+    }
+    return {};
+}
+
+}  // namespace aerolith
