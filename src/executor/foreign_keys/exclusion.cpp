@@ -22,7 +22,8 @@ class Exclusion {
         if (index_.predicate) predicate_ = embedded_.embed(index_.predicate, use.table, "t");
     }
 
-    Status check(const std::vector<Value>& row) {
+    /// Computes and locks the index key of a row. Returns no values if the row cannot conflict with any other.
+    Result<std::vector<Value>> claim_key(const std::vector<Value>& row) {
         std::vector<std::string> columns;
         columns.reserve(constraint_.columns.size());
         for (std::int16_t number : constraint_.columns)
@@ -34,17 +35,42 @@ class Exclusion {
                                  keys_of("", fmt::format("(SELECT {})", fmt::join(columns, ", "))),
                                  row, &key, embedded_)) == 0 ||
             std::ranges::any_of(key, &Value::is_null))
-            return {};
-        std::string claimed = index_prefix(index_.storage), same;
+            return std::vector<Value>();
+        std::string claimed = index_prefix(index_.storage);
+        for (std::size_t i = 0; i < key.size(); ++i)
+            if (constraint_.operators[i] == "=" &&
+                spatial_family(key[i].type().oid) != SpatialFamily::kShape)
+                append_claimed_value(index_.columns[i], key[i], claimed);
+        TRY(queries_.claim(claimed));
+        return key;
+    }
+
+    Result<bool> conflicts(const std::vector<Value>& row, bool needs_visible) {
+        const std::vector<Value> key = TRY(claim_key(row));
+        if (key.empty()) return false;
+        std::string sql =
+            fmt::format("SELECT 1 FROM ({}) other WHERE true", keys_of("", only_table()));
+        for (std::size_t i = 0; i < key.size(); ++i)
+            sql += fmt::format(" AND other.k{0} {1} ${0}", i + 1,
+                               operator_at(i, constraint_.operators[i]));
+        sql += " LIMIT 1";
+        if (TRY(queries_.inspect({table_.oid}, sql, key, nullptr, embedded_)) == 0) return false;
+        if (!needs_visible || TRY(queries_.finds_in_snapshot(table_.oid, sql, key, embedded_)))
+            return true;
+        return Error(SqlState::kSerializationFailure,
+                     "could not serialize access due to concurrent update");
+    }
+
+    Status check(const std::vector<Value>& row) {
+        std::vector<Value> key = TRY(claim_key(row));
+        if (key.empty()) return {};
+        std::string same;
         for (std::size_t i = 0; i < key.size(); ++i) {
             const bool is_shape = spatial_family(key[i].type().oid) == SpatialFamily::kShape;
-            if (constraint_.operators[i] == "=" && !is_shape)
-                append_claimed_value(index_.columns[i], key[i], claimed);
             same += fmt::format(" AND one.k{0} {1} ${0} AND other.k{0} {2} ${0}", i + 1,
                                 operator_at(i, is_shape ? "~=" : "="),
                                 operator_at(i, constraint_.operators[i]));
         }
-        TRY(queries_.claim(claimed));
         return find_pair(same, std::move(key), "conflicting key value violates", "existing key");
     }
 
@@ -63,6 +89,10 @@ class Exclusion {
     }
 
   private:
+    std::string only_table() const {
+        return fmt::format("ONLY {}.{}", quoted_name(use_.table_schema), quoted_name(table_.name));
+    }
+
     std::string collate(const std::string& collation) const {
         return collation.empty() ? "" : collate_clause(collation, queries_.catalog());
     }
@@ -86,9 +116,7 @@ class Exclusion {
 
     Status find_pair(const std::string& conditions, std::vector<Value> parameters,
                      std::string_view failure, std::string_view other) const {
-        const std::string rows = keys_of(
-            "ctid AS place, ",
-            fmt::format("ONLY {}.{}", quoted_name(use_.table_schema), quoted_name(table_.name)));
+        const std::string rows = keys_of("ctid AS place, ", only_table());
         const std::string sql = fmt::format(
             "SELECT * FROM ({0}) one, ({0}) other WHERE one.place <> other.place{1} LIMIT 1", rows,
             conditions);
@@ -151,6 +179,12 @@ Error empty_period(const ForeignKeyUse& use) {
 Status check_exclusion(const ForeignKeyUse& use, const std::vector<Value>& row,
                        InternalQueries& queries, const FormatSettings& settings) {
     return Exclusion(use, queries, settings).check(row);
+}
+
+Result<bool> has_exclusion_conflict(const ForeignKeyUse& use, const std::vector<Value>& row,
+                                    bool needs_visible, InternalQueries& queries,
+                                    const FormatSettings& settings) {
+    return Exclusion(use, queries, settings).conflicts(row, needs_visible);
 }
 
 Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,

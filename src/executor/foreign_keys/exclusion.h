@@ -11,6 +11,11 @@ namespace aerolith {
 /// `columns`.
 Status check_exclusion(const ForeignKeyUse& use, const std::vector<Value>& row,
                        InternalQueries& queries, const FormatSettings& settings);
+/// Returns whether a row that is not yet written conflicts with a row of the table, and takes the lock of a writer. If
+/// `needs_visible` is true, fails with 40001 unless the transaction's snapshot has the conflict too.
+Result<bool> has_exclusion_conflict(const ForeignKeyUse& use, const std::vector<Value>& row,
+                                    bool needs_visible, InternalQueries& queries,
+                                    const FormatSettings& settings);
 /// Validates a new constraint against all existing rows. Fails with SQLSTATE 23P01.
 Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,
                         const FormatSettings& settings);

@@ -53,6 +53,10 @@ class InternalQueries {
                                           std::vector<Value> parameters,
                                           std::vector<Value>* first_row = nullptr,
                                           const EmbeddedExpressions& embedded = {}) = 0;
+    /// Like inspect(), but returns whether the query finds a row in the transaction's snapshot.
+    virtual Result<bool> finds_in_snapshot(Oid table, std::string_view sql,
+                                           std::vector<Value> parameters,
+                                           const EmbeddedExpressions& embedded) = 0;
     /// Runs an AS OF SYSTEM TIME subquery of the statement `outer` and pushes its rows to `target`. The subquery sees
     /// none of the transaction's writes.
     virtual Status run_past(const HistoricalQuery& query, const ExecContext& outer,

@@ -1,5 +1,6 @@
 #include "executor/operators/row_inserter.h"
 
+#include "executor/foreign_keys/exclusion.h"
 #include "executor/operators/partition_router.h"
 #include "executor/overflow/overflow_reader.h"
 
@@ -81,6 +82,7 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
                 TRY(update_existing(*conflict, one, target));
             continue;
         }
+        if (!locks_others && TRY(is_excluded(one))) continue;
         TRY(writer_->insert(one));
         TRY(note(Change::kInsert, nullptr, &one));
         TRY(remember(one));
@@ -97,6 +99,27 @@ Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Ch
         if (TRY(writer_->persists(*conflict))) return conflict;
         TRY(context_.eval.check_interrupts());
     }
+}
+
+Result<bool> RowInserter::is_excluded(const Chunk& one) {
+    for (const ForeignKeyUse& use : node_.references) {
+        const ConstraintDescriptor& constraint = use.constraint();
+        if (constraint.operators.empty() ||
+            (!node_.arbiters.empty() && std::ranges::count(node_.arbiters, constraint.index) == 0))
+            continue;
+        TRY(writer_->end_load());  // the search must see the earlier rows of the statement
+        std::vector<Value> row;
+        for (const std::int16_t number : constraint.columns)
+            row.push_back(
+                one.columns.begin()[std::ranges::find(node_.row, number) - node_.row.begin()].value(
+                    0));
+        const bool needs_visible =
+            context_.transaction.isolation() != IsolationLevel::kReadCommitted;
+        if (TRY(has_exclusion_conflict(use, row, needs_visible, *context_.session.internal,
+                                       context_.eval.format())))
+            return true;
+    }
+    return false;
 }
 
 Status RowInserter::remember(const Chunk& one) {

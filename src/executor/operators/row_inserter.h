@@ -29,6 +29,8 @@ class RowInserter : protected ModifyBase {
     Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target);
     /// Returns the conflicting row, if any. Locks it for ON CONFLICT DO UPDATE.
     Result<std::optional<TableWriter::Conflict>> find_and_lock(const Chunk& one);
+    /// Returns whether the row conflicts under an arbiter that is an exclusion constraint without a unique index.
+    Result<bool> is_excluded(const Chunk& one);
     Status remember(const Chunk& one);
     /// Above READ COMMITTED, fails with SQLSTATE 40001 if the conflicting row is not visible in the snapshot.
     Status check_visible(const TableWriter::Conflict& conflict);

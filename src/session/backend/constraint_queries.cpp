@@ -175,6 +175,14 @@ Result<std::uint64_t> ConstraintQueries::inspect(std::vector<Oid> tables, std::s
     return rows;
 }
 
+Result<bool> ConstraintQueries::finds_in_snapshot(Oid table, std::string_view sql,
+                                                  std::vector<Value> parameters,
+                                                  const EmbeddedExpressions& embedded) {
+    const Timestamp timestamp = backend_.transaction().snapshot().timestamp;
+    return TRY(run_at(timestamp, {{table}, true, embedded}, sql, std::move(parameters), nullptr)) >
+           0;
+}
+
 Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
                                                 std::string_view sql,
                                                 std::vector<Value> parameters) {

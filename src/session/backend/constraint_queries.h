@@ -25,6 +25,8 @@ class ConstraintQueries final : public InternalQueries {
                                      const RelationDescriptor& table) override;
     Result<std::uint64_t> run_as_owner(const RelationDescriptor& table, std::string_view sql,
                                        std::vector<Value> parameters) override;
+    Result<bool> finds_in_snapshot(Oid table, std::string_view sql, std::vector<Value> parameters,
+                                   const EmbeddedExpressions& embedded) override;
     Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
                                  std::vector<Value> parameters) override;
     Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,

@@ -113,11 +113,6 @@ Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, Logica
             return error(SqlState::kWrongObjectType,
                          "ON CONFLICT DO UPDATE not supported with exclusion constraints");
         }
-        if (constraint->deferrable) {
-            return error(SqlState::kObjectNotInPrerequisiteState,
-                         "ON CONFLICT does not support deferrable unique constraints/exclusion "
-                         "constraints as arbiters");
-        }
         insert.conflict.arbiters.push_back(constraint->index);
     } else if (!syntax.arbiter.empty()) {
         TRY(infer_arbiters(context, syntax, insert));
@@ -134,11 +129,12 @@ Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, Logica
             .at(syntax.location);
     }
     for (const ConstraintDescriptor& constraint : table.constraints)
-        if (!constraint.operators.empty() &&
-            (insert.conflict.arbiters.empty() || insert.conflict.arbiters[0] == constraint.index))
-            return not_supported(
-                       "ON CONFLICT with an exclusion constraint that uses operators other than =")
-                .hint("Specify the columns of a unique constraint as the conflict target.");
+        if (constraint.deferrable && constraint.kind != 'f' &&
+            ((syntax.constraint.empty() && syntax.arbiter.empty()) ||
+             std::ranges::count(insert.conflict.arbiters, constraint.index) > 0))
+            return Error(SqlState::kObjectNotInPrerequisiteState,
+                         "ON CONFLICT does not support deferrable unique constraints/exclusion "
+                         "constraints as arbiters");
     // A conflict reveals the values of the key columns, so they require the SELECT privilege.
     for (Oid arbiter : insert.conflict.arbiters)
         for (const IndexColumn& column : table.find_index(arbiter)->columns)
