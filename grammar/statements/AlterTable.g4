@@ -4,7 +4,8 @@ parser grammar AlterTable;
 alterTable
     : (K_TABLE | K_INDEX | K_VIEW | K_MATERIALIZED K_VIEW | K_FOREIGN K_TABLE) ifExists? relation
       (alterRelationAction (COMMA alterRelationAction)* | dependsOnExtension)
-    | (K_TABLE | K_INDEX | K_MATERIALIZED K_VIEW) K_ALL K_IN anyTokens
+    | (K_TABLE | K_INDEX | K_MATERIALIZED K_VIEW) K_ALL K_IN K_TABLESPACE colId (K_OWNED K_BY roleList)?
+      K_SET K_TABLESPACE colId K_NOWAIT?
     ;
 
 dependsOnExtension : K_NO? K_DEPENDS K_ON K_EXTENSION colId ;

@@ -448,6 +448,10 @@ bool suits_views(const ast::AlterTableCommand& command) {
 
 Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterTableStatement>();
+    if (!statement.all_in_tablespace.empty()) {
+        TRY(move_all_in_tablespace(statement, context));
+        return alter_tag(statement.object_type);
+    }
     if (statement.object_type == ast::ObjectType::kIndex && statement.commands.size() == 1 &&
         statement.commands[0].kind == ast::AlterTableKind::kAttachPartition) {
         TRY(attach_index_partition(statement, context));

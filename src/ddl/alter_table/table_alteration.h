@@ -13,6 +13,8 @@ bool recurses_to_children(const ast::AlterTableCommand& command);
 char firing_mode(const ast::AlterTableCommand& command);
 /// Executes ALTER INDEX ... SET (...), RESET (...), SET TABLESPACE and SET STATISTICS.
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context);
+/// Executes ALTER TABLE, INDEX or MATERIALIZED VIEW ALL IN TABLESPACE.
+Status move_all_in_tablespace(const ast::AlterTableStatement& statement, StatementContext& context);
 /// Executes ALTER INDEX ... ATTACH PARTITION.
 Status attach_index_partition(const ast::AlterTableStatement& statement, StatementContext& context);
 

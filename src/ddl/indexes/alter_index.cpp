@@ -19,7 +19,7 @@ Status set_index_target(const ast::AlterTableCommand& command, IndexDescriptor& 
                          "cannot alter statistics on {} column \"{}\" of index \"{}\"",
                          i < index.columns.size() ? "non-expression" : "included", names[i],
                          index.name)
-                .hint("Alter statistics on table column instead.");
+                .hint(i < index.columns.size() ? "Alter statistics on table column instead." : "");
         index.columns[i].statistics_target.reset();
         if (target >= 0) index.columns[i].statistics_target = target;
         return {};

@@ -25,7 +25,7 @@ Result<Catalog::IndexLocation> find_dropped(const ast::RelationName& name, bool 
     if (no_schema)
         skip_notice("schema", name.schema, context);
     else
-        skip_notice("index", display_name(name), context);
+        skip_notice("index", name.name, context);
     return place;
 }
 

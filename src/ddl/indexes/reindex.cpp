@@ -1,12 +1,14 @@
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/built_in_objects.h"
 #include "ddl/access/maintenance_access.h"
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/names.h"
+#include "ddl/objects/tablespace.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/storage_clauses.h"
 #include "parser/ast/maintenance.h"
@@ -53,8 +55,7 @@ class Reindexing {
             else if (option.name == "verbose")
                 verbose_ = option_is_on(option);
             else if (option.name == "tablespace")
-                TRY(index_storage({{}, option.text},
-                                  context_));  // the indexes keep their tablespace
+                tablespace_ = TRY(choose_tablespace(option.text, context_));
             else
                 return error(SqlState::kSyntaxError, "unrecognized REINDEX option \"{}\"",
                              option.name)
@@ -70,16 +71,44 @@ class Reindexing {
             return error(SqlState::kWrongObjectType, "\"{}\" is not an index", other->name);
         }
         if (!may_maintain(*place.table, context_)) TRY(require_owner(place, context_));
+        if (place.table->partition_key) TRY(outside_block("REINDEX INDEX", context_));
         return reindex_with_partitions(*place.table, place.index->oid);
     }
 
+    Status check_may_reindex_catalog() const {
+        if (!concurrently_) return {};
+        return Error(SqlState::kFeatureNotSupported, "cannot reindex system catalogs concurrently");
+    }
+
+    /// A system table is computed on demand, so it has nothing to rebuild.
+    Status reindex_system_table(std::string_view name) {
+        if (!maintains_all())
+            return error(SqlState::kInsufficientPrivilege, "must be owner of table {}", name);
+        TRY(check_may_reindex_catalog());
+        if (!tablespace_) return {};
+        return error(SqlState::kFeatureNotSupported, "cannot move system relation \"{}\"", name);
+    }
+
     Status reindex_table() {
-        const RelationPtr table = TRY(find_relation(statement_.relation, context_));
-        if (!table->has_rows())
+        const ast::RelationName& name = statement_.relation;
+        if (TRY(find_system_table(name, context_))) return reindex_system_table(name.name);
+        const bool is_index = TRY(find_index(name, context_, true)).index;
+        const RelationPtr table = TRY(find_relation(name, context_, is_index));
+        if (!table || !table->has_rows())
             return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
-                         table->name);
+                         name.name);
         TRY(require_maintain(*table, context_));
-        return reindex_with_partitions(*table, kInvalidOid);
+        if (table->partition_key) TRY(outside_block("REINDEX TABLE", context_));
+        TRY(reindex_with_partitions(*table, kInvalidOid));
+        const bool is_online = concurrently_ && !table->temporary;
+        if (!table->partition_key &&
+            (is_online ? std::ranges::none_of(table->indexes, &IndexDescriptor::valid)
+                       : table->indexes.empty()))
+            context_.notice(
+                Severity::kNotice,
+                fmt::format("table \"{}\" has no indexes {}", table->name,
+                            is_online ? "that can be reindexed concurrently" : "to reindex"));
+        return {};
     }
 
     bool maintains_all() {
@@ -96,6 +125,7 @@ class Reindexing {
     }
 
     Status reindex_database() {
+        if (statement_.target == ast::ReindexKind::kSystem) TRY(check_may_reindex_catalog());
         const DatabaseDescriptor* database =
             context_.catalog().find_database(context_.database_name());
         if (!database || (!statement_.name.empty() && statement_.name != database->name))
@@ -161,23 +191,36 @@ class Reindexing {
                                         : RelationLockMode::kShare));
         if (!table) return {};
         const bool is_online = concurrently_ && !table->temporary;
-        std::vector<Oid> stale;
+        std::vector<Oid> chosen;
         for (const IndexDescriptor& index : table->indexes) {
-            if ((only && index.oid != only) || index.storage == table->storage) continue;
+            if (only && index.oid != only) continue;
             if (is_online && !index.valid && !only)
                 warn_of(*table, index);
             else
-                stale.push_back(index.oid);
+                chosen.push_back(index.oid);
         }
+        std::vector<Oid> stale = chosen;
+        std::erase_if(
+            stale, [&](Oid index) { return table->find_index(index)->storage == table->storage; });
         if (is_online)
             TRY(replace_concurrently(*table, stale));
         else
             for (Oid index : stale) TRY(rebuild_index(oid, index, context_));
-        for (Oid index : stale)
+        if (tablespace_) TRY(move_indexes(oid, chosen));
+        for (Oid index : chosen)
             if (verbose_)
                 context_.notice(Severity::kInfo, fmt::format("index \"{}\" was reindexed",
                                                              table->find_index(index)->name));
         return {};
+    }
+
+    Status move_indexes(Oid oid, const std::vector<Oid>& indexes) {
+        const RelationPtr table = TRY(lock(oid, RelationLockMode::kShareUpdateExclusive));
+        if (!table) return {};
+        RelationDescriptor changed = *table;
+        for (IndexDescriptor& index : changed.indexes)
+            if (std::ranges::count(indexes, index.oid) > 0) index.tablespace = *tablespace_;
+        return save(changed);
     }
 
     void warn_of(const RelationDescriptor& table, const IndexDescriptor& index) {
@@ -223,6 +266,7 @@ class Reindexing {
 
     const ast::ReindexStatement& statement_;
     StatementContext& context_;
+    std::optional<Oid> tablespace_;
     bool concurrently_ = false, verbose_ = false;
 };
 

@@ -6,6 +6,7 @@
 #include "catalog/key_forms.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/spatial/extent.h"
+#include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/indexes/vector_index.h"
@@ -164,7 +165,8 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     index.unique = !syntax.deferrable;
     index.primary = primary;
     index.nulls_not_distinct = syntax.nulls_not_distinct;
-    index.tablespace = TRY(choose_tablespace(syntax.tablespace, context_));
+    index.tablespace =
+        TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));
     index.options = TRY(index_storage({syntax.with_options, syntax.tablespace, {}}, context_));
     ConstraintDescriptor constraint;
     for (std::size_t i = 0; i < names.size(); ++i) {
@@ -249,7 +251,8 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     index.options = TRY(
         index_storage({syntax.with_options, syntax.tablespace, syntax.access_method}, context_));
     if (!syntax.access_method.empty()) index.method = syntax.access_method;
-    index.tablespace = TRY(choose_tablespace(syntax.tablespace, context_));
+    index.tablespace =
+        TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));
     if (kind_of(index) != IndexKind::kOrdered)
         return error(SqlState::kFeatureNotSupported,
                      "access method \"{}\" does not support exclusion constraints", index.method);
@@ -266,6 +269,11 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
             constraint.columns.push_back(index.columns.back().number);
         add_attribute_name(index, index_part_name(exclusion.element));
     }
+    for (const ast::Identifier& name : syntax.including) {
+        index.included.push_back(TRY(column_named(name.name, name.location))->number);
+        add_attribute_name(index, name.name);
+    }
+    index.stores_included = can_store_included(index);
     TRY(check_method(index));
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
     TRY(choose_forms(index, constraint.operators));
@@ -310,6 +318,9 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
         part = TRY(index_expression(element));
     } else if (const ColumnDescriptor* column = table_.find_column(element.column)) {
         part = {column->number, nullptr, column->type};
+    } else if (find_system_column(element.column)) {
+        return Error(SqlState::kFeatureNotSupported,
+                     "index creation on system columns is not supported");
     } else {
         return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", element.column)
             .at(element.location);
@@ -396,7 +407,8 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     index.storage = TRY(context_.new_oid());
     if (!syntax.access_method.empty()) index.method = syntax.access_method;
     index.unique = syntax.unique;
-    index.tablespace = TRY(choose_tablespace(syntax.tablespace, context_));
+    index.tablespace =
+        TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));
     index.nulls_not_distinct = syntax.nulls_not_distinct;
     for (const ast::IndexElement& element : syntax.elements) {
         index.columns.push_back(TRY(index_column(element, index)));

@@ -82,6 +82,17 @@ Result<Oid> choose_tablespace(std::string_view name, StatementContext& context) 
     return oid == database_tablespace(context.database(), context.catalog()) ? kInvalidOid : oid;
 }
 
+Result<Oid> initial_tablespace(std::string_view name, bool is_partitioned,
+                               StatementContext& context) {
+    const std::string chosen =
+        name.empty() ? TRY(context.eval().setting("default_tablespace", false)) : std::string(name);
+    if (is_partitioned && find_tablespace(chosen, context.catalog()) ==
+                              database_tablespace(context.database(), context.catalog()))
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot specify default tablespace for partitioned relations");
+    return choose_tablespace(name, context);
+}
+
 Result<std::string> execute_create_tablespace(const ast::Statement& syntax,
                                               StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateTablespaceStatement>();

@@ -12,4 +12,9 @@ Result<Oid> usable_tablespace(std::string_view name, StatementContext& context);
 /// default_tablespace. Fails like usable_tablespace().
 Result<Oid> choose_tablespace(std::string_view name, StatementContext& context);
 
+/// Like choose_tablespace(), for a new table or index. Fails with 0A000 if it is partitioned and the database's tablespace
+/// is selected explicitly, because its partitions could not inherit that choice.
+Result<Oid> initial_tablespace(std::string_view name, bool is_partitioned,
+                               StatementContext& context);
+
 }  // namespace aerolith

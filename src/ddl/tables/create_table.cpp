@@ -38,7 +38,10 @@ Status set_persistence(RelationDescriptor& table, ast::Persistence persistence,
                        ast::OnCommit on_commit, StatementContext& context) {
     const SchemaDescriptor* schema = context.catalog().schema(table.schema);
     table.temporary = schema && schema->name == context.temporary_schema_name();
-    table.unlogged = persistence == ast::Persistence::kUnlogged && !table.temporary;
+    if (table.temporary && persistence == ast::Persistence::kUnlogged)
+        return Error(SqlState::kInvalidTableDefinition,
+                     "only temporary relations may be created in temporary schemas");
+    table.unlogged = persistence == ast::Persistence::kUnlogged;
     if (on_commit != ast::OnCommit::kNone && !table.temporary)
         return Error(SqlState::kInvalidTableDefinition,
                      "ON COMMIT can only be used on temporary tables");
@@ -92,10 +95,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
         return tag;
     RelationDescriptor table = TRY(new_table(statement.relation, schema, context));
     TRY(set_persistence(table, statement.persistence, statement.on_commit, context));
-    if (is_foreign)
-        table.kind = RelationKind::kForeignTable;
-    else
-        table.tablespace = TRY(choose_tablespace(statement.tablespace, context));
+    if (is_foreign) table.kind = RelationKind::kForeignTable;
     table.sharding = TRY(table_sharding(statement.options, table.temporary, context));
     TRY(choose_replica_placement(statement.options, table, context));
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
@@ -105,8 +105,11 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     for (const ast::RelationName& parent : statement.inherits) TRY(child.add_parent(parent));
     if (statement.bound) TRY(child.become_partition(statement.partition_of, *statement.bound));
     if (statement.bound && statement.tablespace.empty())
-        if (const Oid inherited = context.catalog().relation(table.parents[0])->tablespace)
-            table.tablespace = inherited;
+        table.tablespace = context.catalog().relation(table.parents[0])->tablespace;
+    if (!is_foreign && !table.tablespace)
+        table.tablespace = TRY(
+            initial_tablespace(statement.tablespace, statement.partition_by != nullptr, context));
+    if (statement.partition_by) table.partition_key.emplace();  // completed once the columns exist
     if (statement.of_type) TRY(make_typed_table(table, builder, statement, context));
     std::vector<TableLike> models;
     for (const ast::TableElement& element : statement.elements) {

@@ -94,6 +94,10 @@ struct AlterTableStatement : StatementOf<StatementKind::kAlterTable> {
     bool only = false;
     bool if_exists = false;
     List<AlterTableCommand> commands;
+    /// The source of ALL IN TABLESPACE, which replaces `relation`. The only command is then SET TABLESPACE.
+    std::string_view all_in_tablespace;
+    List<RoleSpec> owners;  ///< OWNED BY of ALL IN TABLESPACE.
+    bool nowait = false;
 };
 
 }  // namespace aerolith::ast

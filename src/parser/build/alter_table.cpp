@@ -353,12 +353,27 @@ ast::AlterTableCommand alter_action(BuildContext& b, Cursor c) {
     return command;
 }
 
+const ast::Statement* all_in_tablespace(BuildContext& b, ast::ObjectType type, int location,
+                                        Cursor c) {
+    auto* alter = b.make<ast::AlterTableStatement>(location);
+    alter->object_type = type;
+    c = c.skipped(sql::K_ALL).skipped(sql::K_IN).skipped(sql::K_TABLESPACE);
+    alter->all_in_tablespace = ident(b, c);
+    if (c.accept(sql::K_OWNED) && c.accept(sql::K_BY)) alter->owners = role_list(b, c.enter());
+    c.accept(sql::K_SET);
+    ast::AlterTableCommand command;
+    set_action(b, c, command);
+    alter->commands = b.one(command);
+    alter->nowait = c.accept(sql::K_NOWAIT);
+    return alter;
+}
+
 }  // namespace
 
 const ast::Statement* alter_table(BuildContext& b, Cursor c) {
     int location = b.place(c.token());
     const ast::ObjectType type = object_type(c);
-    if (c.is(sql::K_ALL)) refuse(not_supported("ALTER ... ALL IN TABLESPACE", location));
+    if (c.is(sql::K_ALL)) return all_in_tablespace(b, type, location, c);
     bool if_exists = flag(c, sql::RuleIfExists);
     const ast::RelationRef* target_table = relation(b, c.enter());
     if (c.is_rule(sql::RuleDependsOnExtension)) {
