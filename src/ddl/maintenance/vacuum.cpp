@@ -29,38 +29,48 @@ struct VacuumOptions {
     bool verbose = false;
     bool skip_locked = false;
     bool full = false;  ///< compacts all keys, and not only the ranges with much garbage
+    bool index_cleanup = true, process_main = true, process_toast = true;
+    bool parallel = false;  ///< permits workers, which is only an upper limit
+    bool only_database_stats = false;
 };
 
-/// A VACUUM option whose behavior is fixed here. Rows never need freezing, so FREEZE is always satisfied. Requesting a
-/// different behavior is not supported.
-struct FixedVacuumOption {
-    std::string_view name;
-    bool always;  ///< satisfied whether or not it is requested
-    bool ours;    ///< the value that matches our behavior
-};
-constexpr FixedVacuumOption kFixedVacuumOptions[] = {
-    {"freeze", true, true},
-    {"index_cleanup", false, true},
-    {"process_toast", false, true},
-    {"truncate", false, true},
-    {"disable_page_skipping", true, true},
-    {"parallel", false, false},
-    {"process_main", false, true},
-    // There are no database-wide statistics about frozen rows to update.
-    {"skip_database_stats", true, true},
-    {"only_database_stats", false, false},
+constexpr std::pair<std::string_view, bool VacuumOptions::*> kVacuumFlags[] = {
+    {"analyze", &VacuumOptions::analyze},
+    {"full", &VacuumOptions::full},
+    {"index_cleanup", &VacuumOptions::index_cleanup},
+    {"process_main", &VacuumOptions::process_main},
+    {"process_toast", &VacuumOptions::process_toast},
+    {"only_database_stats", &VacuumOptions::only_database_stats},
+    // Rows never need freezing, and space is returned without the exclusive lock that TRUNCATE false avoids.
+    {"freeze", nullptr},
+    {"disable_page_skipping", nullptr},
+    {"skip_database_stats", nullptr},
+    {"truncate", nullptr},
 };
 
-Status check_fixed_option(const ast::Option& option, bool on, bool is_vacuum) {
-    auto manner = std::ranges::find(kFixedVacuumOptions, option.name, &FixedVacuumOption::name);
-    if (!is_vacuum || manner == std::end(kFixedVacuumOptions)) {
-        return error(SqlState::kSyntaxError, "unrecognized {} option \"{}\"",
-                     is_vacuum ? "VACUUM" : "ANALYZE", option.name)
-            .at(option.location);
+Status read_vacuum_flag(const ast::Option& option, bool is_vacuum, VacuumOptions& options) {
+    for (const auto& [name, flag] : kVacuumFlags) {
+        if (name != option.name || !is_vacuum) continue;
+        if (flag)
+            options.*flag =
+                option_is_on(option) || (name == "index_cleanup" && option.text == "auto");
+        return {};
     }
-    if (manner->always || on == manner->ours || option.text == "auto") return {};
-    return not_supported(fmt::format("VACUUM ({} {})", option.name, on ? "on" : "off"),
-                         option.location);
+    return error(SqlState::kSyntaxError, "unrecognized {} option \"{}\"",
+                 is_vacuum ? "VACUUM" : "ANALYZE", option.name)
+        .at(option.location);
+}
+
+Result<bool> permits_vacuum_workers(const ast::Option& option) {
+    constexpr int kMaxWorkers = 1024;
+    const bool has_value = option.type == ast::Option::Type::kInteger;
+    if (has_value && option.integer >= 0 && option.integer <= kMaxWorkers)
+        return option.integer > 0;
+    return error(SqlState::kSyntaxError, "{} between 0 and {}",
+                 has_value ? "parallel workers for vacuum must be"
+                           : "parallel option requires a value",
+                 kMaxWorkers)
+        .at(option.location);
 }
 
 /// Only validates BUFFER_USAGE_LIMIT, because there is no buffer pool to limit.
@@ -87,10 +97,8 @@ Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
     options.analyze = !statement.is_vacuum;
     for (const ast::Option& option : statement.options) {
         const bool on = option_is_on(option);
-        if (option.name == "analyze" && statement.is_vacuum)
-            options.analyze = on;
-        else if (option.name == "full" && statement.is_vacuum)
-            options.full = on;
+        if (option.name == "parallel" && statement.is_vacuum)
+            options.parallel = TRY(permits_vacuum_workers(option));
         else if (option.name == "verbose")
             options.verbose = on;
         else if (option.name == "skip_locked")
@@ -98,8 +106,23 @@ Result<VacuumOptions> read_options(const ast::VacuumStatement& statement) {
         else if (option.name == "buffer_usage_limit")
             TRY(check_buffer_usage_limit(option));
         else
-            TRY(check_fixed_option(option, on, statement.is_vacuum));
+            TRY(read_vacuum_flag(option, statement.is_vacuum, options));
     }
+    constexpr SqlState kConflict = SqlState::kFeatureNotSupported;
+    if (options.full && options.parallel)
+        return Error(kConflict, "VACUUM FULL cannot be performed in parallel");
+    if (options.full && !options.process_toast)
+        return Error(kConflict, "PROCESS_TOAST required with VACUUM FULL");
+    if (options.only_database_stats && !statement.relations.empty())
+        return Error(kConflict, "ONLY_DATABASE_STATS cannot be specified with a list of tables");
+    if (options.only_database_stats && (options.full || options.analyze))
+        return Error(kConflict,
+                     "ONLY_DATABASE_STATS cannot be specified with other VACUUM options");
+    for (const ast::VacuumRelation& named : statement.relations)
+        if (!named.columns.empty() && !options.analyze)
+            return Error(kConflict,
+                         "ANALYZE option must be specified when a column list is provided");
+    options.index_cleanup = (options.index_cleanup || options.full) && options.process_main;
     return options;
 }
 
@@ -127,30 +150,33 @@ Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full,
 }
 
 /// The rows first, then the indexes.
-Status vacuum_storages_of(const RelationDescriptor& table, bool is_full,
+Status vacuum_storages_of(const RelationDescriptor& table, const VacuumOptions& options,
                           StatementContext& context) {
     CommandProgress progress(ProgressView::kVacuum, {}, table.oid, "vacuuming heap", context);
     const auto blocks = blocks_for(static_cast<std::uint64_t>(context.stored_bytes(table)));
     progress.set("heap_blks_total", blocks);
     progress.set("heap_blks_scanned", blocks);
-    TRY(vacuum_prefixes(std::array{index_prefix(table.storage)}, is_full, context));
+    if (options.process_main)
+        TRY(vacuum_prefixes(std::array{index_prefix(table.storage)}, options.full, context));
     progress.set("heap_blks_vacuumed", blocks);
     progress.set_phase("vacuuming indexes");
     std::vector<std::string> others;
     for (const IndexId storage : table.storages())
-        if (storage != table.storage) others.push_back(index_prefix(storage));
-    return others.empty() ? Status() : vacuum_prefixes(others, is_full, context);
+        if (storage != table.storage &&
+            (storage == table.overflow ? options.process_toast : options.index_cleanup))
+            others.push_back(index_prefix(storage));
+    return others.empty() ? Status() : vacuum_prefixes(others, options.full, context);
 }
 
 /// Garbage-collects the tables and their indexes, or the whole store if `tables` is empty.
-Status collect_garbage(const std::vector<RelationPtr>& tables, bool is_full,
+Status collect_garbage(const std::vector<RelationPtr>& tables, const VacuumOptions& options,
                        StatementContext& context) {
     return run_as_job("VACUUM", names_of(tables), context.cancel_token(), [&](Job&) -> Status {
-        for (const RelationPtr& table : tables) TRY(vacuum_storages_of(*table, is_full, context));
+        for (const RelationPtr& table : tables) TRY(vacuum_storages_of(*table, options, context));
         if (!tables.empty()) return {};
         const CommandProgress progress(ProgressView::kVacuum, {}, kInvalidOid, "vacuuming heap",
                                        context);
-        return vacuum_prefixes({}, is_full, context);
+        return vacuum_prefixes({}, options.full, context);
     });
 }
 
@@ -285,6 +311,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
         return Error(SqlState::kActiveSqlTransaction,
                      "VACUUM cannot run inside a transaction block");
     }
+    if (options.only_database_stats) return tag;  // there are no statistics about frozen rows
     std::vector<RelationPtr> tables;
     for (const ast::VacuumRelation& named : statement.relations) {
         if (is_system_table(named.relation, context)) {
@@ -301,6 +328,10 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
             continue;
         }
         for (const ast::Identifier& column : named.columns) {
+            if (std::ranges::count(named.columns, column.name, &ast::Identifier::name) > 1)
+                return error(SqlState::kDuplicateColumn,
+                             "column \"{}\" of relation \"{}\" appears more than once", column.name,
+                             table->name);
             if (!table->find_column(column.name)) {
                 return error(SqlState::kUndefinedColumn,
                              "column \"{}\" of relation \"{}\" does not exist", column.name,
@@ -321,7 +352,7 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
             if (relation->has_rows()) tables.push_back(relation);
         }
     }
-    if (statement.is_vacuum)
+    if (statement.is_vacuum && options.index_cleanup)
         TRY(compact_inverted_indexes(tables, !statement.relations.empty() && !options.skip_locked,
                                      context));
     tables = TRY(update_table_statistics(tables, statement, options, context));
@@ -329,8 +360,10 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
         if (TRY(drop_abandoned_copies(context.catalog(), JobTable(context.storage().transactions()),
                                       context.store(), context.transaction())))
             TRY(context.catalog_changed());
-        TRY(collect_garbage(statement.relations.empty() ? std::vector<RelationPtr>() : tables,
-                            options.full, context));
+        const bool is_whole_store =
+            statement.relations.empty() && options.index_cleanup && options.process_toast;
+        TRY(collect_garbage(is_whole_store ? std::vector<RelationPtr>() : tables, options,
+                            context));
     }
     return tag;
 }
