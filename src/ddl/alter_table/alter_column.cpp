@@ -187,7 +187,7 @@ Status TableAlteration::set_expression(const ast::AlterTableCommand& command) {
     // AlteredRows replaces this placeholder, once it has converted the other columns.
     values_[column->number] = {make_constant(Value::null(column->type))};
     writes_rows_ = true;
-    TRY(drop_column_statistics(column->number));
+    TRY(drop_column_statistics(table_->oid, column->number, context_));
     return save(changed);
 }
 

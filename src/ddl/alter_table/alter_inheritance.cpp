@@ -137,7 +137,7 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command,
                                     column.name, table_->name));
                 continue;
             }
-            TRY(check_row_type_unused());
+            const RelationPtr had = table_;
             RelationDescriptor changed = *table_;
             ColumnDescriptor* added =
                 TRY(TableBuilder(changed, context_)
@@ -145,6 +145,7 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command,
             added->default_value = renumbered(added->default_value, *parent, changed);
             TRY(fill_new_column(changed));
             TRY(save(changed));
+            TRY(reshape_row_type(*had));
         }
     }
     return {};

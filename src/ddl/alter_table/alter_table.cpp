@@ -193,24 +193,26 @@ Status TableAlteration::check_row_type_unused() const {
                  column);
 }
 
+Status TableAlteration::reshape_row_type(const RelationDescriptor& had) {
+    if (had.row_type == kInvalidOid) return {};
+    const bool adds_values = table_->columns.size() > had.columns.size() &&
+                             (writes_rows_ || table_->columns.back().missing_value);
+    if (adds_values || !column_blocking_reshape(had.row_type, context_.catalog()).empty())
+        return check_row_type_unused();
+    return reshape_stored_values(had.row_type, had.columns, table_->columns, context_);
+}
+
 Status TableAlteration::apply(const ast::AlterTableCommand& command) {
     using Kind = ast::AlterTableKind;
     if (context_.role_restriction() != kCascadedDrop) TRY(check_keeps_table_type(*table_, command));
-    if (command.kind == Kind::kDropColumn || command.kind == Kind::kAlterColumnType)
-        TRY(check_row_type_unused());
+    if (command.kind == Kind::kAlterColumnType) TRY(check_row_type_unused());
     switch (command.kind) {
-        case ast::AlterTableKind::kAddColumn: {
+        case ast::AlterTableKind::kAddColumn:
+        case ast::AlterTableKind::kDropColumn: {
             const RelationPtr had = table_;
-            TRY(add_column(command));
-            if (had->row_type == kInvalidOid || table_->columns.size() == had->columns.size())
-                return {};
-            if (writes_rows_ || table_->columns.back().missing_value ||
-                !column_blocking_widening(had->row_type, context_.catalog()).empty())
-                return check_row_type_unused();
-            return widen_stored_values(had->row_type, had->columns, 1, context_);
+            TRY(command.kind == Kind::kAddColumn ? add_column(command) : drop_column(command));
+            return reshape_row_type(*had);
         }
-        case ast::AlterTableKind::kDropColumn:
-            return drop_column(command);
         case ast::AlterTableKind::kAlterColumnType:
             return alter_type(command);
         case ast::AlterTableKind::kSetDefault:
@@ -495,6 +497,7 @@ Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementC
         return error(SqlState::kWrongObjectType, "\"{}\" is not a sequence", relation->name);
     TRY(require_unused(*relation, "ALTER TABLE", context));
     if (may_alter_online(statement, *relation, context) &&
+        column_storing(relation->row_type, context.catalog()).empty() &&
         TRY(OnlineAlterTable(statement, context).run()))
         return std::string("ALTER TABLE");
     if (relation->kind == RelationKind::kTable) {

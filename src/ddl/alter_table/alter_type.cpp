@@ -69,7 +69,7 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
         TRY(retype_identity(*command.definition->type, changed, *column, context_));
     if (retyped_.empty()) before_retyping_ = table_;
     retyped_.push_back(number);
-    TRY(drop_column_statistics(number));
+    TRY(drop_column_statistics(table_->oid, number, context_));
     TRY(save(changed));
     values_[number] = {std::move(value), keeps_rows};
     writes_rows_ |= !keeps_rows;
@@ -85,17 +85,6 @@ Status TableAlteration::finish_types() {
     TRY(save(changed));
     for (const std::int16_t column : columns) TRY(check_references(column));
     return {};
-}
-
-Status TableAlteration::drop_column_statistics(std::int16_t column) {
-    const TableStatisticsPtr known = context_.catalog().statistics(table_->oid);
-    if (!known) return {};
-    TableStatistics others = *known;
-    others.columns.erase(column);
-    std::erase_if(others.groups, [&](const auto& entry) {
-        return std::ranges::count(entry.second.columns, column) > 0;
-    });
-    return context_.store().put(table_->oid, others);
 }
 
 std::vector<ForeignKeyUse> TableAlteration::foreign_keys_with(std::int16_t column) {

@@ -73,7 +73,8 @@ class TableAlteration {
     /// Adapts CHECK constraints, indexes and foreign keys to changed column types. Called after all type changes of the
     /// statement have been applied.
     Status finish_types();
-    Status drop_column_statistics(std::int16_t column);
+    /// Updates the stored values of the table's row type after columns were added to `had` or dropped from it.
+    Status reshape_row_type(const RelationDescriptor& had);
     /// Returns the foreign keys that include `column` on the referencing or the referenced side.
     std::vector<ForeignKeyUse> foreign_keys_with(std::int16_t column);
     Status check_references(std::int16_t column);

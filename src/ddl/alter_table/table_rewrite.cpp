@@ -152,4 +152,15 @@ Status allocate_new_storage(RelationDescriptor& table, StatementContext& context
     return shard_rewritten_table(table, old, context);
 }
 
+Status drop_column_statistics(Oid table, std::int16_t column, StatementContext& context) {
+    const TableStatisticsPtr known = context.catalog().statistics(table);
+    if (!known) return {};
+    TableStatistics others = *known;
+    others.columns.erase(column);
+    std::erase_if(others.groups, [&](const auto& entry) {
+        return std::ranges::count(entry.second.columns, column) > 0;
+    });
+    return context.store().put(table, others);
+}
+
 }  // namespace aerolith

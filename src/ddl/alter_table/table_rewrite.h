@@ -59,4 +59,7 @@ Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext
 /// Allocates new, empty storage for a table and its indexes, and creates its shards.
 Status allocate_new_storage(RelationDescriptor& table, StatementContext& context);
 
+/// Removes the statistics of a column whose values are being converted.
+Status drop_column_statistics(Oid table, std::int16_t column, StatementContext& context);
+
 }  // namespace aerolith

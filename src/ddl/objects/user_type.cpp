@@ -229,9 +229,9 @@ class TypeChange {
     }
 
     /// Stored values keep the attributes that they were written with.
-    Status check_unused(bool adds) const {
+    Status check_unused(bool can_rewrite) const {
         const std::string column =
-            (adds ? column_blocking_widening : column_storing)(type_.oid, context_.catalog());
+            (can_rewrite ? column_blocking_reshape : column_storing)(type_.oid, context_.catalog());
         if (!column.empty())
             return error(SqlState::kFeatureNotSupported,
                          "cannot alter type \"{}\" because column \"{}\" uses it", type_.name,
@@ -244,7 +244,8 @@ class TypeChange {
         if (type_.kind != 'c')
             return error(SqlState::kWrongObjectType, "\"{}\" is not a composite type", type_.name);
         if (action.kind != Kind::kRenameAttribute)
-            TRY(check_unused(action.kind == Kind::kAddAttribute));
+            TRY(check_unused(action.kind == Kind::kAddAttribute ||
+                             action.kind == Kind::kDropAttribute));
         auto& attributes = type_.attributes;
         if (action.kind == Kind::kAddAttribute) {
             if (std::ranges::find(attributes, action.definition.name, &ColumnDescriptor::name) !=
@@ -459,9 +460,7 @@ Result<std::string> execute_alter_type(const ast::Statement& syntax, StatementCo
     if (validated(after) > validated(before)) TRY(check_stored_values(after, false, context));
     TRY(context.store().put(after));
     TRY(context.catalog_changed());
-    if (after.attributes.size() > before.attributes.size())
-        TRY(widen_stored_values(after.oid, before.attributes,
-                                after.attributes.size() - before.attributes.size(), context));
+    TRY(reshape_stored_values(after.oid, before.attributes, after.attributes, context));
     return alter_tag(kind);
 }
 

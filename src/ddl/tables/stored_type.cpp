@@ -1,12 +1,12 @@
 #include "ddl/tables/stored_type.h"
 
-#include <fmt/ranges.h>
-
-#include "ddl/alter_table/table_alteration.h"
+#include "ddl/alter_table/table_rewrite.h"
 #include "ddl/names.h"
-#include "ddl/tables/parents.h"
-#include "functions/text/text_functions.h"
-#include "planner/deparse/catalog_names.h"
+#include "ddl/tables/table_builder.h"
+#include "runtime/stack_depth.h"
+#include "types/array/array.h"
+#include "types/record/record.h"
+#include "types/type_info.h"
 #include "types/user_defined/type_nesting.h"
 
 namespace aerolith {
@@ -38,13 +38,112 @@ std::string index_expression_storing(Oid type, const Catalog& catalog) {
     return {};
 }
 
-bool can_widen(const StoringColumn& place, Oid type, const Catalog& catalog) {
-    const auto& [table, column] = place;
-    const IndexDescriptor* key = table->primary_key();
-    return column->type.oid == type && !column->default_value && !column->missing_value &&
-           table->kind == RelationKind::kTable && table->parents.empty() && !table->partition_key &&
-           catalog.children(table->oid).empty() &&
-           !(key && std::ranges::count(key->columns, column->number, &IndexColumn::number) > 0);
+bool is_in_hierarchy(const RelationDescriptor& table, const Catalog& catalog) {
+    return !table.parents.empty() || !catalog.children(table.oid).empty();
+}
+
+bool can_reshape(const StoringColumn& place, Oid type, const Catalog& catalog) {
+    // Without a field, the bounds of a range could be out of order.
+    for (const auto& [oid, other] : catalog.types())
+        if (other->range && type_contains(oid, type) && type_contains(place.column->type.oid, oid))
+            return false;
+    // The same ALTER TABLE could be about to rewrite the storing table.
+    const RelationPtr altered = catalog.relation_of_type(type);
+    return !altered || !is_in_hierarchy(*altered, catalog) ||
+           !is_in_hierarchy(*place.table, catalog);
+}
+
+/// Converts the values of a row type, wherever they are nested, to its new list of fields.
+class RowReshaper {
+  public:
+    RowReshaper(Oid type, std::span<const ColumnDescriptor> before,
+                std::span<const ColumnDescriptor> after)
+        : type_(type), before_(before), after_(after) {}
+
+    bool affects(Oid type) const { return type_contains(type, type_); }
+
+    Result<Chunk> convert(Chunk rows, const std::vector<ScanColumn>& columns) const {
+        for (std::size_t i = 0; i < columns.size(); ++i) {
+            if (!affects(columns[i].type.oid)) continue;
+            const Vector old = std::exchange(rows.columns[i], Vector(columns[i].type));
+            for (std::size_t row = 0; row < rows.size; ++row) {
+                if (old.is_null(row))
+                    rows.columns[i].set_null(row);
+                else
+                    rows.columns[i].set_value(row, TRY(convert(columns[i].type, old.at(row))));
+            }
+        }
+        return rows;
+    }
+
+  private:
+    Result<Value> convert(Type type, Datum value) const {
+        TRY(check_stack_depth());
+        const TypeInfo& base = type_info(base_type(type).oid);
+        if (!affects(base.oid)) return Value::from(type, base.physical, value);
+        const auto old = value.as<std::string_view>();
+        const std::string bytes = TRY(base.is_array() ? convert_array(base, ArrayView(old))
+                                                      : convert_row(base, read_record(old)));
+        return Value::from(type, base.physical, Datum::of<std::string_view>(bytes));
+    }
+
+    Result<std::string> convert_array(const TypeInfo& type, const ArrayView& array) const {
+        ArrayBuilder elements(array.element_type());
+        for (ArrayView::Cursor at = array.elements(); at.next();) {
+            if (at.is_null())
+                elements.add_null();
+            else
+                elements.add_value(TRY(convert({type.element}, at.datum())));
+            if (elements.bytes() > kMaxArrayBytes) return array_too_large();
+        }
+        std::string bytes;
+        elements.finish(array.dimensions(), bytes);
+        return bytes;
+    }
+
+    std::vector<RecordField> new_fields(const std::vector<RecordField>& old) const {
+        std::vector<RecordField> fields;
+        auto next = old.begin();
+        for (std::size_t i = 0; i < after_.size(); ++i) {
+            const bool existed = i < before_.size() && !before_[i].dropped && next != old.end();
+            const RecordField field =
+                existed ? *next++ : RecordField{after_[i].name, after_[i].type.oid};
+            if (!after_[i].dropped) fields.push_back(field);
+        }
+        return fields;
+    }
+
+    Result<std::string> convert_row(const TypeInfo& type, std::vector<RecordField> fields) const {
+        if (type.oid == type_) fields = new_fields(fields);
+        RecordBuilder row(fields.size());
+        for (const RecordField& field : fields) {
+            const Value value =
+                field.is_null ? Value::null({field.type}) : TRY(convert({field.type}, field.value));
+            row.add(field.name, Vector::constant(value), 0);
+        }
+        return std::string(row.bytes());
+    }
+
+    const Oid type_;
+    const std::span<const ColumnDescriptor> before_, after_;
+};
+
+Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
+                     StatementContext& context) {
+    TRY(require_unused(*table, "ALTER TABLE", context));
+    RelationDescriptor changed = *table;
+    TRY(allocate_new_storage(changed, context));
+    for (ColumnDescriptor& column : changed.columns) {
+        if (column.dropped || !reshaper.affects(column.type.oid)) continue;
+        column.missing_value.reset();
+        TRY(drop_column_statistics(table->oid, column.number, context));
+        TRY(context.catalog_changed());
+    }
+    TRY(context.store().put(changed));
+    TRY(context.catalog_changed());
+    const std::vector<ScanColumn> columns = table_columns(*table);
+    return rewrite_table(table, context.catalog().relation(table->oid), context,
+                         [&](const Chunk& rows) { return reshaper.convert(rows, columns); });
 }
 
 }  // namespace
@@ -54,41 +153,36 @@ std::string column_storing(Oid type, const Catalog& catalog) {
     return found.empty() ? index_expression_storing(type, catalog) : found.front().name();
 }
 
-std::string column_blocking_widening(Oid type, const Catalog& catalog) {
+std::string column_blocking_reshape(Oid type, const Catalog& catalog) {
     for (const StoringColumn& place : columns_storing(type, catalog))
-        if (!can_widen(place, type, catalog)) return place.name();
+        if (!can_reshape(place, type, catalog)) return place.name();
+    for (const auto& [oid, table] : catalog.relations()) {
+        if (!table->partition_key) continue;
+        for (const IndexColumn& key : table->partition_key->columns)
+            if (type_contains(key.type.oid, type))
+                return table->name + "." + (key.number ? table->column(key.number).name : "expr");
+    }
     return index_expression_storing(type, catalog);
 }
 
-Status widen_stored_values(Oid type, std::span<const ColumnDescriptor> had, std::size_t added,
-                           StatementContext& context) {
-    // Convert all columns of a table in one pass, so that none is copied in its old layout.
-    std::map<Oid, std::vector<std::string>> commands;
-    const CatalogNames names{context.catalog(), {}};
-    for (const auto& [table, column] : columns_storing(type, context.catalog())) {
-        const std::string name = quoted_name(column->name);
-        std::vector<std::string> fields;
-        for (const ColumnDescriptor& field : had)
-            if (!field.dropped)
-                fields.push_back(fmt::format("({}).{}", name, quoted_name(field.name)));
-        fields.insert(fields.end(), added, "NULL");
-        commands[table->oid].push_back(
-            fmt::format("ALTER {0} TYPE {1} USING CASE WHEN pg_catalog.num_nulls({0}) = 0 THEN "
-                        "ROW({2})::{1} END",
-                        name, names.type({type}), fmt::join(fields, ", ")));
+Status reshape_stored_values(Oid type, std::span<const ColumnDescriptor> before,
+                             std::span<const ColumnDescriptor> after, StatementContext& context) {
+    if (std::ranges::equal(before, after, {}, &ColumnDescriptor::dropped,
+                           &ColumnDescriptor::dropped))
+        return {};
+    std::set<Oid> tables;
+    // Repeat until stable: a table may have gained a child during a lock wait.
+    for (std::size_t locked = 0;; locked = tables.size()) {
+        for (const StoringColumn& place : columns_storing(type, context.catalog()))
+            if (tables.insert(place.table->oid).second)
+                TRY(context.transaction().lock_relation(place.table->oid,
+                                                        RelationLockMode::kAccessExclusive));
+        if (tables.size() == locked) break;
+        TRY(context.refresh_catalog());
     }
-    for (const auto& [oid, each] : commands) {
-        TRY(lock_with_descendants(oid, RelationLockMode::kAccessExclusive, context));
-        const RelationPtr table = context.catalog().relation(oid);
-        if (!table) continue;
-        TRY(require_unused(*table, "ALTER TABLE", context));
-        Parser parser;
-        const RawStatement parsed =
-            TRY(parser.parse(fmt::format("ALTER TABLE t {}", fmt::join(each, ", ")))).front();
-        Status done =
-            TableAlteration(table, context).apply(parsed.statement->as<ast::AlterTableStatement>());
-        if (!done.ok()) return without_position(done.take_error());
-    }
+    for (const Oid oid : tables)
+        if (const RelationPtr table = context.catalog().relation(oid))
+            TRY(reshape_table(table, RowReshaper(type, before, after), context));
     return {};
 }
 

@@ -10,11 +10,11 @@ namespace aerolith {
 /// empty string if there is none.
 std::string column_storing(Oid type, const Catalog& catalog);
 
-/// Like column_storing(), but ignores columns that widen_stored_values() can rewrite.
-std::string column_blocking_widening(Oid type, const Catalog& catalog);
-/// Rewrites the stored values of the composite type `type` after fields were appended to it, setting the new fields to
-/// NULL. `had` lists the former fields, and `added` is the number of new ones.
-Status widen_stored_values(Oid type, std::span<const ColumnDescriptor> had, std::size_t added,
-                           StatementContext& context);
+/// Like column_storing(), but ignores the columns that reshape_stored_values() can rewrite.
+std::string column_blocking_reshape(Oid type, const Catalog& catalog);
+/// Rewrites the tables that store values of the row type `type`, whose fields have changed from `before` to `after` in
+/// the catalog. Removes the dropped fields from the values, and sets the added ones to NULL.
+Status reshape_stored_values(Oid type, std::span<const ColumnDescriptor> before,
+                             std::span<const ColumnDescriptor> after, StatementContext& context);
 
 }  // namespace aerolith
