@@ -1,9 +1,12 @@
 #include "catalog/index_methods.h"
+#include "catalog/partitions.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/names.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/table_builder.h"
+#include "executor/foreign_keys/foreign_keys.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/alter_table.h"
 #include "planner/bind/binder.h"
@@ -20,6 +23,23 @@ Status drop_readers_of_key(const RelationDescriptor& table, Oid key,
     plan.add_readers({key}, what);
     TRY(plan.check_dependents(command.behavior == ast::DropBehavior::kCascade, what));
     return plan.is_empty() ? Status() : plan.execute();
+}
+
+Error derived_constraint(const ConstraintDescriptor& constraint, const RelationPtr& table,
+                         const Catalog& catalog) {
+    std::string origin;
+    Oid parent = constraint.parent;
+    for (const RelationPtr& above : partition_ancestors(table, catalog)) {
+        const auto found =
+            std::ranges::find(above->constraints, parent, &ConstraintDescriptor::oid);
+        if (found == above->constraints.end()) continue;
+        origin = fmt::format("constraint \"{}\" of relation \"{}\"", found->name, above->name);
+        parent = found->parent;
+    }
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot alter constraint \"{}\" on relation \"{}\"", constraint.name, table->name)
+        .detail(fmt::format("Constraint \"{}\" is derived from {}.", constraint.name, origin))
+        .hint("You may alter the constraint it derives from, instead.");
 }
 
 Status check_may_be_key(const IndexDescriptor& index, const RelationDescriptor& table,
@@ -68,6 +88,7 @@ Status TableAlteration::validate_constraint(const ast::AlterTableCommand& comman
         constraint.validated = true;
         return save(changed);
     }
+    if (not_null_column(changed, command.name)) return {};
     return error(SqlState::kUndefinedObject, "constraint \"{}\" of relation \"{}\" does not exist",
                  command.name, changed.name);
 }
@@ -103,10 +124,10 @@ Status TableAlteration::alter_constraint(const ast::AlterTableCommand& command) 
         return error(SqlState::kWrongObjectType,
                      "constraint \"{}\" of relation \"{}\" is not a foreign key constraint",
                      command.name, changed.name);
-    if (enforced && constraint->parent)
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot alter constraint \"{}\" on relation \"{}\"", command.name,
-                     changed.name);
+    if (constraint->parent) return derived_constraint(*constraint, table_, context_.catalog());
+    if (command.constraint->no_inherit || command.constraint->not_valid)
+        return error(SqlState::kFeatureNotSupported, "FOREIGN KEY constraints cannot be marked {}",
+                     command.constraint->not_valid ? "NOT VALID" : "NO INHERIT");
     if (enforced == constraint->not_enforced) {
         constraint->not_enforced = !*enforced;
         constraint->validated = *enforced;
@@ -119,6 +140,10 @@ Status TableAlteration::alter_constraint(const ast::AlterTableCommand& command) 
 }
 
 Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
+    if (table_->partition_key)
+        return Error(
+            SqlState::kFeatureNotSupported,
+            "ALTER TABLE / ADD CONSTRAINT USING INDEX is not supported on partitioned tables");
     RelationDescriptor changed = *table_;
     const auto index =
         std::ranges::find(changed.indexes, syntax.index_name, &IndexDescriptor::name);
@@ -198,15 +223,21 @@ Status TableAlteration::drop_constraint(const ast::AlterTableCommand& command) {
                                     command.name, changed.name));
         return {};
     }
+    if (constraint->kind == 'f' && context_.role_restriction() != kCascadedDrop &&
+        context_.internal_queries().has_deferred_events(constraint->referenced_table))
+        TRY(require_unused(*context_.catalog().relation(constraint->referenced_table),
+                           "ALTER TABLE", context_));
     if (constraint->kind == 'c' || constraint->kind == 'f') {
         std::erase_if(changed.constraints, [&](const ConstraintDescriptor& candidate) {
             return candidate.name == command.name;
         });
         return save(changed);
     }
-    const IndexDescriptor* index = changed.find_index(constraint->index);
-    TRY(drop_referencing(*constraint, *index, command.behavior == ast::DropBehavior::kCascade,
-                         changed));
+    const IndexDescriptor* index = table_->find_index(constraint->index);
+    TRY(drop_references_through(
+        *index, *table_, fmt::format("constraint {} on table {}", command.name, table_->name),
+        command.behavior == ast::DropBehavior::kCascade, context_));
+    changed.constraints = context_.catalog().relation(table_->oid)->constraints;
     const bool keys_rows = index->storage == changed.storage;
     const Oid key = index->constraint;
     TRY(remove_index(changed, index->oid));
@@ -217,52 +248,6 @@ Status TableAlteration::drop_constraint(const ast::AlterTableCommand& command) {
     TRY(save(changed));
     TRY(drop_readers_of_key(*table_, key, command, context_));
     table_ = context_.catalog().relation(table_->oid);  // It may have lost a rule.
-    return {};
-}
-
-Status TableAlteration::drop_referencing(const ConstraintDescriptor& key,
-                                         const IndexDescriptor& index, bool cascade,
-                                         RelationDescriptor& changed) {
-    std::vector<ForeignKeyUse> uses = referencing_constraints(*table_, context_.catalog(), true);
-    std::erase_if(uses, [&](const ForeignKeyUse& use) {
-        std::set<std::int16_t> wanted(use.constraint().referenced_columns.begin(),
-                                      use.constraint().referenced_columns.end()),
-            has;
-        for (const IndexColumn& column : index.columns) has.insert(column.number);
-        return wanted != has;
-    });
-    if (uses.empty()) return {};
-    if (!cascade) {
-        std::string detail;
-        for (const ForeignKeyUse& use : uses) {
-            detail += fmt::format("{}{} depends on index {}", detail.empty() ? "" : "\n",
-                                  describe_foreign_key(use), index.name);
-        }
-        return error(SqlState::kDependentObjectsStillExist,
-                     "cannot drop constraint {} on table {} because other objects depend on it",
-                     key.name, table_->name)
-            .detail(std::move(detail))
-            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
-    }
-    std::vector<std::string> lines;
-    for (const ForeignKeyUse& use : uses) {
-        lines.push_back("drop cascades to " + describe_foreign_key(use));
-        if (use.table->oid != changed.oid) {
-            TRY(drop_foreign_key(use, context_));
-            continue;
-        }
-        std::erase_if(changed.constraints, [&](const ConstraintDescriptor& own) {
-            return own.oid == use.constraint().oid;
-        });
-    }
-    Diagnostic notice;
-    notice.severity = Severity::kNotice;
-    notice.state = SqlState::kSuccessfulCompletion;
-    notice.message = lines.size() == 1
-                         ? lines.front()
-                         : fmt::format("drop cascades to {} other objects", lines.size());
-    if (lines.size() > 1) notice.detail = dependency_lines(lines);
-    context_.notice(std::move(notice));
     return {};
 }
 

@@ -23,6 +23,13 @@ Status check_attachable(const RelationDescriptor& table, const RelationDescripto
     if (!table.partition_key && !catalog.children(table.oid).empty())
         return Error(kWrong, "cannot attach inheritance parent as partition");
     if (is_part_of(parent, table.oid, catalog)) return circular_inheritance(parent, table);
+    if (table.of_type) return Error(kWrong, "cannot attach a typed table as partition");
+    for (const ConstraintDescriptor& key : parent.constraints)
+        if (key.referenced_table == table.oid)
+            return error(SqlState::kFeatureNotSupported,
+                         "cannot attach table \"{}\" as a partition because it is referenced by "
+                         "foreign key \"{}\"",
+                         table.name, key.name);
     TRY(check_same_persistence(table, parent, "attach"));
     for (const ColumnDescriptor& column : table.columns)
         if (!column.dropped && !parent.find_column(column.name))
@@ -121,7 +128,9 @@ Status TableAlteration::check_partitioning(const ast::AlterTableCommand& command
     if (command.kind == kAddConstraint &&
         command.constraint->kind == ast::ConstraintKind::kForeignKey)
         return error(SqlState::kWrongObjectType,
-                     "cannot use ONLY for foreign key on partitioned table \"{}\"", table_->name);
+                     "cannot use ONLY for foreign key on partitioned table \"{}\" referencing "
+                     "relation \"{}\"",
+                     table_->name, command.constraint->referenced.name);
     return {};
 }
 

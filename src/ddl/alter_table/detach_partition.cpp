@@ -34,7 +34,9 @@ Status hide_partition_rows(const RelationDescriptor& partition, const RelationDe
         if (kept.error().state() != SqlState::kForeignKeyViolation) return kept;
         const auto name = names.try_emplace(use.constraint().oid, use.constraint().name).first;
         std::string key = kept.error().diagnostic().detail;
-        key.resize(key.rfind(" is not present in table"));
+        const std::size_t end = key.rfind(" is not present in table");
+        if (end == key.npos) return kept;
+        key.resize(end);
         return error(SqlState::kForeignKeyViolation,
                      "removing partition \"{}\" violates foreign key constraint \"{}\"",
                      partition.name, name->second)

@@ -92,9 +92,6 @@ class TableAlteration {
     Status adopt_index(const ast::Constraint& syntax);
     Status alter_constraint(const ast::AlterTableCommand& command);
     Status drop_constraint(const ast::AlterTableCommand& command);
-    /// Drops the foreign keys that reference `key`. Fails with 2BP01 if there are any and `cascade` is false.
-    Status drop_referencing(const ConstraintDescriptor& key, const IndexDescriptor& index,
-                            bool cascade, RelationDescriptor& changed);
     /// Splits the table's shards at the given keys. Takes effect immediately and is not undone by a rollback.
     Status split_at(const ast::AlterTableCommand& command);
     Status split_into(const ast::AlterTableCommand& command);

@@ -4,6 +4,7 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/names.h"
+#include "ddl/tables/referencing.h"
 
 namespace aerolith {
 namespace {
@@ -75,12 +76,15 @@ Status remove(const Catalog::IndexLocation& place, StatementContext& context) {
     return context.catalog_changed();
 }
 
-Status drop(const ast::RelationName& name, bool if_exists, StatementContext& context) {
+Status drop(const ast::RelationName& name, bool if_exists, bool cascade,
+            StatementContext& context) {
     const Catalog::IndexLocation place =
         TRY(lock_dropped(name, if_exists, RelationLockMode::kAccessExclusive, context));
     if (!place.index) return {};
     TRY(require_unused(*place.table, "DROP INDEX", context));
-    TRY(remove(place, context));
+    TRY(drop_references_through(*place.index, *place.table, "index " + place.index->name, cascade,
+                                context));
+    TRY(remove(context.catalog().index(place.index->oid), context));
     return TableAlteration::propagate_to_partitions(*place.table,
                                                     RelationLockMode::kAccessExclusive, context);
 }
@@ -90,9 +94,12 @@ Status drop_concurrently(const ast::RelationName& name, bool if_exists, Statemen
     constexpr auto kMode = RelationLockMode::kShareUpdateExclusive;
     Catalog::IndexLocation place = TRY(lock_dropped(name, if_exists, kMode, context));
     if (!place.index) return {};
+    if (place.table->temporary) return drop(name, if_exists, false, context);
     if (place.table->partition_key)
         return error(SqlState::kFeatureNotSupported,
                      "cannot drop partitioned index \"{}\" concurrently", place.index->name);
+    TRY(drop_references_through(*place.index, *place.table, "index " + place.index->name, false,
+                                context));
     TRY(set_valid(place, false, context));
     const Oid index = place.index->oid;
     TRY(context.next_transaction());
@@ -123,7 +130,8 @@ Status drop_unread_indexes(Oid table, const std::vector<Oid>& indexes, Statement
 Status drop_indexes(const ast::DropStatement& statement, StatementContext& context) {
     if (!statement.concurrently) {
         for (const ast::ObjectReference& object : statement.objects)
-            TRY(drop(relation_name(object.name), statement.if_exists, context));
+            TRY(drop(relation_name(object.name), statement.if_exists,
+                     statement.behavior == ast::DropBehavior::kCascade, context));
         return {};
     }
     if (context.in_transaction_block())

@@ -1,3 +1,4 @@
+#include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
@@ -45,6 +46,19 @@ const ConstraintDescriptor* temporal_key_over(const RelationDescriptor& table,
     return nullptr;
 }
 
+/// An action cannot assign to a generated column.
+Status check_actions_assignable(const ConstraintDescriptor& key, const RelationDescriptor& table) {
+    const bool updates = key.on_update != 'a' && key.on_update != 'r';
+    for (const std::int16_t number : key.columns)
+        if (table.column(number).generated &&
+            (updates || key.on_delete == 'n' || key.on_delete == 'd'))
+            return error(
+                SqlState::kSyntaxError,
+                "invalid ON {} action for foreign key constraint containing generated column",
+                updates ? "UPDATE" : "DELETE");
+    return {};
+}
+
 Error period_required() {
     return Error(
         SqlState::kInvalidForeignKey,
@@ -71,6 +85,9 @@ Result<std::vector<std::int16_t>> TableBuilder::key_columns(const RelationDescri
     std::vector<std::int16_t> numbers;
     for (const ast::Identifier& name : names) {
         const ColumnDescriptor* column = table.find_column(name.name);
+        if (!column && find_system_column(name.name))
+            return Error(SqlState::kFeatureNotSupported,
+                         "system columns cannot be used in foreign keys");
         if (!column)
             return error(SqlState::kUndefinedColumn,
                          "column \"{}\" referenced in foreign key constraint does not exist",
@@ -151,9 +168,9 @@ Status TableBuilder::check_key_types(const ConstraintDescriptor& constraint,
             continue;
         return error(SqlState::kDatatypeMismatch,
                      "foreign key constraint \"{}\" cannot be implemented", constraint.name)
-            .detail(
-                fmt::format("Key columns \"{}\" and \"{}\" are of incompatible types: {} and {}.",
-                            from.name, to.name, format_type(from.type), format_type(to.type)));
+            .detail(fmt::format(
+                "Key columns \"{}\" and \"{}\" are of incompatible types: {} and {}.", from.name,
+                to.name, format_type({from.type.oid}), format_type({to.type.oid})));
     }
     return {};
 }
@@ -173,7 +190,7 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
     constraint.deferrable = syntax.deferrable || syntax.initially_deferred;
     constraint.deferred = syntax.initially_deferred;
     constraint.not_enforced = syntax.enforced == false;
-    constraint.validated = !syntax.not_valid && !constraint.not_enforced;
+    constraint.validated = (!syntax.not_valid || is_new()) && !constraint.not_enforced;
     constraint.has_period = syntax.has_period;
     if (!column.empty() && syntax.columns.empty())
         constraint.columns.push_back(TRY(column_named(column, -1))->number);
@@ -228,6 +245,7 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
         return error(SqlState::kFeatureNotSupported,
                      "unsupported ON {} action for foreign key constraint using PERIOD",
                      constraint.on_update != 'a' ? "UPDATE" : "DELETE");
+    TRY(check_actions_assignable(constraint, table_));
     TRY(check_may_reference(*referenced, constraint.referenced_columns, context_));
     if (constraint.columns.size() != constraint.referenced_columns.size()) {
         return Error(SqlState::kInvalidForeignKey,

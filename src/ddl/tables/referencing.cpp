@@ -1,7 +1,29 @@
 #include "ddl/tables/referencing.h"
 #include "catalog/partitions.h"
+#include "ddl/drop/drop_plan.h"
 
 namespace aerolith {
+namespace {
+
+/// Returns the index that a foreign key relies on: the primary key if it existed first, or else the oldest that fits.
+Oid supporting_index(const ConstraintDescriptor& key, const RelationDescriptor& referenced) {
+    Oid oldest = kInvalidOid;
+    for (const IndexDescriptor& index : referenced.indexes) {
+        const ConstraintDescriptor* own = referenced.constraint_of(index);
+        const bool is_key =
+            key.has_period ? own && own->has_period : index.unique && !referenced.excludes(index);
+        std::vector<std::int16_t> columns;
+        for (const IndexColumn& column : index.columns) columns.push_back(column.number);
+        if (!is_key || (!index.valid && !own) || index.predicate ||
+            !std::ranges::is_permutation(columns, key.referenced_columns))
+            continue;
+        if (index.primary && index.oid < key.oid) return index.oid;
+        if (!oldest || index.oid < oldest) oldest = index.oid;
+    }
+    return oldest;
+}
+
+}  // namespace
 
 ForeignKeyUse foreign_key_use(const RelationPtr& table, std::size_t constraint,
                               const Catalog& catalog) {
@@ -51,6 +73,33 @@ Status drop_foreign_key(const ForeignKeyUse& use, StatementContext& context) {
 
 std::string describe_foreign_key(const ForeignKeyUse& use) {
     return fmt::format("constraint {} on table {}", use.constraint().name, use.table->name);
+}
+
+Status drop_references_through(const IndexDescriptor& index, const RelationDescriptor& table,
+                               std::string_view what, bool cascade, StatementContext& context) {
+    std::vector<std::string> lines;
+    for (const ForeignKeyUse& use : referencing_constraints(table, context.catalog(), true)) {
+        if (supporting_index(use.constraint(), table) != index.oid) continue;
+        if (cascade) TRY(drop_foreign_key(use, context));
+        if (use.constraint().parent) continue;
+        lines.push_back(cascade ? "drop cascades to " + describe_foreign_key(use)
+                                : describe_foreign_key(use) + " depends on index " + index.name);
+    }
+    if (lines.empty()) return {};
+    if (!cascade)
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop {} because other objects depend on it", what)
+            .detail(dependency_lines(lines))
+            .hint("Use DROP ... CASCADE to drop the dependent objects too.");
+    Diagnostic notice;
+    notice.severity = Severity::kNotice;
+    notice.state = SqlState::kSuccessfulCompletion;
+    notice.message = lines.size() == 1
+                         ? lines.front()
+                         : fmt::format("drop cascades to {} other objects", lines.size());
+    if (lines.size() > 1) notice.detail = dependency_lines(lines);
+    context.notice(std::move(notice));
+    return {};
 }
 
 }  // namespace aerolith

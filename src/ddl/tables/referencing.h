@@ -21,4 +21,9 @@ std::string describe_foreign_key(const ForeignKeyUse& use);
 std::vector<ForeignKeyUse> references_to_rows(const RelationDescriptor& table,
                                               const Catalog& catalog, bool with_own = false);
 
+/// Drops the foreign keys that rely on `index` of `table`. Without `cascade`, fails with 2BP01 if there are any; `what`
+/// names the dropped object in that error.
+Status drop_references_through(const IndexDescriptor& index, const RelationDescriptor& table,
+                               std::string_view what, bool cascade, StatementContext& context);
+
 }  // namespace aerolith

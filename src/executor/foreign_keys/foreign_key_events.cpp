@@ -100,12 +100,22 @@ void ForeignKeyEventCollector::deleted(const Chunk& rows) {
     for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, rows, nullptr);
 }
 
-void ForeignKeyEventCollector::moved(const Chunk& before, const Chunk* after) {
+Status ForeignKeyEventCollector::moved(const Chunk& before, const Chunk* after) {
     for (const ForeignKeyUse& use : node_.referenced_by) {
         const bool stays =
             is_part_of(*node_.route->table, use.referenced->oid, *context_.session.catalog);
-        add_referenced(use, before, stays ? after : nullptr);
+        if (!stays && after && use.referenced->partition_key)
+            return Error(SqlState::kFeatureNotSupported,
+                         "cannot move tuple across partitions when a non-root ancestor of the "
+                         "source partition is directly referenced in a foreign key")
+                .detail(fmt::format(
+                    "A foreign key points to ancestor \"{}\" but not the root ancestor \"{}\".",
+                    use.referenced->name, node_.route->table->name))
+                .hint(fmt::format("Consider defining the foreign key on table \"{}\".",
+                                  node_.route->table->name));
+        add_referenced(use, before, stays ? after : nullptr, true);
     }
+    return {};
 }
 
 std::vector<std::int16_t> ForeignKeyEventCollector::referenced_columns(
@@ -118,8 +128,10 @@ std::vector<std::int16_t> ForeignKeyEventCollector::referenced_columns(
 }
 
 void ForeignKeyEventCollector::add_referenced(const ForeignKeyUse& use, const Chunk& before,
-                                              const Chunk* after) {
+                                              const Chunk* after, bool is_moved) {
     if (is_disabled()) return;
+    // A row that moves to another partition counts as updated in the table that the statement names.
+    const RelationPtr& changed = is_moved && after ? node_.route->table : node_.table;
     const std::vector<std::int16_t> columns = referenced_columns(use);
     for (std::size_t row = 0; row < before.size; ++row) {
         std::vector<Value> old_key = values_of(columns, node_.row, before, row), new_key;
@@ -129,7 +141,7 @@ void ForeignKeyEventCollector::add_referenced(const ForeignKeyUse& use, const Ch
             ConstraintEvent{after ? ConstraintEvent::Kind::kReferencedUpdate
                                   : ConstraintEvent::Kind::kReferencedDelete,
                             use, std::move(old_key), std::move(new_key),
-                            use.referenced->oid != node_.table->oid ? node_.table : nullptr});
+                            use.referenced->oid != changed->oid ? changed : nullptr});
     }
 }
 

@@ -16,7 +16,7 @@ class ForeignKeyEventCollector {
     Status updated(const Chunk& before, const Chunk& after);
     void deleted(const Chunk& rows);
     /// Records that an UPDATE moved a row to another partition. `after` is null if the row was not inserted into any.
-    void moved(const Chunk& before, const Chunk* after);
+    Status moved(const Chunk& before, const Chunk* after);
 
   private:
     /// Returns true if foreign key enforcement is disabled for the session or the table.
@@ -26,7 +26,8 @@ class ForeignKeyEventCollector {
     /// Returns the referenced columns, numbered as in the modified table.
     std::vector<std::int16_t> referenced_columns(const ForeignKeyUse& use) const;
     /// Queues the events for changed rows whose keys `use` may reference. `after` is null for deleted rows.
-    void add_referenced(const ForeignKeyUse& use, const Chunk& before, const Chunk* after);
+    void add_referenced(const ForeignKeyUse& use, const Chunk& before, const Chunk* after,
+                        bool is_moved = false);
     Status add_referencing(const ForeignKeyUse& use, std::vector<Value> key);
 
     const PhysicalModify& node_;

@@ -16,6 +16,9 @@
 namespace aerolith {
 namespace {
 
+constexpr const char* kMixedNullsDetail =
+    "MATCH FULL does not allow mixing of null and nonnull key values.";
+
 /// Constraints do not extend to inheritance children, but do cover all partitions.
 std::string table_name(const std::string& schema, const RelationDescriptor& table) {
     return (table.partition_key ? "" : "ONLY ") + quoted_name(schema) + "." +
@@ -217,9 +220,7 @@ struct Check {
         const bool updates_itself = table.oid == referenced.oid && constraint.on_update != 'a' &&
                                     constraint.on_update != 'r';
         if ((at_commit || updates_itself) && !TRY(referencing_exists())) return {};
-        if (has_nulls)
-            return missing().detail(
-                "MATCH FULL does not allow mixing of null and nonnull key values.");
+        if (has_nulls) return missing().detail(kMixedNullsDetail);
         return missing();
     }
 
@@ -494,7 +495,10 @@ Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
     return error(SqlState::kForeignKeyViolation,
                  "insert or update on table \"{}\" violates foreign key constraint \"{}\"",
                  use.table->name, constraint.name)
-        .detail(fmt::format("Key {}is not present in table \"{}\".", shown, use.referenced->name))
+        .detail(
+            std::ranges::any_of(missing, &Value::is_null)
+                ? kMixedNullsDetail
+                : fmt::format("Key {}is not present in table \"{}\".", shown, use.referenced->name))
         .table(use.table_schema, use.table->name)
         .constraint(constraint.name);
 }

@@ -114,8 +114,7 @@ Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chu
     TRY(writer_->erase(key, before, 0, kToOtherPartition));
     TRY(triggers_.after_rows(Change::kDelete, &before, nullptr, Change::kUpdate));
     const std::optional<Chunk> arrived = TRY(router_->move(moved, extra, target));
-    foreign_keys_.moved(before, arrived ? &*arrived : nullptr);
-    return {};
+    return foreign_keys_.moved(before, arrived ? &*arrived : nullptr);
 }
 
 Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* before, Chunk* after) {

@@ -29,14 +29,25 @@ Result<std::map<Oid, bool>> constraints_called(const ast::RelationName& name,
     return error(SqlState::kUndefinedObject, "constraint \"{}\" does not exist", name.name);
 }
 
+/// Adds the partitions' copies of the constraints, which have other names or schemas.
+void add_partition_copies(std::map<Oid, bool>& constraints, const Catalog& catalog) {
+    for (std::size_t known = 0; known < constraints.size();) {
+        known = constraints.size();
+        for (const auto& [oid, table] : catalog.relations())
+            for (const ConstraintDescriptor& each : table->constraints)
+                if (constraints.contains(each.parent)) constraints[each.oid] = each.deferrable;
+    }
+}
+
 Status set_constraints(const ast::SetConstraintsStatement& statement, Backend& backend) {
     if (statement.constraints.empty()) {
         backend.constraints().deferred().modes() = {{}, statement.deferred};
         return statement.deferred ? Status() : backend.constraints().settle_deferred(false);
     }
     for (const ast::RelationName& name : statement.constraints) {
-        const std::map<Oid, bool> found =
+        std::map<Oid, bool> found =
             TRY(constraints_called(name, backend.catalog(), backend.search_path()));
+        add_partition_copies(found, backend.catalog());
         for (const auto& [oid, deferrable] : found) {
             if (deferrable)
                 backend.constraints().deferred().modes().deferred[oid] = statement.deferred;
