@@ -92,6 +92,20 @@ Result<Catalog::IndexLocation> find_index(const ast::RelationName& name, Stateme
     return place;
 }
 
+TypePtr find_composite_type(const ast::RelationName& name, StatementContext& context) {
+    std::vector<Oid> schemas = context.search_path();
+    if (!name.schema.empty()) {
+        const SchemaDescriptor* schema = context.catalog().find_schema(
+            name.schema == "pg_temp" ? context.temporary_schema_name() : name.schema);
+        if (!schema || !require_schema_usage(name.schema, context).ok()) return nullptr;
+        schemas = {schema->oid};
+    }
+    for (const Oid schema : schemas)
+        for (const TypePtr& type : context.catalog().types().named(schema, name.name))
+            if (type->kind == 'c') return type;
+    return nullptr;
+}
+
 std::string relation_kind_command(RelationKind kind) {
     std::string upper;
     for (char c : relation_kind_name(kind)) upper += static_cast<char>(std::toupper(c));

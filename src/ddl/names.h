@@ -21,6 +21,8 @@ Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence pers
 /// Looks up a relation of any kind except an index. Returns nullptr only if it does not exist and `missing_ok` is true.
 Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContext& context,
                                   bool missing_ok = false);
+/// Looks up a composite type, which shares its namespace with relations. Returns null if there is none.
+TypePtr find_composite_type(const ast::RelationName& name, StatementContext& context);
 /// Looks up an index. If it does not exist, fails with 42704, or returns an empty result if `missing_ok` is true.
 Result<Catalog::IndexLocation> find_index(const ast::RelationName& name, StatementContext& context,
                                           bool missing_ok = false);

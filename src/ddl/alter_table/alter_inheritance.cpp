@@ -1,5 +1,6 @@
 // ALTER TABLE support for table inheritance.
 #include "catalog/inheritance.h"
+#include "catalog/object_lookup.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
@@ -16,6 +17,14 @@ bool is_repeated(Change kind) {
         std::array{kAlterColumnType, kSetDefault, kDropDefault, kSetNotNull, kDropNotNull,
                    kSetExpression, kDropExpression, kSetStatistics, kSetStorage},
         kind);
+}
+
+std::string collation_conflict(const ColumnDescriptor& own, const ColumnDescriptor& inherited,
+                               const Catalog& catalog) {
+    const auto name = [&](const std::string& key) {
+        return collation_head(key.empty() ? "default" : key, catalog).name;
+    };
+    return fmt::format("\"{}\" versus \"{}\"", name(inherited.collation), name(own.collation));
 }
 
 Error not_with_inheritance(std::string message) {
@@ -59,7 +68,9 @@ Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, b
             if (!leaves_children && !is_inherited) break;
             return not_supported("SET EXPRESSION on only a part of an inheritance hierarchy");
         case Change::kDropExpression:
-            if (leaves_children) return not_supported("DROP EXPRESSION without the child tables");
+            if (leaves_children)
+                return Error(SqlState::kFeatureNotSupported,
+                             "ALTER TABLE / DROP EXPRESSION must be applied to child tables too");
             if (!is_inherited) break;
             return not_with_inheritance("cannot drop generation expression from inherited column");
         case Change::kAlterColumnType:
@@ -99,13 +110,15 @@ Status TableAlteration::follow(const ast::AlterTableCommand& command,
     if (is_repeated(command.kind)) {
         if (only) return {};
         TRY(apply(command));
-        return command.kind == Change::kAlterColumnType ? follow_columns(command, root) : Status();
+        return command.kind == Change::kAlterColumnType ? follow_columns(command) : Status();
     }
     if (command.kind == Change::kDropColumn || command.kind == Change::kDropConstraint)
         return resolve_orphans(only, command.behavior);
-    if (command.kind == Change::kValidateConstraint)
-        return root.find_constraint(command.name)->is_inheritable() ? apply(command) : Status();
-    TRY(follow_columns(command, root));
+    if (command.kind == Change::kValidateConstraint) {
+        const ConstraintDescriptor* constraint = root.find_constraint(command.name);
+        return constraint && constraint->is_inheritable() ? apply(command) : Status();
+    }
+    TRY(follow_columns(command));
     RelationDescriptor changed = *table_;
     TRY(inherit_checks(changed, context_));
     if (const IndexDescriptor* key = root.primary_key();
@@ -117,8 +130,7 @@ Status TableAlteration::follow(const ast::AlterTableCommand& command,
     return save(changed);
 }
 
-Status TableAlteration::follow_columns(const ast::AlterTableCommand& command,
-                                       const RelationDescriptor& root) {
+Status TableAlteration::follow_columns(const ast::AlterTableCommand& command) {
     for (Oid oid : std::vector(table_->parents)) {
         const RelationPtr parent = context_.catalog().relation(oid);
         for (const ColumnDescriptor& column : parent->columns) {
@@ -129,12 +141,11 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command,
                         fmt::format("cannot alter inherited column \"{}\" of relation \"{}\"",
                                     column.name, table_->name));
                 if (own->type != column.type) return child_type_mismatch(*table_, column);
-                if (command.kind == Change::kAddColumn && oid == root.oid &&
-                    column.name == command.definition->name && !command.missing_ok)
-                    context_.notice(
-                        Severity::kNotice,
-                        fmt::format("merging definition of column \"{}\" for child \"{}\"",
-                                    column.name, table_->name));
+                if (own->collation != column.collation && command.kind == Change::kAddColumn)
+                    return error(SqlState::kCollationMismatch,
+                                 "child table \"{}\" has different collation for column \"{}\"",
+                                 table_->name, own->name)
+                        .detail(collation_conflict(*own, column, context_.catalog()));
                 continue;
             }
             const RelationPtr had = table_;

@@ -149,6 +149,8 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
         if (changes_shards(*command)) TRY(rewrite_or_validate_rows());
         TRY(check_inherited(*command, statement.only));
         TRY(check_partitioning(*command, statement.only));
+        std::vector<RelationPtr> family{table_};
+        for (const TableAlteration& descendant : descendants) family.push_back(descendant.table_);
         TRY(apply(*command));
         if (is_partitioned && statement.only) TRY(leave_indexes_invalid());
         for (TableAlteration& descendant : descendants) {
@@ -160,6 +162,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
                 TRY(descendant.follow_triggers(*command));
         }
         if (descendants.empty()) continue;
+        report_merges(family, context_);
         table_ = context_.catalog().relation(table_->oid);
     }
     TRY(finish_all_types());

@@ -120,7 +120,7 @@ class TableAlteration {
     /// Propagates a command that was executed on the ancestor table `root` to this table. `only` is true for ALTER
     /// TABLE ONLY.
     Status follow(const ast::AlterTableCommand& command, const RelationDescriptor& root, bool only);
-    Status follow_columns(const ast::AlterTableCommand& command, const RelationDescriptor& root);
+    Status follow_columns(const ast::AlterTableCommand& command);
     /// Handles inherited columns and constraints that no parent table has any more: makes them local if `keeps` is
     /// true, and drops them otherwise.
     Status resolve_orphans(bool keeps, ast::DropBehavior behavior);

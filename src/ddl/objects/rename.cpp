@@ -6,6 +6,7 @@
 #include "ddl/objects/database.h"
 #include "ddl/objects/object_kind.h"
 #include "ddl/tables/parents.h"
+#include "ddl/tables/table_builder.h"
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
@@ -73,18 +74,22 @@ Status rename_column(const RelationPtr& relation, const ast::RenameStatement& st
 Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement& statement,
                          StatementContext& context) {
     const ConstraintDescriptor* constraint = relation->find_constraint(statement.old_name);
-    if (!constraint)
+    const ColumnDescriptor* required =
+        constraint ? nullptr : not_null_column(*relation, statement.old_name);
+    if (!constraint && !required)
         return error(SqlState::kUndefinedObject,
                      "constraint \"{}\" for table \"{}\" does not exist", statement.old_name,
                      relation->name);
-    if (constraint->index != kInvalidOid)
+    if (constraint && constraint->index != kInvalidOid)
         return rename_index(context.catalog().index(constraint->index), statement.new_name,
                             context);
-    if (relation->find_constraint(statement.new_name))
+    if (relation->find_constraint(statement.new_name) ||
+        not_null_column(*relation, statement.new_name))
         return error(SqlState::kDuplicateObject,
                      "constraint \"{}\" for relation \"{}\" already exists", statement.new_name,
                      relation->name);
     RelationDescriptor changed = *relation;
+    if (required) changed.columns.begin()[required->number - 1].not_null_name = statement.new_name;
     for (ConstraintDescriptor& candidate : changed.constraints) {
         if (candidate.name == statement.old_name) candidate.name = statement.new_name;
     }

@@ -110,6 +110,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
         table.tablespace = TRY(
             initial_tablespace(statement.tablespace, statement.partition_by != nullptr, context));
     if (statement.partition_by) table.partition_key.emplace();  // completed once the columns exist
+    if (statement.bound) TRY(check_column_options(statement));
     if (statement.of_type) TRY(make_typed_table(table, builder, statement, context));
     std::vector<TableLike> models;
     for (const ast::TableElement& element : statement.elements) {

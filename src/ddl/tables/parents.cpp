@@ -10,6 +10,27 @@
 #include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+void report_merged_check(std::string_view name, StatementContext& context) {
+    context.notice(Severity::kNotice,
+                   fmt::format("merging constraint \"{}\" with inherited definition", name));
+}
+
+std::string_view storage_word(const ColumnDescriptor& column) {
+    const char mode = column.storage ? column.storage : type_info(column.type.oid).storage;
+    return mode == 'p' ? "PLAIN" : mode == 'm' ? "MAIN" : mode == 'e' ? "EXTERNAL" : "EXTENDED";
+}
+
+Status check_same_storage(const ColumnDescriptor& first, const ColumnDescriptor& second,
+                          std::string_view which) {
+    if (storage_word(first) == storage_word(second)) return {};
+    return error(SqlState::kDatatypeMismatch, "{} \"{}\" has a storage parameter conflict", which,
+                 first.name)
+        .detail(fmt::format("{} versus {}", storage_word(first), storage_word(second)));
+}
+
+}  // namespace
 
 Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDescriptor& child,
                                 StatementContext& context) {
@@ -155,12 +176,19 @@ Error circular_inheritance(const RelationDescriptor& parent, const RelationDescr
 }
 
 Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
+    std::set<Oid> merged;
     for (Oid oid : table.parents) {
         const RelationPtr parent = context.catalog().relation(oid);
         for (const ConstraintDescriptor& check : parent->constraints) {
             if (!check.is_inheritable()) continue;
-            if (const ConstraintDescriptor* own = table.find_constraint(check.name)) {
+            if (const auto own =
+                    std::ranges::find(table.constraints, check.name, &ConstraintDescriptor::name);
+                own != table.constraints.end()) {
                 TRY(check_constraint_mergeable(*own, table, check, *parent, context));
+                if (own->is_local && !context.catalog().relation(table.oid) &&
+                    merged.insert(own->oid).second)
+                    report_merged_check(own->name, context);
+                if (table.partition_bound) own->is_local = false;
                 continue;
             }
             ConstraintDescriptor& copy = table.constraints.emplace_back(check);
@@ -175,6 +203,39 @@ Status inherit_checks(RelationDescriptor& table, StatementContext& context) {
         }
     }
     return {};
+}
+
+void report_merges(const std::vector<RelationPtr>& before, StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    // Returns a child once for each definition that it receives while it already has one.
+    const auto merging = [&](const auto& has) {
+        std::set<Oid> gained;
+        for (const RelationPtr& table : before)
+            if (!has(*table)) gained.insert(table->oid);
+        std::vector<std::string> names;
+        if (!gained.contains(before.front()->oid)) return names;
+        for (const RelationPtr& table : before) {
+            bool is_merged = !gained.contains(table->oid);
+            for (const Oid parent : table->parents)
+                if (gained.contains(parent) && std::exchange(is_merged, true))
+                    names.push_back(table->name);
+        }
+        return names;
+    };
+    const RelationPtr root = catalog.relation(before.front()->oid);
+    for (const ColumnDescriptor& column :
+         std::span(root->columns).subspan(before.front()->columns.size()))
+        for (const std::string& child :
+             merging([&](const auto& table) { return table.find_column(column.name); }))
+            context.notice(Severity::kNotice,
+                           fmt::format("merging definition of column \"{}\" for child \"{}\"",
+                                       column.name, child));
+    for (const ConstraintDescriptor& check : root->constraints) {
+        if (!check.is_inheritable()) continue;
+        const auto has_check = [&](const auto& table) { return table.find_constraint(check.name); };
+        for (std::size_t count = merging(has_check).size(); count > 0; --count)
+            report_merged_check(check.name, context);
+    }
 }
 
 Status ChildTableBuilder::add_parent(const ast::RelationName& name) {
@@ -202,12 +263,14 @@ Status ChildTableBuilder::add_columns(const RelationDescriptor& parent) {
                             fmt::format("merging multiple inherited definitions of column \"{}\"",
                                         column.name));
             TRY(check_same_type(*known, column, "inherited column"));
+            TRY(check_same_storage(*known, column, "inherited column"));
             continue;
         }
         if (table_.columns.size() >= kMaxColumns) return too_many_columns();
         table_.columns.push_back({table_.next_column++, column.name, column.type});
         table_.columns.back().is_local = false;
         table_.columns.back().collation = column.collation;
+        table_.columns.back().storage = column.storage;
     }
     return {};
 }
@@ -233,6 +296,7 @@ Status ChildTableBuilder::complete(ColumnDescriptor& column, bool has_null_defau
                          "inherited column \"{}\" has a generation conflict", column.name);
         column.not_null |= given.not_null;
         if (!column.storage) column.storage = given.storage;
+        TRY(check_same_storage(given, column, "column"));
         if (!column.compression) column.compression = given.compression;
         if (has_own && given.generated && column.generated)
             return error(SqlState::kInvalidColumnDefinition,

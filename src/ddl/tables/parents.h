@@ -28,6 +28,9 @@ Status check_constraint_mergeable(const ConstraintDescriptor& own, const Relatio
 /// same name. REQUIRES: the table has its parents' columns.
 Status inherit_checks(RelationDescriptor& table, StatementContext& context);
 
+/// Sends a notice for each column and CHECK constraint that a command added to a parent, and that a child already had or
+/// inherits more than once. `before` has the altered table and its descendants as they were before the command.
+void report_merges(const std::vector<RelationPtr>& before, StatementContext& context);
 /// Checks that the existing table `child` already has all columns and constraints that it would inherit from `parent`.
 Status check_inheritance_compatible(const RelationDescriptor& child,
                                     const RelationDescriptor& parent, CatalogView& session);

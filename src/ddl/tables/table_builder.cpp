@@ -178,7 +178,9 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
     for (const ast::Constraint& constraint : constraints) {
         switch (constraint.kind) {
             case ast::ConstraintKind::kNull:
-                if (current.not_null) {
+                if (current.not_null ||
+                    std::ranges::count(constraints, ast::ConstraintKind::kIdentity,
+                                       &ast::Constraint::kind) > 0) {
                     return error(SqlState::kSyntaxError,
                                  "conflicting NULL/NOT NULL declarations for column \"{}\" of "
                                  "table \"{}\"",
@@ -209,6 +211,12 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
                 TRY(set_default(current, *constraint.expr));
                 break;
             case ast::ConstraintKind::kIdentity:
+                if (current.identity)
+                    return error(
+                               SqlState::kSyntaxError,
+                               "multiple identity specifications for column \"{}\" of table \"{}\"",
+                               current.name, table_.name)
+                        .at(constraint.location);
                 TRY(add_identity(current, constraint));
                 break;
             case ast::ConstraintKind::kGenerated:
@@ -404,7 +412,7 @@ Status TableBuilder::add_check(const ast::Constraint& syntax) {
         TRY(define_expression(*syntax.expr, BoundTree::Kind::kCheck, &table_, environment));
     constraint.no_inherit = syntax.no_inherit;
     constraint.not_enforced = syntax.enforced == false;
-    constraint.validated = !syntax.not_valid && !constraint.not_enforced;
+    constraint.validated = (!syntax.not_valid || is_new()) && !constraint.not_enforced;
     std::set<ColumnId> read;
     collect_columns(*bound, read);
     // Inlining a function drops the arguments that it does not use.

@@ -7,13 +7,29 @@
 #include "ddl/objects/statistics_object.h"
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
+#include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+/// Returns a composite type's attributes as the columns of a relation, or null if `name` is not such a type.
+Result<RelationPtr> composite_model(const ast::RelationName& name, StatementContext& context) {
+    const TypePtr type = find_composite_type(name, context);
+    if (!type) return RelationPtr();
+    TRY(require_usage(type->oid, context));
+    RelationDescriptor model;
+    model.columns = type->attributes;
+    return std::make_shared<const RelationDescriptor>(std::move(model));
+}
+
+}  // namespace
 
 Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDescriptor& table,
                                   StatementContext& context) {
     RelationPtr model = TRY(find_relation(element.like, context, true));
     if (!model) {
+        if (RelationPtr type = TRY(composite_model(element.like, context)))
+            return TableLike(std::move(type), element.like_options, table, context);
         BindEnvironment environment = context.bind_environment();
         ParameterTypes parameters;
         model = TRY(Binder(environment, parameters).find_relation(element.like));
@@ -37,7 +53,8 @@ Status TableLike::add_columns(TableBuilder& builder) {
         numbers_[column.number] = copy.number;
         copy.collation = column.collation;
         if (includes(ast::kLikeComments)) copy.comment = column.comment;
-        if (includes(ast::kLikeStorage)) copy.storage = column.storage;
+        if (includes(ast::kLikeStorage))
+            copy.storage = column.storage ? column.storage : type_info(column.type.oid).storage;
         if (includes(ast::kLikeCompression)) copy.compression = column.compression;
         if (column.identity && includes(ast::kLikeIdentity)) {
             const RelationPtr source = TRY(identity_sequence(*model_, column, context_));

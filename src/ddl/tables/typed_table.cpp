@@ -65,10 +65,15 @@ Status make_typed_table(RelationDescriptor& table, TableBuilder& builder,
         if (!attribute.dropped)
             TRY(builder.place_column({0, attribute.name, attribute.type}))->collation =
                 attribute.collation;
-    std::set<std::string_view> named;
-    for (const ast::TableElement& element : statement.elements) {
+    for (const ast::TableElement& element : statement.elements)
         if (!element.like.name.empty() || (element.column && element.column->type))
             return Error(SqlState::kSyntaxError, "a typed table takes its columns from its type");
+    return check_column_options(statement);
+}
+
+Status check_column_options(const ast::CreateTableStatement& statement) {
+    std::set<std::string_view> named;
+    for (const ast::TableElement& element : statement.elements) {
         if (!element.column) continue;
         if (!named.insert(element.column->name).second)
             return error(SqlState::kDuplicateColumn, "column \"{}\" specified more than once",
@@ -77,8 +82,9 @@ Status make_typed_table(RelationDescriptor& table, TableBuilder& builder,
             if (constraint.kind == ast::ConstraintKind::kIdentity ||
                 constraint.kind == ast::ConstraintKind::kGenerated)
                 return error(
-                    SqlState::kFeatureNotSupported, "{} columns are not supported on typed tables",
-                    constraint.kind == ast::ConstraintKind::kIdentity ? "identity" : "generated");
+                    SqlState::kFeatureNotSupported, "{} columns are not supported on {}",
+                    constraint.kind == ast::ConstraintKind::kIdentity ? "identity" : "generated",
+                    statement.bound ? "partitions" : "typed tables");
     }
     return {};
 }

@@ -23,4 +23,7 @@ Status check_keeps_table_type(const RelationDescriptor& table,
 Status alter_typed_tables(const TypeDescriptor& type, const ast::AlterTypeAction& action,
                           StatementContext& context);
 
+/// Validates the column list of a typed table or a partition, which can only add defaults and constraints.
+Status check_column_options(const ast::CreateTableStatement& statement);
+
 }  // namespace aerolith
