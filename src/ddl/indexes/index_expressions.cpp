@@ -128,7 +128,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
         TRY(choose_forms(index, exclusion_operators(index)));
         if (keyed_rows == can_key_rows(index)) continue;
         if (keyed_rows) {
-            index.storage = TRY(context_.new_oid());
+            if (index.storage == table_.storage) index.storage = TRY(context_.new_oid());
             table_.key_columns.clear();
         } else {
             context_.transaction().drop_index_on_commit(index.storage);

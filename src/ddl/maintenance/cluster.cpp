@@ -1,5 +1,5 @@
-// CLUSTER and ALTER TABLE ... CLUSTER ON. Rows are always stored in primary key order. A table without a primary key
-// stores rows in insertion order and can be rewritten in the order of an index.
+// CLUSTER and ALTER TABLE ... CLUSTER ON. A table normally stores its rows under the primary key. To store them in the
+// order of another index, CLUSTER gives them ascending row IDs, and the primary key becomes a separate index.
 #include "catalog/inheritance.h"
 #include "catalog/partitions.h"
 #include "ddl/access/authorize.h"
@@ -11,6 +11,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/tables/storage_clauses.h"
+#include "ddl/tables/table_builder.h"
 #include "parser/ast/maintenance.h"
 
 namespace aerolith {
@@ -52,17 +53,28 @@ RelationDescriptor marked_for_cluster(RelationDescriptor table, Oid index) {
     return table;
 }
 
+Status choose_row_key(RelationDescriptor& table, const IndexDescriptor& order,
+                      StatementContext& context) {
+    table.key_columns.clear();
+    for (IndexDescriptor& index : table.indexes)
+        if (index.storage == table.storage) index.storage = TRY(context.new_oid());
+    if (can_key_rows(order)) TableBuilder(table, context).place_rows();
+    return allocate_new_storage(table, context);
+}
+
 /// REQUIRES: the table is locked.
-Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
+Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index, bool verbose,
                     StatementContext& context) {
     TRY(require_unused(*table, "CLUSTER", context));
     if (table->sharding.is_hashed()) return not_supported("CLUSTER of a hashed table");
     const bool is_in_order = index.storage == table->storage;
-    if (!is_in_order && !table->key_columns.empty())
-        return not_supported("CLUSTER on an index other than the primary key")
-            .hint("The rows of a table are always kept in the order of its primary key.");
     RelationDescriptor changed = marked_for_cluster(*table, index.oid);
-    if (!is_in_order) TRY(allocate_new_storage(changed, context));
+    if (!is_in_order) TRY(choose_row_key(changed, index, context));
+    if (verbose)
+        context.notice(
+            Severity::kInfo,
+            fmt::format("clustering \"{}.{}\" using index scan on \"{}\"",
+                        context.catalog().schema(table->schema)->name, table->name, index.name));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     CommandProgress progress(ProgressView::kCluster, "CLUSTER", table->oid, "index scanning heap",
@@ -75,7 +87,7 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index,
 }
 
 /// Clusters each table in a separate transaction. Skips tables that the role may not maintain.
-Status cluster_each(const std::vector<Oid>& indexes, StatementContext& context) {
+Status cluster_each(const std::vector<Oid>& indexes, bool verbose, StatementContext& context) {
     for (Oid oid : indexes) {
         TRY(context.next_transaction());
         const RelationPtr table = context.catalog().index(oid).table;
@@ -85,7 +97,7 @@ Status cluster_each(const std::vector<Oid>& indexes, StatementContext& context) 
         const Catalog::IndexLocation place = context.catalog().index(oid);
         if (!place.index) continue;
         TRY(check_clusterable(*place.index));
-        TRY(cluster_rows(place.table, *place.index, context));
+        TRY(cluster_rows(place.table, *place.index, verbose, context));
     }
     return {};
 }
@@ -113,7 +125,7 @@ Result<RelationPtr> lock_clustered(const ast::RelationName& name, StatementConte
     }
 }
 
-Status cluster(const ast::ClusterStatement& statement, StatementContext& context) {
+Status cluster(const ast::ClusterStatement& statement, bool verbose, StatementContext& context) {
     std::vector<Oid> indexes;
     if (statement.relation.name.empty()) {
         for (const auto& [oid, table] : context.catalog().relations())
@@ -123,26 +135,27 @@ Status cluster(const ast::ClusterStatement& statement, StatementContext& context
         const RelationPtr table = TRY(lock_clustered(statement.relation, context));
         const IndexDescriptor& index =
             *TRY(cluster_index(*table, statement.index, context.catalog()));
-        if (!table->partition_key) return cluster_rows(table, index, context);
+        if (!table->partition_key) return cluster_rows(table, index, verbose, context);
         add_leaf_indexes(*table, index.oid, context.catalog(), indexes);
     }
     if (context.in_transaction_block())
         return Error(SqlState::kActiveSqlTransaction,
                      "CLUSTER cannot run inside a transaction block");
-    return cluster_each(indexes, context);
+    return cluster_each(indexes, verbose, context);
 }
 
 }  // namespace
 
 Result<std::string> execute_cluster(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::ClusterStatement>();
+    bool verbose = false;
     for (const ast::Option& option : statement.options) {
         if (option.name != "verbose")
             return error(SqlState::kSyntaxError, "unrecognized CLUSTER option \"{}\"", option.name)
                 .at(option.location);
-        if (option_is_on(option)) return not_supported("CLUSTER VERBOSE", option.location);
+        verbose = option_is_on(option);
     }
-    TRY(cluster(statement, context));
+    TRY(cluster(statement, verbose, context));
     return std::string("CLUSTER");
 }
 
