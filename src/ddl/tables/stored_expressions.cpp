@@ -5,6 +5,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/objects/statistics_object.h"
 #include "types/type_info.h"
+#include "types/user_defined/type_nesting.h"
 
 namespace aerolith {
 namespace {
@@ -54,28 +55,71 @@ bool builds_rows_of(const StoredTree& tree, Oid owner, const Catalog& catalog) {
     });
 }
 
+/// Returns the text that names the owner of a tree in messages. `whole` is the text for its relation.
+std::string tree_owner_text(const OwnedTree& owned, const std::string& whole) {
+    using enum BoundTree::Kind;
+    const BoundTree::Kind kind = owned.tree->kind;
+    const std::string name = quoted_name(owned.name);
+    if (kind == kQuery) return "rule _RETURN on " + whole;
+    if (owned.address.part == kInvalidOid) return whole;
+    if (kind == kKey || kind == kIndexPredicate) return "index " + name;
+    if (kind == kDefault || kind == kGenerated)
+        return fmt::format("default value for column {} of {}", name, whole);
+    const std::string_view word = kind == kCheck              ? "constraint"
+                                  : kind == kPolicy           ? "policy"
+                                  : kind == kTriggerCondition ? "trigger"
+                                                              : "rule";
+    return fmt::format("{} {} on {}", word, name, whole);
+}
+
+/// Fails if a stored expression or a partition bound has values of the row type of `owner`, a pg_class OID.
+Status check_no_stored_rows(Oid owner, StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    const RelationPtr table = catalog.relation(owner);
+    Oid type = table ? table->row_type : kInvalidOid;
+    for (const auto& [oid, each] : catalog.types())
+        if (each->relation == owner) type = oid;
+    const auto builds = [&](const StoredTree& tree) {
+        return builds_rows_of(tree, owner, catalog);
+    };
+    std::string user;
+    catalog.for_each_object([&]([[maybe_unused]] const auto& each) {
+        if constexpr (requires { each.trees(); })
+            if (std::ranges::any_of(each.trees(), builds)) user = object_of(each, context).text();
+    });
+    for (const auto& [oid, relation] : catalog.relations()) {
+        for (const OwnedTree& owned : trees_of(*relation))
+            if (builds(owned.tree))
+                user = tree_owner_text(owned, DropPlan(context).describe(*relation));
+        if (!relation->partition_key) continue;
+        for (const IndexColumn& key : relation->partition_key->columns)
+            if (type_contains(key.type.oid, type)) user = DropPlan(context).describe(*relation);
+    }
+    if (user.empty()) return {};
+    return error(SqlState::kFeatureNotSupported, "cannot alter {} \"{}\" because {} uses {}",
+                 table ? "table" : "type", table ? table->name : catalog.types().find(type)->name,
+                 user, table ? "its row type" : "it");
+}
+
 /// Returns the error for a tree of `relation` that uses the column, if it cannot be bound again.
 Status check_tree_allows_new_type(const OwnedTree& owned, const RelationDescriptor& relation,
                                   ObjectUse column, std::string_view name,
                                   StatementContext& context) {
     if (!depends_on(owned.tree, column, relation.oid)) return {};
     const std::string whole = DropPlan(context).describe(relation);
-    const auto part = [&](std::string_view word) {
-        return fmt::format("{} {} on {}", word, quoted_name(owned.name), whole);
-    };
+    const std::string user = tree_owner_text(owned, whole);
     using enum BoundTree::Kind;
     switch (owned.tree->kind) {
         case kQuery:
-            return type_is_fixed("by a view or rule", "rule _RETURN on " + whole, name);
         case kRuleCondition:
         case kRuleAction:
-            return type_is_fixed("by a view or rule", part("rule"), name);
+            return type_is_fixed("by a view or rule", user, name);
         case kPolicy:
-            return type_is_fixed("in a policy definition", part("policy"), name);
+            return type_is_fixed("in a policy definition", user, name);
         case kExpiry:
             return type_is_fixed("in a row expiration expression", whole, name);
         case kTriggerCondition:
-            return type_is_fixed("in a trigger definition", part("trigger"), name);
+            return type_is_fixed("in a trigger definition", user, name);
         case kGenerated:
             return Error(SqlState::kFeatureNotSupported,
                          "cannot alter type of a column used by a generated column")
@@ -135,14 +179,11 @@ Status rebind_for_new_types(const RelationDescriptor& before, RelationDescriptor
 }
 
 Status check_type_may_change(ObjectUse column, std::string_view name, StatementContext& context) {
+    TRY(check_no_stored_rows(column.object, context));
     const Catalog& catalog = context.catalog();
     for (const auto& [oid, relation] : catalog.relations())
-        for (const OwnedTree& owned : trees_of(*relation)) {
+        for (const OwnedTree& owned : trees_of(*relation))
             TRY(check_tree_allows_new_type(owned, *relation, column, name, context));
-            if (builds_rows_of(owned.tree, column.object, catalog))
-                return type_is_fixed("in a stored expression",
-                                     DropPlan(context).describe(*relation), name);
-        }
     if (const RelationPtr table = catalog.relation(column.object)) {
         for (const TriggerDescriptor& trigger : table->triggers)
             if (std::ranges::count(trigger.columns, column.column) > 0)
@@ -156,9 +197,8 @@ Status check_type_may_change(ObjectUse column, std::string_view name, StatementC
             return type_is_fixed("by a publication WHERE clause", object_of(*entry, context).text(),
                                  name);
     const auto any_depends = [&](const std::vector<StoredTree>& trees) {
-        return std::ranges::any_of(trees, [&](const StoredTree& tree) {
-            return depends_on(tree, column) || builds_rows_of(tree, column.object, catalog);
-        });
+        return std::ranges::any_of(
+            trees, [&](const StoredTree& tree) { return depends_on(tree, column); });
     };
     for (const auto& [oid, routine] : catalog.routines())
         if (any_depends(routine->descriptor.trees()))

@@ -1,5 +1,6 @@
 #include "ddl/tables/stored_type.h"
 
+#include "catalog/index_names.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/names.h"
 #include "ddl/tables/table_builder.h"
@@ -28,13 +29,15 @@ std::vector<StoringColumn> columns_storing(Oid type, const Catalog& catalog) {
     return found;
 }
 
-/// Returns "index.expr" for an index that stores computed values of `type`, or an empty string.
+/// Returns "index.column" for an index that stores computed values of `type`, or an empty string.
 std::string index_expression_storing(Oid type, const Catalog& catalog) {
     for (const auto& [oid, relation] : catalog.relations())
         for (const IndexDescriptor& index : relation->indexes)
             for (const IndexColumn& key : index.columns)
                 if (key.expression && type_contains(key.type.oid, type))
-                    return index.name + ".expr";
+                    return index.name + "." +
+                           index_attribute_names(index, *relation)
+                               .begin()[&key - index.columns.data()];
     return {};
 }
 
