@@ -58,6 +58,8 @@ statement
     | backupStatement
     | undropStatement
     | jobStatement
+    | importForeignSchema
+    | securityLabel
     | unsupportedStatement
     ;
 

@@ -1,6 +1,7 @@
 parser grammar Comment;
 
 commentStatement : K_COMMENT K_ON commentTarget K_IS (STRING | K_NULL) ;
+securityLabel : K_SECURITY K_LABEL (K_FOR (colId | STRING))? K_ON commentTarget K_IS (STRING | K_NULL) ;
 commentTarget
     : ( K_TABLE | K_VIEW | K_INDEX | K_SEQUENCE | K_MATERIALIZED K_VIEW | K_FOREIGN K_TABLE | K_COLUMN | K_SCHEMA
       | K_DATABASE | K_ROLE | K_TABLESPACE | K_EXTENSION | K_COLLATION | K_CONVERSION | K_STATISTICS

@@ -6,7 +6,15 @@ createForeignWrapper
 createForeignServer
     : K_SERVER ifNotExists? word (K_TYPE STRING)? (K_VERSION (STRING | K_NULL))? K_FOREIGN K_DATA K_WRAPPER word foreignOptions?
     ;
-createForeignTable : K_FOREIGN K_TABLE ifNotExists? name LP tableElementList? RP inherits? K_SERVER word foreignOptions? ;
+createForeignTable
+    : K_FOREIGN K_TABLE ifNotExists? name
+      (LP tableElementList? RP inherits? | K_PARTITION K_OF name (LP tableElementList RP)? partitionBound)
+      K_SERVER word foreignOptions?
+    ;
+importForeignSchema
+    : K_IMPORT K_FOREIGN K_SCHEMA word ((K_LIMIT K_TO | K_EXCEPT) LP nameList RP)? K_FROM K_SERVER word K_INTO word
+      foreignOptions?
+    ;
 foreignOptions : K_OPTIONS LP foreignOption (COMMA foreignOption)* RP ;
 // ADD, SET and DROP may also be names of options, so the token after them decides.
 foreignOption : (K_ADD | K_SET)? colLabel STRING | K_DROP colLabel ;

@@ -1,8 +1,6 @@
 parser grammar Unsupported;
 
-unsupportedStatement
-    : (K_IMPORT K_FOREIGN K_SCHEMA | K_LOAD | K_SECURITY K_LABEL) anyTokens
-    ;
+unsupportedStatement : K_LOAD anyTokens ;
 unsupportedCreate
     : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? (unsupportedObject | K_TRANSFORM | K_ACCESS K_METHOD) anyTokens
     ;

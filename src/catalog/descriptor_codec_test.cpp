@@ -111,7 +111,7 @@ MEMBERS(OperatorDescriptor, static_cast<ObjectHead&>(d), d.left, d.right, d.resu
 MEMBERS(CastSpec, d.source, d.target, d.context, d.method, d.function)
 MEMBERS(CastDescriptor, static_cast<ObjectHead&>(d), d.spec)
 MEMBERS(EventTriggerDescriptor, static_cast<ObjectHead&>(d), d.event, d.function, d.enabled, d.tags)
-MEMBERS(ForeignWrapperDescriptor, static_cast<ObjectHead&>(d), d.options)
+MEMBERS(ForeignWrapperDescriptor, static_cast<ObjectHead&>(d), d.options, d.validator)
 MEMBERS(ForeignServerDescriptor, static_cast<ObjectHead&>(d), d.wrapper, d.type, d.version,
         d.options)
 MEMBERS(UserMappingDescriptor, static_cast<ObjectHead&>(d), d.server, d.options)

@@ -14,10 +14,14 @@ struct ForeignWrapperDescriptor : ObjectHead {
     static constexpr std::string_view kWords = "foreign-data wrapper";
 
     std::vector<std::string> options;
+    Oid validator =
+        kInvalidOid;  ///< the function that checks the options of the wrapper and its objects
 
-    std::vector<Oid> needs() const { return {}; }
-    void visit_oids(auto&&) {}
-    void map_fields(auto& mapper) { STORED_FIELD(options); }
+    std::vector<Oid> needs() const {
+        return validator ? std::vector{validator} : std::vector<Oid>();
+    }
+    void visit_oids(auto&& visit) { visit(validator); }
+    void map_fields(auto& mapper) { STORED_FIELD(options), STORED_FIELD(validator); }
 };
 
 struct ForeignServerDescriptor : ObjectHead {

@@ -28,16 +28,9 @@ constexpr std::pair<ast::StatementKind, std::string_view> kFixedTags[] = {
 #undef AEROLITH_HANDLER
 };
 
-constexpr std::string_view kOtherTags[] = {"ALTER DEFAULT PRIVILEGES",
-                                           "COMMENT",
-                                           "CREATE TABLE AS",
-                                           "DROP OWNED",
-                                           "GRANT",
-                                           "IMPORT FOREIGN SCHEMA",
-                                           "REFRESH MATERIALIZED VIEW",
-                                           "REVOKE",
-                                           "SECURITY LABEL",
-                                           "SELECT INTO"};
+constexpr std::string_view kOtherTags[] = {
+    "ALTER DEFAULT PRIVILEGES",  "COMMENT", "CREATE TABLE AS", "DROP OWNED", "GRANT",
+    "REFRESH MATERIALIZED VIEW", "REVOKE",  "SELECT INTO"};
 
 /// Commands on shared objects and on event triggers themselves do not fire event triggers.
 bool has_events(ObjectType type) {

@@ -178,11 +178,19 @@ Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode
 }
 
 Result<RelationPtr> lock_other_table(const ast::RelationName& name, RelationLockMode mode,
-                                     StatementContext& context) {
+                                     StatementContext& context, bool may_be_foreign) {
     const std::uint64_t read_at = context.catalog().read_at();
-    RelationPtr table = TRY(lock_table(name, mode, context));
+    RelationPtr table = TRY(may_be_foreign ? lock_table_or_foreign(name, mode, context)
+                                           : lock_table(name, mode, context));
     context.store().set_read_at(read_at);
     return table;
+}
+
+Result<RelationPtr> lock_table_or_foreign(const ast::RelationName& name, RelationLockMode mode,
+                                          StatementContext& context) {
+    const RelationPtr table = TRY(find_relation(name, context));
+    return table->server ? lock_found(table, name, mode, context, false)
+                         : lock_table(name, mode, context);
 }
 
 ast::RelationName relation_name(const ast::ObjectName& name) {

@@ -37,7 +37,10 @@ Result<RelationPtr> lock_indexed(const ast::RelationName& name, RelationLockMode
 /// Does not advance the catalog read timestamp. If that descriptor changed during the lock wait, storing it therefore
 /// fails and the statement is retried.
 Result<RelationPtr> lock_other_table(const ast::RelationName& name, RelationLockMode mode,
-                                     StatementContext& context);
+                                     StatementContext& context, bool may_be_foreign = false);
+/// Like lock_table(), but also accepts a foreign table.
+Result<RelationPtr> lock_table_or_foreign(const ast::RelationName& name, RelationLockMode mode,
+                                          StatementContext& context);
 /// Fails with 55006 if the table has pending trigger events or is used by an active query of this session, such as one
 /// that fired the running trigger. Call it before changing a table's columns, indexes or contents. Corresponds to
 /// PostgreSQL's CheckTableNotInUse.

@@ -217,7 +217,7 @@ Status TableAlteration::add_parent(const ast::AlterTableCommand& command) {
 
 Status TableAlteration::drop_parent(const ast::AlterTableCommand& command) {
     const RelationPtr parent =
-        TRY(lock_other_table(command.relation, RelationLockMode::kAccessShare, context_));
+        TRY(lock_other_table(command.relation, RelationLockMode::kAccessShare, context_, true));
     RelationDescriptor changed = *table_;
     if (std::erase(changed.parents, parent->oid) == 0)
         return error(SqlState::kUndefinedTable,

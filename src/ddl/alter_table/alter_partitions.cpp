@@ -4,6 +4,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/names.h"
+#include "ddl/objects/foreign_data.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/partition_bound.h"
 #include "ddl/tables/partition_parts.h"
@@ -199,10 +200,11 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
         return Error(SqlState::kSyntaxError, "ATTACH PARTITION requires FOR VALUES or DEFAULT")
             .at(command.location);
     TRY(require_owner(*TRY(find_relation(command.relation, context_)), context_));
-    const RelationPtr table = TRY(lock_table(command.relation, kMode, context_));
+    const RelationPtr table = TRY(lock_table_or_foreign(command.relation, kMode, context_));
     TRY(require_unused(*table, "ALTER TABLE", context_));
     TRY(lock_descendants(table->oid, kMode, context_));
     TRY(check_attachable(*table, *table_, context_));
+    if (table->server) TRY(check_foreign_partition(*table, *table_, table.get()));
     // Block writes to the referenced tables until other transactions can see the new partition's foreign keys.
     for (const ConstraintDescriptor& key : table_->constraints)
         if (key.kind == 'f')

@@ -401,7 +401,8 @@ bool suits_foreign_tables(const ast::AlterTableCommand& command) {
         std::array{kDropColumn, kAlterColumnType, kSetDefault, kDropDefault, kSetNotNull,
                    kDropNotNull, kSetStatistics, kSetStorage, kSetColumnOptions,
                    kResetColumnOptions, kDropConstraint, kValidateConstraint, kChangeOwner,
-                   kForeignOptions, kSetWithoutOids},
+                   kForeignOptions, kSetWithoutOids, kInherit, kNoInherit, kEnableTrigger,
+                   kDisableTrigger},
         command.kind);
 }
 

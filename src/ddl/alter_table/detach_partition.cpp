@@ -11,7 +11,7 @@ namespace {
 
 Result<RelationPtr> lock_partition(const ast::RelationName& name, const RelationDescriptor& parent,
                                    RelationLockMode mode, StatementContext& context) {
-    RelationPtr table = TRY(lock_table(name, mode, context));
+    RelationPtr table = TRY(lock_table_or_foreign(name, mode, context));
     if (table->parents == std::vector{parent.oid}) return table;
     return error(SqlState::kUndefinedTable, "relation \"{}\" is not a partition of relation \"{}\"",
                  table->name, parent.name);

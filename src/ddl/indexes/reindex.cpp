@@ -167,7 +167,7 @@ class Reindexing {
             partitions.push_back(context_.catalog().relation(child));
         for (const RelationPtr& partition : partitions) {
             const IndexDescriptor* own = index ? partition_of_index(*partition, index) : nullptr;
-            if (own || !index)
+            if (own || (!index && !partition->server))
                 TRY(reindex_with_partitions(*partition, own ? own->oid : kInvalidOid));
         }
         return {};

@@ -19,6 +19,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     std::vector<RelationPtr> members{table};
     if (table->partition_key)
         members = TRY(lock_descendants(table->oid, RelationLockMode::kAccessShare, context));
+    std::erase_if(members, [](const RelationPtr& member) { return member->server; });
     RowSample sample(table, context.catalog(), context.eval(), job);
     std::optional<ScopedRoleSwitch> owner;
     std::optional<SampledExpressions> expressions;

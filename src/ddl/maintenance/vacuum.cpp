@@ -344,8 +344,8 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
                 Severity::kWarning,
                 fmt::format("VACUUM ONLY of partitioned table \"{}\" has no effect", table->name));
         if (table->partition_key && !named.only)
-            std::ranges::move(descendants_of(table->oid, context.catalog()),
-                              std::back_inserter(tables));
+            std::ranges::copy_if(descendants_of(table->oid, context.catalog()),
+                                 std::back_inserter(tables), &RelationDescriptor::has_rows);
     }
     if (statement.relations.empty()) {
         for (const auto& [oid, relation] : context.catalog().relations()) {

@@ -234,4 +234,14 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
     return std::string("COMMENT");
 }
 
+/// Fails as PostgreSQL does without a label provider. Providers are C libraries.
+Result<std::string> execute_security_label(const ast::Statement& syntax, StatementContext&) {
+    const std::string_view provider = syntax.as<ast::SecurityLabelStatement>().provider;
+    if (provider.empty())
+        return Error(SqlState::kInvalidParameterValue,
+                     "no security label providers have been loaded");
+    return error(SqlState::kInvalidParameterValue, "security label provider \"{}\" is not loaded",
+                 provider);
+}
+
 }  // namespace aerolith

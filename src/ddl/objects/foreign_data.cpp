@@ -1,9 +1,11 @@
 #include "ddl/objects/foreign_data.h"
 
+#include "catalog/foreign_tables.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/object_kind.h"
 #include "ddl/objects/objects.h"
+#include "ddl/objects/wrapper_functions.h"
 #include "parser/ast/foreign.h"
 
 namespace aerolith {
@@ -85,7 +87,9 @@ Result<std::string> execute_create_foreign_wrapper(const ast::Statement& syntax,
     ForeignWrapperDescriptor wrapper;
     wrapper.name = statement.name;
     wrapper.owner = context.current_role();
+    TRY(set_wrapper_functions(wrapper, statement.functions, context));
     TRY(change_foreign_options(wrapper.options, statement.options));
+    TRY(validate_foreign_options(wrapper.validator, wrapper.options, wrapper.kCatalog, context));
     if (!TRY(put_new_object(wrapper, context)))
         return error(SqlState::kDuplicateObject, "foreign-data wrapper \"{}\" already exists",
                      wrapper.name);
@@ -103,6 +107,8 @@ Result<std::string> execute_create_foreign_server(const ast::Statement& syntax,
     server.type = statement.type;
     server.version = statement.version;
     TRY(change_foreign_options(server.options, statement.options));
+    const auto wrapper = context.catalog().objects<ForeignWrapperDescriptor>().find(server.wrapper);
+    TRY(validate_foreign_options(wrapper->validator, server.options, server.kCatalog, context));
     if (!TRY(put_new_object(server, context))) {
         const std::string taken = fmt::format("server \"{}\" already exists", server.name);
         if (!statement.if_not_exists) return Error(SqlState::kDuplicateObject, taken);
@@ -123,7 +129,16 @@ Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
     const Oid oid = TRY(get_object(kType, statement.wrapper, context)).head.oid;
     ForeignWrapperDescriptor changed =
         *context.catalog().objects<ForeignWrapperDescriptor>().find(oid);
+    TRY(set_wrapper_functions(changed, statement.functions, context));
+    if (changed.validator &&
+        !std::ranges::all_of(statement.functions, &ast::WrapperFunction::is_handler))
+        context.notice(Severity::kWarning,
+                       "changing the foreign-data wrapper validator can cause the options for "
+                       "dependent objects to become invalid");
     TRY(change_foreign_options(changed.options, statement.options));
+    if (!statement.options.empty())
+        TRY(validate_foreign_options(changed.validator, changed.options, changed.kCatalog,
+                                     context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     return alter_tag(kType);
@@ -138,6 +153,9 @@ Result<std::string> execute_alter_server(const ast::Statement& syntax, Statement
     TRY(require_owner_of(changed, "foreign server", context));
     if (statement.sets_version) changed.version = statement.version;
     TRY(change_foreign_options(changed.options, statement.options));
+    if (!statement.options.empty())
+        TRY(validate_foreign_options(wrapper_of_server(oid, context.catalog()).validator,
+                                     changed.options, changed.kCatalog, context));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     return alter_tag(kType);
@@ -158,12 +176,46 @@ Status make_foreign_table(RelationDescriptor& table, const ast::CreateTableState
         TRY(usable_foreign_object(ast::ObjectType::kForeignServer, statement.server, context));
     TRY(change_foreign_options(table.options, statement.server_options));
     table.storage = 0;
+    table.tablespace = kInvalidOid;
     table.sharding = {};
     table.replicas = 0;
     table.placement.clear();
     // Rewrite the server's descriptor so that a concurrent DROP SERVER conflicts with this statement.
-    return context.store().put(
-        *context.catalog().objects<ForeignServerDescriptor>().find(table.server));
+    TRY(context.store().put(
+        *context.catalog().objects<ForeignServerDescriptor>().find(table.server)));
+    return validate_foreign_options(table, context);
+}
+
+Result<std::string> execute_import_foreign_schema(const ast::Statement& syntax,
+                                                  StatementContext& context) {
+    const auto& statement = syntax.as<ast::ImportForeignSchemaStatement>();
+    const Oid server =
+        TRY(usable_foreign_object(ast::ObjectType::kForeignServer, statement.server, context));
+    TRY(creation_schema({{}, statement.local_schema, {}}, context));
+    return no_handler(server, context.catalog());
+}
+
+Status check_foreign_partition(const RelationDescriptor& partition,
+                               const RelationDescriptor& parent, const RelationDescriptor* before) {
+    constexpr SqlState kWrong = SqlState::kWrongObjectType;
+    if (std::ranges::count(parent.constraints, 'f', &ConstraintDescriptor::kind) > 0)
+        return Error(kWrong, "foreign key constraints are not supported on foreign tables");
+    if (std::ranges::none_of(parent.indexes, [](const IndexDescriptor& index) {
+            return index.unique || index.constraint;
+        }))
+        return {};
+    if (!before)
+        return error(kWrong, "cannot create foreign partition of partitioned table \"{}\"",
+                     parent.name)
+            .detail(fmt::format("Table \"{}\" contains indexes that are unique.", parent.name));
+    if (!before->partition_bound)
+        return error(kWrong,
+                     "cannot attach foreign table \"{}\" as partition of partitioned table \"{}\"",
+                     partition.name, parent.name)
+            .detail(fmt::format("Partitioned table \"{}\" contains unique indexes.", parent.name));
+    return error(kWrong, "cannot create unique index on partitioned table \"{}\"", parent.name)
+        .detail(
+            fmt::format("Table \"{}\" contains partitions that are foreign tables.", parent.name));
 }
 
 }  // namespace aerolith

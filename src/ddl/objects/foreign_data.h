@@ -18,4 +18,9 @@ Status change_foreign_options(std::vector<std::string>& stored, ast::List<ast::O
 Result<Oid> usable_foreign_object(ast::ObjectType type, std::string_view name,
                                   StatementContext& context);
 
+/// Fails with 42809 if `parent` has a key that its foreign partition cannot enforce. `before` is the stored definition
+/// of the partition, or null for a new table.
+Status check_foreign_partition(const RelationDescriptor& partition,
+                               const RelationDescriptor& parent, const RelationDescriptor* before);
+
 }  // namespace aerolith

@@ -1,7 +1,9 @@
+#include "catalog/foreign_tables.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/objects/wrapper_functions.h"
 #include "parser/ast/foreign.h"
 
 namespace aerolith {
@@ -33,6 +35,13 @@ Result<UserMappingDescriptor> named_user_mapping(const ast::RoleSpec& role,
     return stored ? *stored : mapping;
 }
 
+Status change_mapping_options(UserMappingDescriptor& mapping, ast::List<ast::Option> options,
+                              StatementContext& context) {
+    TRY(change_foreign_options(mapping.options, options));
+    return validate_foreign_options(wrapper_of_server(mapping.server, context.catalog()).validator,
+                                    mapping.options, mapping.kCatalog, context);
+}
+
 Error missing_user_mapping(Oid role, std::string_view server, const Catalog& catalog) {
     return error(SqlState::kUndefinedObject,
                  "user mapping for \"{}\" does not exist for server \"{}\"",
@@ -59,7 +68,7 @@ Result<std::string> execute_create_user_mapping(const ast::Statement& syntax,
     UserMappingDescriptor mapping =
         TRY(named_user_mapping(statement.role, statement.server, context));
     mapping.options.clear();
-    TRY(change_foreign_options(mapping.options, statement.options));
+    TRY(change_mapping_options(mapping, statement.options, context));
     // Rewrite the role's descriptor so that a concurrent DROP ROLE conflicts with this statement.
     if (const RoleDescriptor* role = context.catalog().role(mapping.owner))
         TRY(context.store().put(*role));
@@ -81,7 +90,7 @@ Result<std::string> execute_alter_user_mapping(const ast::Statement& syntax,
         TRY(named_user_mapping(statement.role, statement.server, context));
     if (mapping.oid == kInvalidOid)
         return missing_user_mapping(mapping.owner, statement.server, context.catalog());
-    TRY(change_foreign_options(mapping.options, statement.options));
+    TRY(change_mapping_options(mapping, statement.options, context));
     TRY(context.store().put(mapping));
     TRY(context.catalog_changed());
     return std::string("ALTER USER MAPPING");

@@ -26,8 +26,6 @@ namespace aerolith {
 namespace {
 
 Status refuse_unsupported(const ast::CreateTableStatement& statement) {
-    if (!statement.server.empty() && (statement.bound || statement.partition_by))
-        return not_supported("a foreign table that is partitioned or is a partition");
     if (statement.partition_by && !statement.inherits.empty())
         return Error(SqlState::kInvalidObjectDefinition,
                      "cannot create partitioned table as inheritance child");

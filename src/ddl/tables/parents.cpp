@@ -35,14 +35,12 @@ Status check_same_storage(const ColumnDescriptor& first, const ColumnDescriptor&
 Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDescriptor& child,
                                 StatementContext& context) {
     const RelationPtr named = TRY(find_relation(name, context));
-    if (named->kind == RelationKind::kForeignTable)
-        return not_supported("a foreign table as a parent", name.location);
-    if (named->kind != RelationKind::kTable)
+    if (named->kind != RelationKind::kTable && !named->server)
         return error(SqlState::kWrongObjectType,
                      "inherited relation \"{}\" is not a table or foreign table", named->name);
     TRY(require_owner(*named, context));
     RelationPtr parent =
-        TRY(lock_other_table(name, RelationLockMode::kShareUpdateExclusive, context));
+        TRY(lock_other_table(name, RelationLockMode::kShareUpdateExclusive, context, true));
     if (parent->partition_key || parent->partition_bound)
         return error(SqlState::kWrongObjectType, "cannot inherit from {} \"{}\"",
                      parent->partition_key ? "partitioned table" : "partition", parent->name);

@@ -223,6 +223,7 @@ Result<RelationPtr> find_row_by_constraint(const RelationDescriptor& table,
 
 Result<RelationPtr> find_row_outside_bound(const RelationDescriptor& partition,
                                            StatementContext& context) {
+    if (partition.server) return RelationPtr();
     return find_row_by_constraint(partition, partition, false, context);
 }
 
@@ -235,7 +236,7 @@ Result<PartitionBound> validate_partition_bound(const ast::PartitionBound& synta
     for (Oid other : context.catalog().children(parent.oid))
         TRY(reader.check_apart(bound, *context.catalog().relation(other)));
     const RelationPtr rest = default_partition(parent, context.catalog());
-    if (!rest) return bound;
+    if (!rest || rest->server) return bound;
     TRY(lock_with_descendants(rest->oid, RelationLockMode::kAccessExclusive, context));
     RelationDescriptor added = *rest;
     added.partition_bound = bound;

@@ -2,6 +2,7 @@
 
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
+#include "ddl/objects/foreign_data.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/table_like.h"
@@ -210,8 +211,12 @@ void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
 
 Status inherit_partition_objects(RelationDescriptor& partition, StatementContext& context) {
     const RelationPtr parent = context.catalog().relation(partition.parents[0]);
+    const bool is_foreign = partition.kind == RelationKind::kForeignTable;
+    if (is_foreign)
+        TRY(check_foreign_partition(partition, *parent,
+                                    context.catalog().relation(partition.oid).get()));
     for (const IndexDescriptor& index : parent->indexes)
-        TRY(take_index(index, parent, partition, context));
+        if (!is_foreign) TRY(take_index(index, parent, partition, context));
     for (const ConstraintDescriptor& key : parent->constraints)
         if (key.kind == 'f') TRY(take_foreign_key(key, *parent, partition, context));
     for (const TriggerDescriptor& trigger : parent->triggers)

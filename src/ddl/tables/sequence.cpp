@@ -37,7 +37,8 @@ Status set_owner(ast::List<ast::Option> options, RelationDescriptor& sequence,
         ast::RelationName name;
         name.name = parts[parts.size() - 2];
         if (parts.size() > 2) name.schema = parts[parts.size() - 3];
-        RelationPtr table = TRY(lock_other_table(name, RelationLockMode::kAccessShare, context));
+        RelationPtr table =
+            TRY(lock_other_table(name, RelationLockMode::kAccessShare, context, true));
         const ColumnDescriptor* column = table->find_column(parts.back());
         if (!column)
             return error(SqlState::kUndefinedColumn,

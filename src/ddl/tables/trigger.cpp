@@ -52,6 +52,15 @@ Status check_form(const ast::CreateTriggerStatement& statement, const RelationDe
                    ? error(SqlState::kFeatureNotSupported, "INSTEAD OF triggers {}", fault)
                    : Status();
     }
+    if (table.server) {
+        if (instead || events.truncate || statement.is_constraint)
+            return wrong("foreign table", fmt::format("Foreign tables cannot have {} triggers.",
+                                                      instead           ? "INSTEAD OF"
+                                                      : events.truncate ? "TRUNCATE"
+                                                                        : "constraint"));
+        if (statement.old_table.empty() && statement.new_table.empty()) return {};
+        return wrong("foreign table", "Triggers on foreign tables cannot have transition tables.");
+    }
     if (table.kind != RelationKind::kTable)
         return error(SqlState::kWrongObjectType, "relation \"{}\" cannot have triggers", table.name)
             .detail(fmt::format("This operation is not supported for {}s.",
@@ -123,8 +132,9 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     const RelationPtr relation = TRY(find_relation(statement.table, context));
     TRY(check_form(statement, *relation));
     TRY(require_privilege(*relation, privilege::kTrigger, context));
+    const auto lock = relation->server ? lock_table_or_foreign : lock_table_or_view;
     const RelationPtr table =
-        TRY(lock_table_or_view(statement.table, RelationLockMode::kShareRowExclusive, context));
+        TRY(lock(statement.table, RelationLockMode::kShareRowExclusive, context));
     if (table->partition_key && statement.each_row)
         for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
             TRY(require_privilege(*partition, privilege::kTrigger, context));

@@ -1,4 +1,5 @@
 #include "parser/ast/truncate.h"
+#include "catalog/foreign_tables.h"
 #include "catalog/inheritance.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -20,6 +21,7 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
     for (const ast::RelationRef* ref : statement.relations) {
         // Check the privilege first, so that an unauthorized role cannot queue for the lock.
         RelationPtr named = TRY(find_relation(ref->name, context));
+        if (named->server) return no_handler(*named, context.catalog());
         if (named->kind == RelationKind::kTable)
             TRY(require_privilege(*named, privilege::kTruncate, context));
         tables.push_back(TRY(lock_table(ref->name, RelationLockMode::kAccessExclusive, context)));
@@ -39,6 +41,7 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
         TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context));
         for (RelationPtr& descendant :
              descendants_of(tables[i]->oid, context.catalog(), DetachPolicy::kLeftOut)) {
+            if (descendant->server) return no_handler(*descendant, context.catalog());
             const bool is_of_another =
                 descendant->temporary && context.catalog().schema(descendant->schema)->name !=
                                              context.temporary_schema_name();

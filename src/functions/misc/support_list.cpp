@@ -1,5 +1,6 @@
 // Functions behind PostgreSQL's operators and aggregates that have no family of their own. User-defined aggregates and
 // the views in old dumps call them by name.
+#include "common/name_list.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/similar.h"
@@ -126,7 +127,33 @@ Result<bool> acl_contains(std::string_view acl, std::string_view wanted) {
     return is_found;
 }
 
+/// Accepts connection options for a foreign server, credentials for a user mapping, and no other options.
+Result<bool> validate_connection_options(std::string_view options, std::int32_t catalog) {
+    constexpr std::int32_t kPgForeignServer = 1417, kPgUserMapping = 1418;
+    std::string_view valid;
+    if (catalog == kPgUserMapping) valid = "user, password";
+    if (catalog == kPgForeignServer)
+        valid =
+            "authtype, service, connect_timeout, dbname, host, hostaddr, port, tty, options, "
+            "requiressl, sslmode, gsslib";
+    const ArrayView array(options);
+    for (ArrayView::Cursor option = array.elements(); option.next();) {
+        if (option.is_null())
+            return Error(SqlState::kNullValueNotAllowed,
+                         "null array element not allowed in this context");
+        const auto text = option.datum().as<std::string_view>();
+        const std::string_view name = text.substr(0, text.find('='));
+        if (std::ranges::count(split_names(valid), name) > 0) continue;
+        return error(SqlState::kSyntaxError, "invalid option \"{}\"", name)
+            .hint(valid.empty() ? "There are no valid options in this context."
+                                : fmt::format("Valid options in this context are: {}", valid));
+    }
+    return true;
+}
+
 constexpr FunctionSpec kSupportFunctions[] = {
+    internal(2316, "postgresql_fdw_validator(text[], oid) -> boolean",
+             vectorise<validate_connection_options>),
     internal(515, "array_larger(anyarray, anyarray) -> anyarray", extreme_of_two<IsGreater>),
     internal(516, "array_smaller(anyarray, anyarray) -> anyarray", extreme_of_two<IsLess>),
     internal(1063, "bpchar_larger(character, character) -> character", extreme_of_two<IsGreater>),

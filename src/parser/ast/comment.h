@@ -12,4 +12,9 @@ struct CommentStatement : StatementOf<StatementKind::kComment> {
     std::string_view text;
 };
 
+/// The object and the label are not kept, because no label provider exists.
+struct SecurityLabelStatement : StatementOf<StatementKind::kSecurityLabel> {
+    std::string_view provider;  ///< empty without FOR
+};
+
 }  // namespace aerolith::ast

@@ -8,8 +8,15 @@
 // In the options of these statements, Option::name_space is "add", "set" or "drop", or empty, which means "add".
 namespace aerolith::ast {
 
+/// A HANDLER or VALIDATOR clause.
+struct WrapperFunction {
+    bool is_handler = false;
+    ObjectName name;  ///< empty after NO
+};
+
 struct CreateForeignWrapperStatement : StatementOf<StatementKind::kCreateForeignWrapper> {
     std::string_view name;
+    List<WrapperFunction> functions;
     List<Option> options;
 };
 
@@ -22,6 +29,7 @@ struct CreateForeignServerStatement : StatementOf<StatementKind::kCreateForeignS
 
 struct AlterForeignDataWrapperStatement : StatementOf<StatementKind::kAlterForeignDataWrapper> {
     ObjectReference wrapper;
+    List<WrapperFunction> functions;
     List<Option> options;
 };
 
@@ -42,5 +50,10 @@ struct UserMappingStatement : StatementOf<K> {
 using CreateUserMappingStatement = UserMappingStatement<StatementKind::kCreateUserMapping>;
 using AlterUserMappingStatement = UserMappingStatement<StatementKind::kAlterUserMapping>;
 using DropUserMappingStatement = UserMappingStatement<StatementKind::kDropUserMapping>;
+
+/// The clauses that only a handler would read are not kept.
+struct ImportForeignSchemaStatement : StatementOf<StatementKind::kImportForeignSchema> {
+    std::string_view server, local_schema;
+};
 
 }  // namespace aerolith::ast

@@ -13,11 +13,15 @@ namespace aerolith::build {
 
 namespace {
 
-void skip_wrapper_functions(BuildContext& b, Cursor& c) {
-    while (c.accept(sql::K_NO)) c.skip();
-    if (c.is(sql::K_HANDLER) || c.is(sql::K_VALIDATOR))
-        refuse(not_supported("a foreign-data wrapper with a handler or a validator",
-                             b.place(c.token())));
+ast::List<ast::WrapperFunction> wrapper_functions(BuildContext& b, Cursor& c) {
+    std::vector<ast::WrapperFunction> functions;
+    while (c.is(sql::K_NO) || c.is(sql::K_HANDLER) || c.is(sql::K_VALIDATOR)) {
+        const bool is_none = c.accept(sql::K_NO);
+        functions.emplace_back().is_handler = c.is(sql::K_HANDLER);
+        c.skip();
+        if (!is_none) functions.back().name = object_name(b, c.enter());
+    }
+    return b.list(functions);
 }
 
 template <class Statement>
@@ -70,7 +74,7 @@ const ast::Statement* create_foreign_wrapper(BuildContext& b, Cursor c) {
     auto* wrapper = b.make<ast::CreateForeignWrapperStatement>(b.place(c.token()));
     object_type(c);
     wrapper->name = ident(b, c);
-    skip_wrapper_functions(b, c);
+    wrapper->functions = wrapper_functions(b, c);
     wrapper->options = foreign_options(b, c);
     return wrapper;
 }
@@ -99,16 +103,18 @@ const ast::Statement* create_foreign_table(BuildContext& b, Cursor c) {
     object_type(c);
     table->if_not_exists = flag(c, sql::RuleIfNotExists);
     table->relation = relation_name(b, c.enter());
+    if (c.accept(sql::K_PARTITION) && c.accept(sql::K_OF))
+        table->partition_of = relation_name(b, c.enter());
     b.untyped_column = 0;
     c.accept(sql::LP);
     if (c.is_rule(sql::RuleTableElementList)) table->elements = table_elements(b, c.enter());
     c.accept(sql::RP);
-    if (b.untyped_column != 0) b.syntax_error(b.untyped_column);
-    if (!c.accept(sql::K_SERVER)) {
-        refuse(
-            not_supported("a foreign table that inherits from another table", b.place(c.token())));
-        return table;
-    }
+    if (c.is_rule(sql::RulePartitionBound)) table->bound = partition_bound(b, c.enter());
+    if (b.untyped_column != 0 && !table->bound) b.syntax_error(b.untyped_column);
+    if (c.is_rule(sql::RuleInherits))
+        table->inherits =
+            relation_names(b, c.enter().skipped(sql::K_INHERITS).skipped(sql::LP).peek());
+    c.accept(sql::K_SERVER);
     table->server = ident(b, c);
     table->server_options = foreign_options(b, c);
     return table;
@@ -133,12 +139,22 @@ const ast::Statement* alter_foreign_object(BuildContext& b, Cursor c) {
     } else {
         auto* wrapper = b.make<ast::AlterForeignDataWrapperStatement>(location);
         wrapper->wrapper = object;
-        skip_wrapper_functions(b, c);
+        wrapper->functions = wrapper_functions(b, c);
         wrapper->options = foreign_options(b, c, true);
         alter = wrapper;
     }
     if (!c.done()) b.syntax_error(c.token());
     return alter;
+}
+
+const ast::Statement* import_foreign_schema(BuildContext& b, Cursor c) {
+    auto* statement = b.make<ast::ImportForeignSchemaStatement>(b.place(c.token()));
+    while (!c.accept(sql::K_FROM)) c.skip();
+    c.accept(sql::K_SERVER);
+    statement->server = ident(b, c);
+    c.accept(sql::K_INTO);
+    statement->local_schema = ident(b, c);
+    return statement;
 }
 
 }  // namespace aerolith::build

@@ -334,4 +334,12 @@ std::string_view extension_version(BuildContext& b, Cursor& c) {
     return version;
 }
 
+const ast::Statement* security_label(BuildContext& b, Cursor c) {
+    auto* label = b.make<ast::SecurityLabelStatement>(b.place(c.token()));
+    c = c.skipped(sql::K_SECURITY).skipped(sql::K_LABEL);
+    if (c.accept(sql::K_FOR))
+        label->provider = c.is(sql::STRING) ? string_value(b, c.token()) : ident(b, c);
+    return label;
+}
+
 }  // namespace aerolith::build

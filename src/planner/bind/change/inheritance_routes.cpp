@@ -1,4 +1,5 @@
 // Statements whose target table is chosen per row at execution time: partition routing and MERGE.
+#include "catalog/foreign_tables.h"
 #include "catalog/partitions.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/row_checks.h"
@@ -17,6 +18,7 @@ RelationPtr InheritanceBinder::root_of(const LogicalModify& change) {
 
 Status InheritanceBinder::describe_member(LogicalModify& member, const RelationPtr& table,
                                           const std::vector<ScanColumn>& of) {
+    if (table->server) return no_handler(*table, context_.environment.catalog);
     context_.uses.use_table(table, TableAccess::kWrite);
     member.table = table;
     member.row = of;
