@@ -37,6 +37,10 @@ CALL emit('casts.def', $$
     FROM pg_cast WHERE castsource <> ALL ('{pg_ndistinct, pg_dependencies, pg_mcv_list}'::regtype[])
     ORDER BY castsource, casttarget $$);
 
+-- {symbol, oid}: the names by which CREATE FUNCTION ... LANGUAGE internal refers to built-in functions.
+CALL emit('function_symbols.def', $$
+    SELECT format('{"%s", %s},', prosrc, oid) FROM pg_proc WHERE prolang = 12 AND prokind = 'f' ORDER BY oid $$);
+
 -- KEYWORD(word, category as in pg_get_keywords(), may be a label without AS), sorted by word.
 CALL emit('keywords.def', $$
     SELECT format('KEYWORD("%s", %L, %s)', word, catcode, barelabel::text) FROM pg_get_keywords() ORDER BY word $$);

@@ -3,7 +3,7 @@ parser grammar Type;
 createType
     : K_TYPE name
       ( K_AS K_ENUM LP (STRING (COMMA STRING)*)? RP | K_AS LP (typeAttribute (COMMA typeAttribute)*)? RP
-      | K_AS K_RANGE definition | LP anyTokens RP )?
+      | K_AS K_RANGE definition | definition )?
     ;
 typeAttribute : colId typeName (K_COLLATE name)? ;
 createDomain : K_DOMAIN name K_AS? typeName columnConstraint* ;

@@ -104,7 +104,7 @@ MEMBERS(DomainCheck, d.oid, d.name, d.condition, d.validated, d.comment)
 MEMBERS(RangeDefinition, d.range, d.subtype, d.multirange, d.collation, d.difference, d.parts)
 MEMBERS(TypeDescriptor, static_cast<ObjectHead&>(d), d.kind, d.array, d.labels, d.relation,
         d.attributes, d.base, d.not_null, d.default_value, d.checks, d.implementation, d.collation,
-        d.range, d.not_null_name)
+        d.range, d.not_null_name, d.io_functions, d.default_text)
 MEMBERS(OperatorName, d.schema, d.name)
 MEMBERS(OperatorDescriptor, static_cast<ObjectHead&>(d), d.left, d.right, d.result, d.function,
         d.commutator, d.negator, d.restriction, d.join, d.hashes, d.merges)

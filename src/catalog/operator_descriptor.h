@@ -28,7 +28,7 @@ struct OperatorDescriptor : ObjectHead {
     Oid restriction = kInvalidOid, join = kInvalidOid;  // selectivity estimators
     bool hashes = false, merges = false;
 
-    std::vector<Oid> needs() const { return {left, right, result, function}; }
+    std::vector<Oid> needs() const { return {left, right, result, function, restriction, join}; }
     void visit_oids(auto&& visit) {
         visit(left, right, result, function, commutator.schema, negator.schema, restriction, join);
     }

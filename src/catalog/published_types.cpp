@@ -7,6 +7,7 @@
 #include "catalog/native_code.h"
 #include "types/range/user_range.h"
 #include "types/text/collation.h"
+#include "types/user_defined/alias_type.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -66,6 +67,11 @@ class Publisher {
     }
 
     void one(const TypeDescriptor& type, bool is_committed, DraftTypes& drafts) {
+        // A shell type has no values, so its definition is published before it commits, and stays published.
+        if (type.is_shell()) {
+            if (representation_of(type.oid) != type.oid) return;
+            is_committed = false;
+        }
         Known now{type.name, {}, fields_of(type.attributes), type.base};
         for (const EnumLabel& label : type.labels) now.labels.push_back({label.name, label.place});
         drafts.by_oid.erase(type.oid);
@@ -79,10 +85,13 @@ class Publisher {
             : type.range
                 ? make_range_type(type.oid, type.name, type.array,
                                   {type.range->range, type.range->subtype, type.range->multirange})
+            : type.is_shell() || !type.io_functions.empty()
+                ? make_alias_type(type.oid, type.name, type.array, type.base.oid)
             : type.kind == 'b'
                 ? make_native_type(type.oid, type.name, type.array, type.implementation)
             : type.kind == 'c' ? make_row_type(type.oid, type.name, type.array, now.fields)
-                               : make_domain_type(type.oid, type.name, type.array, type.base, find_collation(type.collation)));
+                               : make_domain_type(type.oid, type.name, type.array, type.base,
+                                                  find_collation(type.collation)));
         publish_type(make_array_type(type.array, type_info(type.oid)));
     }
 

@@ -30,13 +30,13 @@ struct RangeDefinition {
     std::vector<Oid> parts;
 };
 
-/// A user-defined type: an enum, a composite type, a domain, a range, a multirange or an extension's base type.
+/// A user-defined type: an enum, a composite type, a domain, a range, a multirange, a base type or a shell type.
 struct TypeDescriptor : ObjectHead {
     // Identifies this kind of object in storage keys; never change it
     static constexpr char kClass = 'y';
     static constexpr Oid kCatalog = 1247;  // pg_type
 
-    char kind = 'e';          // pg_type.typtype: e, c, d, b, r, m
+    char kind = 'e';          // pg_type.typtype: e, c, d, b, r, m, p (shell)
     Oid array = kInvalidOid;  // its array type
     // Enums only:
     std::vector<EnumLabel> labels;  // in sort order
@@ -55,7 +55,14 @@ struct TypeDescriptor : ObjectHead {
     std::optional<RangeDefinition> range;
     std::string not_null_name;  // of a domain's CONSTRAINT name NOT NULL
 
+    /// For a base type of CREATE TYPE: the input, output, receive and send functions. The last two may be kInvalidOid.
+    /// `base` is the built-in type that they belong to.
+    std::vector<Oid> io_functions;
+    std::optional<std::string> default_text;  ///< of such a type
+
+    bool is_shell() const { return kind == 'p'; }
     std::vector<Oid> needs() const {
+        if (kind == 'b') return io_functions;
         if (kind == 'r') return {range->subtype, range->difference};
         const Oid own = user_collation_oid(collation);
         return own == kInvalidOid ? std::vector<Oid>() : std::vector{own};
@@ -67,7 +74,7 @@ struct TypeDescriptor : ObjectHead {
         return all;
     }
     void visit_oids(auto&& visit) {
-        visit(array, labels, relation, attributes, base, default_value, checks);
+        visit(array, labels, relation, attributes, base, default_value, checks, io_functions);
         if (range)
             visit(range->range, range->subtype, range->multirange, range->difference, range->parts);
     }
@@ -76,7 +83,7 @@ struct TypeDescriptor : ObjectHead {
         STORED_FIELD(relation), STORED_FIELD(attributes), STORED_FIELD(base);
         STORED_FIELD(not_null), STORED_FIELD(default_value), STORED_FIELD(checks);
         STORED_FIELD(implementation), STORED_FIELD(collation), STORED_FIELD(range);
-        STORED_FIELD(not_null_name);
+        STORED_FIELD(not_null_name), STORED_FIELD(io_functions), STORED_FIELD(default_text);
     }
 };
 

@@ -1,12 +1,15 @@
 #include "plpgsql/compile.h"
 
 #include "catalog/trigger_types.h"
+#include "common/scoped_value.h"
 #include "parser/plpgsql/plpgsql.h"
+#include "planner/bind/function_alias.h"
 #include "planner/bind/polymorphic.h"
 #include "plpgsql/capturing_client.h"
 #include "plpgsql/compiler.h"
 #include "plpgsql/result_rows.h"
 #include "types/type_info.h"
+#include "types/user_defined/alias_type.h"
 
 namespace aerolith {
 namespace {
@@ -121,6 +124,40 @@ class SqlBody final : public plpgsql::Step {
     PreparedPtr checked_;
 };
 
+/// The body of a LANGUAGE internal function. Relabels the values of user-defined base types for the built-in function.
+class AliasBody final : public plpgsql::Step {
+  public:
+    explicit AliasBody(plpgsql::StepPtr query) : Step(1), query_(std::move(query)) {}
+    std::string_view name() const override { return {}; }
+
+    Result<Flow> run(Activation& function) override {
+        for (std::size_t i = 0; i < function.program.argument_types.size(); ++i)
+            function.values[i].set_type({function.program.argument_types[i]});
+        const Type declared = function.result_type, built_in{representation_of(declared.oid)};
+        const ScopedValue relabelled(function.result_type, built_in);
+        TRY(query_->run(function));
+        if (function.result && function.result->type().oid == built_in.oid)
+            function.result->set_type(declared);
+        return Flow::kReturn;
+    }
+
+  private:
+    plpgsql::StepPtr query_;
+};
+
+Result<std::shared_ptr<Program>> compile_alias(FunctionDescriptor function, std::vector<Oid> types,
+                                               FunctionSql& sql, bool checks) {
+    function.body = TRY(query_of_alias(function, sql.catalog()));
+    function.language = "sql";
+    function.result = representation_of(function.result);
+    const std::vector<Oid> declared = function.input_types();
+    for (std::size_t i = 0; i < types.size(); ++i)
+        if (!is_polymorphic(declared.at(i))) types[i] = representation_of(types[i]);
+    std::shared_ptr<Program> program = TRY(compile(function, std::move(types), sql, checks));
+    program->body = std::make_unique<AliasBody>(std::move(program->body));
+    return program;
+}
+
 void declare_parameters(const FunctionDescriptor& function, const std::vector<Oid>& types,
                         Compiler& compiler) {
     Program& program = compiler.program();
@@ -226,6 +263,7 @@ bool is_row(Oid type) {
 
 Result<std::shared_ptr<Program>> compile(const FunctionDescriptor& function, std::vector<Oid> types,
                                          FunctionSql& sql, bool checks) {
+    if (is_function_alias(function)) return compile_alias(function, std::move(types), sql, checks);
     if (function.result == kEventTriggerType && !function.parameters.empty())
         return Error(SqlState::kInvalidFunctionDefinition,
                      "event trigger functions cannot have declared arguments");

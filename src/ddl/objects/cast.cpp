@@ -5,6 +5,7 @@
 #include "parser/ast/definition.h"
 #include "planner/bind/coerce.h"
 #include "types/type_info.h"
+#include "types/user_defined/alias_type.h"
 
 /// CREATE CAST.
 namespace aerolith {
@@ -71,7 +72,7 @@ Status check_without_function(const TypeInfo& source, const TypeInfo& target,
         return wrong_cast("domain data types must not be marked binary-compatible");
     // Our value layouts differ from PostgreSQL's, and values are not validated after input.
     const bool takes_any =
-        target.physical != Physical::kBytes ||
+        source.oid == target.oid || target.physical != Physical::kBytes ||
         (source.category == 'S' && (target.category == 'S' || target.oid == type_oid::kBytea));
     if (source.physical == target.physical && takes_any) return {};
     return not_supported("a cast WITHOUT FUNCTION between these types");
@@ -138,7 +139,8 @@ Result<std::string> execute_create_cast(const ast::Statement& syntax, StatementC
     if (cast.spec.method == CastMethod::kFunction)
         cast.spec.function = TRY(cast_function(statement.function, cast.spec, context));
     if (cast.spec.method == CastMethod::kBinary)
-        TRY(check_without_function(source, target, context));
+        TRY(check_without_function(type_info(representation_of(source.oid)),
+                                   type_info(representation_of(target.oid)), context));
     if (cast.spec.method == CastMethod::kInOut && (!source.print || !target.parse))
         return not_supported("a cast WITH INOUT between these types");
     if (source.oid == target.oid)

@@ -28,9 +28,17 @@ Status set_estimator(const ast::Option& option, OperatorDescriptor& op, Statemen
     if (is_join) arguments.push_back(kInternal);
     const QualifiedName name = TRY(option_name(option));
     const TypeFunction* found = find_type_function(name.name);
-    if (!found || found->arguments != fmt::format("{}", fmt::join(arguments, " ")))
-        return no_such_function(name, arguments, context);
-    estimator = found->oid;
+    if (found && found->arguments == fmt::format("{}", fmt::join(arguments, " "))) {
+        estimator = found->oid;
+        return {};
+    }
+    const ScalarFunction* own = TRY(exact_function(name, arguments, context));
+    TRY(check_usable(*own, context));
+    if (own->signature.result != type_oid::kFloat8)
+        return error(SqlState::kInvalidObjectDefinition,
+                     "{} estimator function {} must return type float8",
+                     is_join ? "join" : "restriction", name.text());
+    estimator = own->spec->oid;
     return {};
 }
 

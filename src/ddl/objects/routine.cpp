@@ -9,10 +9,12 @@
 #include "ddl/handlers.h"
 #include "ddl/indexes/function_indexes.h"
 #include "ddl/names.h"
+#include "ddl/objects/base_type.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/objects.h"
 #include "ddl/objects/stored_settings.h"
 #include "ddl/tables/stored_expressions.h"
+#include "planner/bind/function_alias.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -66,7 +68,7 @@ Status check_pseudo_types(const FunctionDescriptor& function) {
         if (is_sql && !parameter.is_input()) {
             if (is_unusable(type) && type != type_oid::kVoid &&
                 type_info(type).element != type_oid::kRecord)
-                return refuse("return", type);
+                return refuse("have arguments of", type);
         } else if (is_unusable(type) || (is_sql && type == type_oid::kRecord)) {
             return refuse(is_sql ? "have arguments of" : "accept", type);
         }
@@ -108,7 +110,7 @@ class RoutineMaker {
         }
         if (function_.language.empty()) return invalid("no language specified").take_error();
         TRY(require_language(function_.language, context_));
-        const bool is_linked = TRY(link_library_symbol());
+        const bool is_linked = is_function_alias(function_) || TRY(link_library_symbol());
         if (!is_linked && find_language(function_.language) &&
             !find_language(function_.language)->is_trusted)
             return not_supported(fmt::format("a function in language \"{}\"", function_.language));
@@ -117,11 +119,16 @@ class RoutineMaker {
                          function_.language)
                 .hint("Use CREATE EXTENSION to load the language into the database.");
         }
-        TRY(check_pseudo_types(function_));
+        if (is_function_alias(function_) && function_.body.empty()) function_.body = function_.name;
+        TRY(is_function_alias(function_) ? check_function_alias(function_, context_.catalog())
+                                         : check_pseudo_types(function_));
         const bool has_body = std::ranges::any_of(
             statement_.options, [](const auto& option) { return option.kind == OptionKind::kAs; });
         if (!has_body && !statement_.has_standard_body)
             return invalid("no function body specified").take_error();
+        if (is_linked && std::ranges::count(statement_.options, OptionKind::kCost,
+                                            &ast::RoutineOption::kind) == 0)
+            function_.cost = 1;
         if (function_.returns_set && function_.rows == 0) function_.rows = 1000;
         return std::move(function_);
     }
@@ -156,6 +163,8 @@ class RoutineMaker {
 
     Result<Type> type_of(const ast::RoutineType& type) {
         if (!type.is_reference) {
+            if (const Oid shell = TRY(find_shell_type(*type.name, context_)))
+                return use_shell(shell, &type == &statement_.returns);
             ast::TypeName plain = *type.name;
             plain.set_of = false;
             Type found = TRY(binder_.bind_type_name(plain));
@@ -175,9 +184,19 @@ class RoutineMaker {
         return Type{found->type.oid};
     }
 
-    bool is_plpgsql() const {
-        return std::ranges::any_of(statement_.options, [](const ast::RoutineOption& option) {
-            return option.kind == OptionKind::kLanguage && option.text == "plpgsql";
+    Result<Type> use_shell(Oid shell, bool is_result) {
+        const std::string name = display_type_name(shell, context_);
+        if (!has_language("internal") && !has_language(kNativeLanguage))
+            return error(SqlState::kInvalidFunctionDefinition, "{}function cannot {} shell type {}",
+                         has_language("sql") ? "SQL " : "", is_result ? "return" : "accept", name);
+        context_.notice(Severity::kNotice, fmt::format("{} type {} is only a shell",
+                                                       is_result ? "return" : "argument", name));
+        return Type{shell};
+    }
+
+    bool has_language(std::string_view name) const {
+        return std::ranges::any_of(statement_.options, [&](const ast::RoutineOption& option) {
+            return option.kind == OptionKind::kLanguage && option.text == name;
         });
     }
 
@@ -199,7 +218,7 @@ class RoutineMaker {
                     "procedure OUT parameters cannot appear after one with a default value");
             // In SQL functions, an input and an output parameter may share a name.
             const bool meet = (made.is_input() && other.is_input()) ||
-                              (made.is_output() && other.is_output()) || is_plpgsql();
+                              (made.is_output() && other.is_output()) || has_language("plpgsql");
             if (meet && !made.name.empty() && other.name == made.name)
                 return error(SqlState::kInvalidFunctionDefinition,
                              "parameter name \"{}\" used more than once", made.name);
@@ -422,6 +441,10 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
         TRY(require_owner_of(before, "function", context));
         TRY(check_script_may_reuse(before.oid, context));
         TRY(check_replaced(before, function));
+        // A base type does not call its functions, so it would not follow the change.
+        if (aliased_support_function(before) &&
+            aliased_support_function(before) != aliased_support_function(function))
+            return not_supported("replacing an input, output or estimator function");
         function.oid = before.oid;
         function.owner = before.owner;
         function.acl = before.acl;
@@ -450,7 +473,9 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
     const RoutinePtr replaced = same_signature(function, context);
     TRY(put_routine(function, statement.replace, context));
     // Validate the body after storing the routine, because it may be recursive.
-    if (Status checked = library_symbol_of(function) ? Status() : context.check_routine(function);
+    if (Status checked = library_symbol_of(function) || aliased_support_function(function)
+                             ? Status()
+                             : context.check_routine(function);
         !checked.ok())
         return in_statement(checked.take_error(), function.body, statement.body_location);
     if (replaced && !computes_the_same(replaced->descriptor, function))

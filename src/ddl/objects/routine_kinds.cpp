@@ -1,3 +1,4 @@
+#include "ddl/objects/base_type.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
 #include "functions/registry.h"
@@ -21,7 +22,11 @@ FoundObject find_routine_object(const ObjectLookup& lookup) {
     const std::vector<RoutinePtr> named = routines_named(reference.name, context);
     if (named.empty()) return std::optional<SchemaObject>();
     std::vector<RoutinePtr> fitting;
-    const std::vector<Oid> types = TRY(types_named(reference.argument_types, context));
+    std::vector<Oid> types;
+    for (const ast::TypeName* name : reference.argument_types) {
+        const Oid shell = TRY(find_shell_type(*name, context));
+        types.push_back(shell ? shell : TRY(types_named({&name, 1}, context)).front());
+    }
     for (const RoutinePtr& routine : named) {
         const FunctionDescriptor& function = routine->descriptor;
         const char wrong_kind = kind.type == ast::ObjectType::kProcedure  ? 'f'
@@ -32,15 +37,17 @@ FoundObject find_routine_object(const ObjectLookup& lookup) {
         all.reserve(function.parameters.size());
         for (const FunctionParameter& parameter : function.parameters)
             all.push_back(parameter.type);
-        if (!reference.arguments_given || function.input_types() == types || all == types)
+        if (!reference.arguments_given || function.input_types() == types ||
+            (all == types && !reference.has_modes))
             fitting.push_back(routine);
     }
     if (fitting.size() > 1)
-        return error(SqlState::kAmbiguousFunction, "{} name \"{}\" is not unique",
-                     kind.type == ast::ObjectType::kProcedure ? "procedure" : "function",
+        return error(SqlState::kAmbiguousFunction, "{} name \"{}\" is not unique", kind.words,
                      written_name(reference.name))
-            .hint(fmt::format("Specify the argument list to select the {} unambiguously.",
-                              kind.type == ast::ObjectType::kProcedure ? "procedure" : "function"));
+            .hint(reference.arguments_given
+                      ? ""
+                      : fmt::format("Specify the argument list to select the {} unambiguously.",
+                                    kind.words));
     if (fitting.empty()) return std::optional<SchemaObject>();
     const FunctionDescriptor& function = fitting[0]->descriptor;
     const bool is_procedure = function.kind == 'p';

@@ -6,6 +6,7 @@
 #include "ddl/drop/drop_plan.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/objects/base_type.h"
 #include "ddl/objects/objects.h"
 #include "ddl/objects/range_type.h"
 #include "ddl/tables/stored_expressions.h"
@@ -384,8 +385,10 @@ Status check_stored_values(const TypeDescriptor& domain, bool nulls, StatementCo
 
 Result<std::string> execute_create_type(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::CreateTypeStatement>();
-    if (statement.form == ast::UserTypeForm::kOther)
-        return not_supported("a user-defined base or shell type");
+    if (statement.form == ast::UserTypeForm::kBase) {
+        if (!statement.options.empty()) return define_base_type(statement, context);
+        return put_new_type(TRY(make_shell_type(context)), statement.name, "CREATE TYPE", context);
+    }
     if (statement.form == ast::UserTypeForm::kRange) {
         TRY(create_range_type(statement, context));
         return std::string("CREATE TYPE");

@@ -60,6 +60,7 @@ struct ObjectReference {
     /// domain, holds one entry: the type itself.
     List<const TypeName*> argument_types;
     bool arguments_given = false;  ///< True for f(), false for a bare f.
+    bool has_modes = false;        ///< True if an argument is marked IN, OUT, INOUT or VARIADIC.
     RelationName on;               ///< The ON relation of a constraint, policy, rule or trigger.
     std::string_view method;       ///< The USING method of an operator class.
     int location = -1;

@@ -5,15 +5,15 @@
 
 namespace aerolith::ast {
 
-enum class UserTypeForm : std::uint8_t { kEnum, kComposite, kRange, kOther };
+enum class UserTypeForm : std::uint8_t { kEnum, kComposite, kRange, kBase };
 
-/// CREATE TYPE. The form kOther (base and shell types) is parsed but rejected as not supported.
+/// CREATE TYPE. The form kBase without options creates a shell type.
 struct CreateTypeStatement : StatementOf<StatementKind::kCreateType> {
     ObjectName name;
     UserTypeForm form = UserTypeForm::kEnum;
     List<std::string_view> labels;
     List<ColumnDefinition> attributes;
-    List<Option> options;  ///< of a range type
+    List<Option> options;  ///< of a range type or a base type
 };
 
 struct CreateDomainStatement : StatementOf<StatementKind::kCreateDomain> {

@@ -267,6 +267,7 @@ ast::ObjectReference function_reference(BuildContext& b, Cursor c) {
             Cursor parameter = inner.peek();
             bool output = false;
             for (; !parameter.is_rule(sql::RuleTypeName); parameter.skip()) {
+                function.has_modes |= parameter.is_rule(sql::RuleParameterMode);
                 output = output || (parameter.is_rule(sql::RuleParameterMode) &&
                                     parameter.peek().is(sql::K_OUT));
             }

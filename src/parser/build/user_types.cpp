@@ -128,7 +128,8 @@ const ast::Statement* create_type(BuildContext& b, Cursor c) {
     auto* type = b.make<ast::CreateTypeStatement>(b.place(c.token()));
     c.accept(sql::K_TYPE);
     type->name = object_name(b, c.enter());
-    type->form = ast::UserTypeForm::kOther;
+    type->form = ast::UserTypeForm::kBase;
+    if (c.is_rule(sql::RuleDefinition)) type->options = definition(b, c.enter());
     if (!c.accept(sql::K_AS)) return type;
     if (c.accept(sql::K_RANGE)) {
         type->form = ast::UserTypeForm::kRange;

@@ -52,7 +52,7 @@ Status emit_procedure(RowBuilder& row, CatalogView& session, const ProcedureFact
 Oid language_of(const FunctionDescriptor& function) {
     constexpr Oid kC = 13, kSql = 14;
     if (function.language == kNativeLanguage) return kC;
-    if (function.aggregate) return kInternalLanguage;
+    if (function.language == "internal") return kInternalLanguage;
     return function.language == "sql" ? kSql : kPlpgsqlLanguage;
 }
 

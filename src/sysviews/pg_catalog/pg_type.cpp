@@ -117,6 +117,10 @@ Status emit_row_type(RowBuilder& row, const RelationDescriptor& relation) {
 
 /// Emits a user-defined type and its array type.
 Status emit_user_type(RowBuilder& row, CatalogView& session, const TypeDescriptor& type) {
+    if (type.is_shell())
+        return own_part(row, type, {type.oid, type.name, 'p', 'P', {}, 4, 'i'})
+            .set("typisdefined", false)
+            .emit();
     if (type.kind == 'd') {
         TRY(emit_domain(row, session, type));
     } else if (type.range) {
@@ -132,6 +136,14 @@ Status emit_user_type(RowBuilder& row, CatalogView& session, const TypeDescripto
         own_part(row, type,
                  {type.oid, type.name, 'b', info.category, *find_type_io(type_oid::kText),
                   info.length, info.alignment});
+        if (const std::vector<Oid>& io = type.io_functions; !io.empty()) {
+            set_functions(
+                row,
+                {.input = io.at(0), .output = io.at(1), .receive = io.at(2), .send = io.at(3)});
+            row.set("typbyval", info.by_value);
+        }
+        if (type.default_text) row.set("typdefault", *type.default_text);
+        if (type.acl) row.set("typacl", acl_array(session, *type.acl));
         TRY(row.set("typcollation", info.collation).set("typarray", type.array).emit());
     } else {
         const bool is_enum = type.kind == 'e';

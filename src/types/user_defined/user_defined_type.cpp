@@ -5,6 +5,7 @@
 #include "types/behaviours.h"
 #include "types/text/collation.h"
 #include "types/type_parts.h"
+#include "types/user_defined/alias_type.h"
 
 namespace aerolith {
 namespace {
@@ -184,6 +185,7 @@ Type base_type(Type type) {
 Type storage_type(Type type) {
     type = base_type(type);
     if (type.oid < kFirstCatalogType) return type;
+    if (const Oid built_in = representation_of(type.oid); built_in != type.oid) return {built_in};
     return {type_info(type.oid).physical == Physical::kInt64 ? type_oid::kInt8 : type_oid::kBytea};
 }
 

@@ -166,6 +166,12 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used)
     if (!info)
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", full)
             .at(name.location);
+    if (info->oid >= kFirstUserOid)
+        if (const TypePtr own =
+                environment_.catalog.types().find(info->is_array() ? info->element : info->oid);
+            own && own->is_shell())
+            return error(SqlState::kUndefinedObject, "type \"{}\" is only a shell", full)
+                .at(name.location);
     symbols_.note(key, info->oid);
     Type type{info->oid};
     if (!name.type_modifiers.empty()) {
