@@ -103,6 +103,10 @@ class StatementContext : public CatalogView {
     virtual Status run_script(std::string_view sql) = 0;
     /// Returns the state of the running extension script, or null. The installer assigns to the returned reference.
     ExtensionScript*& extension_script() { return extension_script_; }
+    /// The tables that a statement would rewrite, each with its pg_event_trigger_table_rewrite_reason().
+    using PlannedRewrites = std::vector<std::pair<Oid, int>>;
+    /// Returns null, except in a dry run in which ALTER TABLE lists its rewrites here and leaves the rows alone.
+    PlannedRewrites*& planned_rewrites() { return planned_rewrites_; }
 
     /// Reserves the table within this session for a change of its definition or storage. Returns false if an unfinished
     /// statement of the session is using the table.
@@ -119,6 +123,7 @@ class StatementContext : public CatalogView {
 
   private:
     ExtensionScript* extension_script_ = nullptr;
+    PlannedRewrites* planned_rewrites_ = nullptr;
 };
 
 /// Executes a utility statement and returns its command tag.

@@ -12,6 +12,16 @@
 namespace aerolith {
 
 Status TableAlteration::rewrite_or_validate_rows() {
+    if (StatementContext::PlannedRewrites* planned = context_.planned_rewrites()) {
+        constexpr int kNewColumn = 2, kChangedColumn = 4;
+        int reason = 0;
+        for (const auto& [column, value] : values_)
+            if (!value.is_old)
+                reason |= column >= before_->next_column ? kNewColumn : kChangedColumn;
+        if (writes_rows_ && reason != 0 && table_->has_rows() && !table_->partition_key)
+            planned->emplace_back(table_->oid, reason);
+        return {};
+    }
     if (table_->kind != RelationKind::kForeignTable)
         TRY(writes_rows_ ? write_rows() : check_rows());
     TRY(verify_references());

@@ -55,9 +55,9 @@ Error altered_meanwhile(std::string_view table) {
 
 bool may_alter_online(const ast::AlterTableStatement& statement, const RelationDescriptor& table,
                       StatementContext& context) {
-    return context.is_sole_statement() && table.kind == RelationKind::kTable && !table.temporary &&
-           table.parents.empty() && !table.partition_key &&
-           context.catalog().children(table.oid).empty() &&
+    return context.is_sole_statement() && !context.planned_rewrites() &&
+           table.kind == RelationKind::kTable && !table.temporary && table.parents.empty() &&
+           !table.partition_key && context.catalog().children(table.oid).empty() &&
            std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,
                               &ast::AlterTableCommand::kind) == 0 &&
            context.transaction().isolation() == IsolationLevel::kReadCommitted &&

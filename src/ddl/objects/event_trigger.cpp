@@ -23,6 +23,10 @@ Result<std::vector<std::string>> tags_of(const ast::CreateEventTriggerStatement&
         for (std::string_view value : filter.values) {
             std::string& tag = tags.emplace_back();
             upper_text(value, tag);
+            if (statement.event == "table_rewrite" && tag != "ALTER TABLE" && tag != "ALTER TYPE" &&
+                tag != "ALTER MATERIALIZED VIEW")
+                return error(SqlState::kFeatureNotSupported,
+                             "event triggers are not supported for {}", value);
             if (is_event_tag(tag)) continue;
             for (std::string_view object : {" DATABASE", " ROLE", " TABLESPACE", " EVENT TRIGGER"})
                 if (tag.ends_with(object))
@@ -53,9 +57,8 @@ Result<std::string> execute_create_event_trigger(const ast::Statement& syntax,
     trigger.name = statement.name;
     trigger.owner = context.current_role();
     trigger.event = statement.event;
-    if (trigger.event == "table_rewrite") return not_supported("the event table_rewrite");
     if (trigger.event != "ddl_command_start" && trigger.event != "ddl_command_end" &&
-        trigger.event != "sql_drop" && trigger.event != "login")
+        trigger.event != "sql_drop" && trigger.event != "login" && trigger.event != "table_rewrite")
         return error(SqlState::kSyntaxError, "unrecognized event name \"{}\"", trigger.event);
     if (trigger.event == "login" && !statement.filters.empty())
         return Error(SqlState::kFeatureNotSupported,

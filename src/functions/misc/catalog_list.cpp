@@ -14,6 +14,13 @@ constexpr FunctionSpec kCatalogFunctions[] = {
     stable(function(3163, "pg_trigger_depth() -> integer",
                     strict_catalog_kernel<"pg_trigger_depth">,
                     "Current nesting level of triggers, or 0 outside a trigger.")),
+    stable(function(4566, "pg_event_trigger_table_rewrite_oid() -> oid",
+                    strict_catalog_kernel<"pg_event_trigger_table_rewrite_oid">,
+                    "Table that is about to be rewritten, in a table_rewrite event trigger.")),
+    stable(
+        function(4567, "pg_event_trigger_table_rewrite_reason() -> integer",
+                 strict_catalog_kernel<"pg_event_trigger_table_rewrite_reason">,
+                 "Reasons for a table rewrite: 2 for a new column, plus 4 for a changed column.")),
     volatile_(internal(15900, "aerolith_sequence_column(oid, integer) -> bigint",
                        strict_catalog_kernel<"aerolith_sequence_column">)),
     stable(internal(1039, "getdatabaseencoding() -> name",

@@ -4,6 +4,8 @@
 
 #include "common/metered.h"
 #include "ddl/command_tag.h"
+#include "parser/ast/alter_table.h"
+#include "parser/ast/user_type.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/routines/routine_calls.h"
@@ -26,6 +28,58 @@ Status fire_event(const DdlEvent& event, Backend& session) {
         if (function) TRY(session.routines().fire(*function, event));
     }
     return {};
+}
+
+bool has_event_triggers(std::string_view event, const Catalog& catalog) {
+    for (const auto& [oid, trigger] : catalog.objects<EventTriggerDescriptor>())
+        if (trigger->event == event) return true;
+    return false;
+}
+
+Result<bool> may_rewrite_tables(const ast::Statement& statement) {
+    if (const auto* type = statement.try_as<ast::AlterTypeStatement>())
+        return std::ranges::count(type->actions, ast::AlterTypeKind::kChangeAttribute,
+                                  &ast::AlterTypeAction::kind) > 0;
+    const auto* table = statement.try_as<ast::AlterTableStatement>();
+    const auto has = [&](auto... kinds) {
+        return (std::ranges::count(table->commands, kinds, &ast::AlterTableCommand::kind) + ...) >
+               0;
+    };
+    using enum ast::AlterTableKind;
+    if (!table || !has(kAddColumn, kAlterColumnType, kSetExpression)) return false;
+    if (!has(kSplitAt, kSplitInto, kMergeInto, kAttachPartition)) return true;
+    return not_supported(
+        "changing columns together with shards or partitions while a table_rewrite trigger exists");
+}
+
+/// Finds the rewrites by a dry run, so that a trigger never sees a table whose rows do not match its definition.
+Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag,
+                           Backend& session) {
+    if (!has_event_triggers("table_rewrite", session.catalog()) ||
+        !TRY(may_rewrite_tables(statement)))
+        return {};
+    StatementContext::PlannedRewrites planned;
+    TRY(session.dry_run([&]() -> Status {
+        const ScopedValue planning(session.planned_rewrites(), &planned);
+        TRY(find_utility(statement.kind)(statement, session));
+        return {};
+    }));
+    for (const auto& [table, reason] : planned) {
+        const EventRows rows{
+            {Value::of({type_oid::kOid}, static_cast<std::int32_t>(table)), Value::int4(reason)}};
+        TRY(fire_event({"table_rewrite", tag, rows}, session));
+    }
+    return {};
+}
+
+template <std::size_t column>
+Result<Value> rewrite_event_value(Backend& session, const std::vector<Value>&) {
+    const DdlEvent* event = session.routines().event();
+    if (event && event->name == "table_rewrite") return event->rows[0][column];
+    return error(SqlState::kEventTriggerProtocolViolated,
+                 "pg_event_trigger_table_rewrite_{}() can only be called in a table_rewrite event "
+                 "trigger function",
+                 column == 0 ? "oid" : "reason");
 }
 
 /// Returns the distinct objects in `keys`, in order of first appearance.
@@ -53,6 +107,8 @@ Result<Value> event_value(Backend& session, const std::vector<Value>& arguments,
 }
 
 constexpr CatalogFunction kEventCalls[] = {
+    {"pg_event_trigger_table_rewrite_oid", rewrite_event_value<0>},
+    {"pg_event_trigger_table_rewrite_reason", rewrite_event_value<1>},
     {"pg_event_trigger_dropped_objects",
      [](Backend& session, const std::vector<Value>& arguments) {
          return event_value(session, arguments, "sql_drop",
@@ -78,6 +134,7 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Backend
     if (tag.empty()) return run();
     TRY(session.transaction().begin_statement());
     TRY(fire_event({"ddl_command_start", tag, {}}, session));
+    TRY(fire_rewrite_events(statement, tag, session));
     const Catalog before = session.catalog();
     const std::uint64_t transaction = session.transaction_state().count();
     const std::size_t known = session.store().changes().size();
@@ -95,10 +152,8 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Backend
 
 Status fire_login_triggers(Backend& session) {
     const CatalogPtr catalog = TRY(session.parts().catalog(session.database()));
-    bool has_triggers = false;
-    for (const auto& [oid, trigger] : catalog->objects<EventTriggerDescriptor>())
-        has_triggers |= trigger->event == "login";
-    if (!has_triggers || !session.settings().boolean("event_triggers")) return {};
+    if (!has_event_triggers("login", *catalog) || !session.settings().boolean("event_triggers"))
+        return {};
     return metered(session.process().meter, [&]() -> Status {
         const ScopedValue frame(session.frame(), StatementFrame{.is_multi_statement = true});
         TRY(session.transaction_state().ensure());

@@ -16,8 +16,7 @@ struct DdlEvent {
     const EventRows& rows;
 };
 
-/// Calls `run` to execute a DDL statement, and fires the ddl_command_start, sql_drop and ddl_command_end triggers
-/// around it. Returns the result of `run`.
+/// Calls `run` to execute a DDL statement, and fires the event triggers around it. Returns the result of `run`.
 Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
                                         const std::function<Result<std::string>()>& run);
 
