@@ -27,6 +27,18 @@ Error not_null_violated(const Variable& variable) {
                  variable.name);
 }
 
+Status report_field_mismatch(FunctionSql& sql) {
+    const ExtraChecks checks = sql.extra_checks();
+    if (!checks.has(kStrictMultiAssignment)) return {};
+    return sql.report(
+        kStrictMultiAssignment,
+        Error(SqlState::kDatatypeMismatch,
+              "number of source and target fields in assignment does not match")
+            .detail(fmt::format("strict_multi_assignment check of extra_{} is active.",
+                                checks.errors & kStrictMultiAssignment ? "errors" : "warnings"))
+            .hint("Make sure the query returns the exact list of columns."));
+}
+
 }  // namespace
 
 Row row_of_record(const Value& record) {
@@ -68,6 +80,7 @@ Status Activation::assign_row(std::uint32_t record, const std::vector<RowTypeFie
     const Variable& variable = program.variables[record];
     const bool has_type = variable.type.oid != type_oid::kRecord;
     const Shape& shape = has_type ? *variable.shapes.front() : program.shape_of(record, fields);
+    if (!row.empty() && row.size() != shape.fields.size()) TRY(report_field_mismatch(sql));
     if (values.size() < program.slots) values.resize(program.slots);
     for (std::size_t i = 0; i < shape.fields.size(); ++i) {
         const Type type = shape.fields[i].type;
@@ -98,6 +111,14 @@ std::vector<Value> Activation::row_of(std::uint32_t record) const {
     if (!shape) return {};
     const auto first = values.begin() + shape->first;
     return {first, first + static_cast<std::ptrdiff_t>(shape->fields.size())};
+}
+
+std::string Activation::context_line(const Step* step) const {
+    if (!program.is_plpgsql)
+        return fmt::format("SQL function \"{}\"", program.name.substr(0, program.name.rfind('(')));
+    if (!step) step = program.body.get();
+    return fmt::format("PL/pgSQL function {} line {} {}{}", program.name, step->line,
+                       doing.empty() ? "at " : "", doing.empty() ? step->name() : doing);
 }
 
 Type Activation::type_of(std::uint32_t record) const {
@@ -219,6 +240,7 @@ Status Places::assign(Activation& function, const std::vector<RowTypeField>& fie
             for (const RowTypeField& field : fields) row.push_back(Value::null(field.type));
         return function.assign_row(places.front().variable, fields, std::move(row));
     }
+    if (fields.size() != places.size()) TRY(report_field_mismatch(function.sql));
     for (std::size_t i = 0; i < places.size(); ++i) {
         const Type type = i < fields.size() ? fields[i].type : Type{type_oid::kUnknown};
         Value value = i < row.size() ? std::move(row[i]) : Value::null(type);

@@ -1,3 +1,4 @@
+#include "common/scoped_value.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/polymorphic.h"
 #include "plpgsql/compiler.h"
@@ -17,6 +18,18 @@ const Collation* declared_collation(const Declaration& declared, Compiler& compi
     auto found = Binder(environment, parameters).bind_collation(name, {type_oid::kText});
     if (!found.ok()) compiler.fail(found.take_error(), declared.position);
     return *found;
+}
+
+/// Applies the check shadowed_variables, which only CREATE FUNCTION and CREATE PROCEDURE make.
+void check_shadowing(const std::string& name, int position, Compiler& compiler) {
+    FunctionSql& sql = compiler.sql();
+    if (!compiler.checks || compiler.program().routine == kInvalidOid ||
+        !sql.extra_checks().has(kShadowedVariables) || !compiler.find({name}))
+        return;
+    Status reported = sql.report(
+        kShadowedVariables, error(SqlState::kDuplicateAlias,
+                                  "variable \"{}\" shadows a previously defined variable", name));
+    if (!reported.ok()) compiler.fail(reported.take_error(), position);
 }
 
 struct Initial {
@@ -96,10 +109,10 @@ class BlockStep final : public Step {
             };
             set(handler.state, code_of(diagnostic));
             set(handler.message, diagnostic.message);
-            const Error* outer = std::exchange(function.handled, &failure);
-            Result<Flow> handled = function.run(handler.body);
-            function.handled = outer;
-            return handled;
+            function.doing = {};
+            const ScopedValue<const Error*> handled(function.handled, &failure);
+            const ScopedValue failed(function.failed, function.current);
+            return function.run(handler.body);
         }
         return failure;
     }
@@ -155,6 +168,9 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
             compiler.fail(error(SqlState::kSyntaxError, "duplicate declaration at or near \"{}\"",
                                 declared.name),
                           declared.position);
+        check_shadowing(declared.name, declared.position, compiler);
+        for (const CursorArgument& argument : declared.arguments)
+            check_shadowing(argument.name, declared.position, compiler);
         if (!declared.alias_of.empty()) {
             const std::uint32_t* found = compiler.find_parameter(declared.alias_of[0]);
             if (!found) found = compiler.find(declared.alias_of);
@@ -192,6 +208,7 @@ StepPtr make_block(const Statement& statement, const Block& block, Compiler& com
                 find_type(base_type(*type).oid)->kind == 'c' || type->oid == type_oid::kRecord;
             initial.value = compiler.expression(declared.value, is_record ? Type{} : *type);
             initial.variable = compiler.declare(declared.name, *type);
+            if (initial.value) initial.value->hide_variables(initial.variable, UINT32_MAX);
             Variable& variable = compiler.program().variables[initial.variable];
             variable.is_constant = declared.is_constant;
             variable.not_null = declared.not_null;

@@ -236,10 +236,19 @@ Status read_sql(const FunctionDescriptor& function, Compiler& compiler) {
 Status read_plpgsql(const FunctionDescriptor& function, Compiler& compiler) {
     Program& program = compiler.program();
     program.tree = TRY(parse_plpgsql(function.body));
-    program.conflict = program.tree.variable_conflict == "use_column" ? Variables::Conflict::kColumn
-                       : program.tree.variable_conflict == "use_variable"
-                           ? Variables::Conflict::kVariable
-                           : Variables::Conflict::kRefuse;
+    const auto option = [&](const std::string& directive,
+                            std::string_view setting) -> Result<std::string> {
+        if (!directive.empty()) return directive;
+        return compiler.sql().eval().setting(setting, false);
+    };
+    const std::string conflict =
+        TRY(option(program.tree.variable_conflict, "plpgsql.variable_conflict"));
+    if (conflict == "use_column") program.conflict = Variables::Conflict::kColumn;
+    if (conflict == "use_variable") program.conflict = Variables::Conflict::kVariable;
+    program.prints_strict_params =
+        TRY(option(program.tree.print_strict_params, "plpgsql.print_strict_params")) == "on";
+    program.routine = function.oid;
+    program.is_procedure = function.kind == 'p';
     program.found = compiler.declare("found", {type_oid::kBool});
     if (compiler.is_trigger) declare_trigger_variables(function.body, compiler);
     if (function.result == kEventTriggerType)

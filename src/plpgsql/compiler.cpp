@@ -168,7 +168,7 @@ QueryText Compiler::query_text(const Query& query) {
     return made;
 }
 
-Place Compiler::place(const Target& target) {
+Place Compiler::place(const Target& target, bool is_assigned) {
     std::string full;
     for (const std::string& part : target.name) full += (full.empty() ? "" : ".") + part;
     Place place;
@@ -193,8 +193,10 @@ Place Compiler::place(const Target& target) {
         fail(error(SqlState::kSyntaxError, "\"{}\" is not a known variable", full),
              target.position);
     if (target.name.size() > used) place.field = target.name[used++];
-    if (program_.variables[place.variable].is_constant)
-        fail(error(SqlState::kErrorInAssignment, "variable \"{}\" is declared CONSTANT", full),
+    if (const Variable& variable = program_.variables[place.variable];
+        is_assigned && variable.is_constant)
+        fail(error(SqlState::kErrorInAssignment, "variable \"{}\" is declared CONSTANT",
+                   variable.name),
              target.position);
     const bool is_deeper = target.name.size() > used;
     if (!is_deeper && target.part.empty()) return place;

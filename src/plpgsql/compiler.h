@@ -30,7 +30,8 @@ class Compiler {
     SqlPtr query(StoredTree statement);
     std::vector<SqlPtr> expressions(const std::vector<Sql>& list);
     QueryText query_text(const Query& query);
-    Place place(const Target& target);
+    /// Resolves a target. If `is_assigned`, fails for a constant.
+    Place place(const Target& target, bool is_assigned = true);
     Places places(const std::vector<Target>& targets);
     Result<Type> type(const Sql& text);
     /// If Compiler::checks is set, fails on a syntax error in the SQL `text`. `position` is the text's offset in the
@@ -84,8 +85,8 @@ StepPtr make_end_transaction(const Statement& statement, const EndTransaction& e
 
 /// Opens a bound cursor after assigning its arguments. Returns the cursor's name and sets its result columns.
 using CursorOpener = std::function<Result<std::string>(Activation&, std::vector<RowTypeField>&)>;
-CursorOpener make_bound_opener(const std::string& name, const Declaration& cursor,
-                               const std::vector<Sql>& arguments, int position, Compiler& compiler);
+CursorOpener make_bound_opener(std::uint32_t variable, const std::vector<Sql>& arguments,
+                               int position, Compiler& compiler);
 
 /// Returns whether the WHEN condition of an exception handler matches `error`. The condition is a condition name, a
 /// class, an SQLSTATE or "others".

@@ -16,7 +16,7 @@ Result<std::string> cursor_name(const Activation& function, const Place& place) 
 
 Place cursor_place(const Target& cursor, Compiler& compiler) {
     constexpr Oid kRefCursor = 1790;
-    Place place = compiler.place(cursor);
+    Place place = compiler.place(cursor, false);
     const Variable& variable = compiler.program().variables[place.variable];
     if (variable.type.oid != kRefCursor)
         compiler.fail(error(SqlState::kDatatypeMismatch,
@@ -43,7 +43,8 @@ class OpenStep final : public Step {
                 return {};
             }));
         }
-        function.values[variable.slot] = Value::of<std::string_view>(variable.type, portal);
+        if (function.values[variable.slot].is_null())
+            TRY(place.assign(function, Value::of<std::string_view>(variable.type, portal)));
         return Flow::kNext;
     }
     Place place;
@@ -58,8 +59,15 @@ class FetchStep final : public Step {
     std::string_view name() const override { return moves ? "MOVE" : "FETCH"; }
     Result<Flow> run(Activation& function) override {
         const std::string portal = TRY(cursor_name(function, place));
-        FunctionSql::Fetched fetched =
-            TRY(function.sql.move(portal, moves ? "MOVE" : "FETCH", direction));
+        std::string movement = direction;
+        if (count) {
+            const Value rows = TRY(count->evaluate(function));
+            if (rows.is_null())
+                return Error(SqlState::kNullValueNotAllowed,
+                             "relative or absolute cursor position is null");
+            movement += fmt::format(" {}", rows.as<std::int32_t>());
+        }
+        FunctionSql::Fetched fetched = TRY(function.sql.move(portal, name(), movement));
         function.row_count = fetched.count;
         function.set_found(fetched.count > 0);
         if (!moves)
@@ -69,6 +77,7 @@ class FetchStep final : public Step {
     }
     bool moves = false;
     std::string direction;
+    SqlPtr count;
     Place place;
     Places into;
 };
@@ -86,9 +95,11 @@ class CloseStep final : public Step {
 
 }  // namespace
 
-CursorOpener make_bound_opener(const std::string& name, const Declaration& cursor,
-                               const std::vector<Sql>& arguments, int position,
-                               Compiler& compiler) {
+CursorOpener make_bound_opener(std::uint32_t variable, const std::vector<Sql>& arguments,
+                               int position, Compiler& compiler) {
+    const Variable& declared = compiler.program().variables[variable];
+    const std::string& name = declared.name;
+    const Declaration& cursor = *declared.cursor;
     if (arguments.size() != cursor.arguments.size())
         compiler.fail(
             arguments.empty() ? error(SqlState::kSyntaxError, "cursor \"{}\" has arguments", name)
@@ -127,6 +138,7 @@ CursorOpener make_bound_opener(const std::string& name, const Declaration& curso
                 position);
         bound->arguments[at] = compiler.expression(value);
     }
+    const auto first_argument = static_cast<std::uint32_t>(compiler.program().variables.size());
     compiler.open_scope("");
     for (const CursorArgument& argument : cursor.arguments) {
         Result<Type> type = compiler.type(argument.type);
@@ -135,13 +147,16 @@ CursorOpener make_bound_opener(const std::string& name, const Declaration& curso
     }
     compiler.check(cursor.query.text, cursor.query.position, 0);
     bound->query = compiler.query(cursor.query.text);
+    bound->query->hide_variables(variable, first_argument);
     compiler.close_scope();
-    return [bound, name, scroll = cursor.scroll](
+    return [bound, slot = declared.slot, scroll = cursor.scroll](
                Activation& function, std::vector<RowTypeField>& fields) -> Result<std::string> {
         for (std::size_t i = 0; i < bound->arguments.size(); ++i)
             TRY(function.assign(bound->variables[i], TRY(bound->arguments[i]->evaluate(function))));
         fields = fields_of(*TRY(bound->query->prepare(function)));
-        return bound->query->open(function, name, scroll);
+        const Value& known = function.values[slot];
+        return bound->query->open(
+            function, std::string(known.is_null() ? "" : known.as<std::string_view>()), scroll);
     };
 }
 
@@ -160,8 +175,8 @@ StepPtr make_open(const Statement& statement, const Open& open, Compiler& compil
     if (!variable.cursor)
         compiler.fail(Error(SqlState::kSyntaxError, "syntax error, expected \"FOR\""),
                       open.cursor.position);
-    step->open_cursor = make_bound_opener(variable.name, *variable.cursor, open.arguments,
-                                          open.cursor.position, compiler);
+    step->open_cursor =
+        make_bound_opener(step->place.variable, open.arguments, open.cursor.position, compiler);
     return step;
 }
 
@@ -169,6 +184,7 @@ StepPtr make_fetch(const Statement& statement, const Fetch& fetch, Compiler& com
     auto step = std::make_unique<FetchStep>(statement.line);
     step->moves = fetch.moves;
     step->direction = fetch.direction;
+    step->count = compiler.expression(fetch.count, {type_oid::kInt4});
     step->place = cursor_place(fetch.cursor, compiler);
     step->into = compiler.places(fetch.into);
     return step;

@@ -1,4 +1,5 @@
 #include "parser/parser.h"
+#include "plpgsql/call_frame.h"
 #include "plpgsql/program.h"
 #include "types/array/array.h"
 #include "types/array/array_in_place.h"
@@ -50,11 +51,11 @@ class EmbeddedSql::Names final : public Variables {
         // x, record.field, block.x, block.record.field
         for (const Scope* scope = &sql_.scope_; scope; scope = scope->outer) {
             if (auto found = scope->variables.find(std::string(name[0]));
-                found != scope->variables.end())
+                found != scope->variables.end() && is_visible(found->second))
                 return in_variable(found->second, name.subspan(1));
             if (name.size() < 2 || scope->label != name[0]) continue;
             if (auto found = scope->variables.find(std::string(name[1]));
-                found != scope->variables.end())
+                found != scope->variables.end() && is_visible(found->second))
                 return in_variable(found->second, name.subspan(2));
         }
         return std::optional<Variable>();
@@ -76,6 +77,15 @@ class EmbeddedSql::Names final : public Variables {
     }
 
   private:
+    bool is_visible(std::uint32_t number) const {
+        return number < sql_.hidden_.first || number >= sql_.hidden_.second;
+    }
+
+    void note_read(const Variable& variable) {
+        if (!function_.program.prints_strict_params) return;
+        for (const Place& place : variable.places) sql_.read_names_[place.index] = place.name;
+    }
+
     Result<std::optional<Variable>> in_variable(std::uint32_t number,
                                                 std::span<const std::string_view> rest) {
         const plpgsql::Variable& variable = function_.program.variables[number];
@@ -85,6 +95,7 @@ class EmbeddedSql::Names final : public Variables {
             if (!rest.empty()) return std::optional<Variable>();
             found.places.push_back(
                 {variable.name, variable.slot, variable.type, variable.collation});
+            note_read(found);
             return std::optional(std::move(found));
         }
         const Shape* shape = function_.shapes[number];
@@ -92,7 +103,7 @@ class EmbeddedSql::Names final : public Variables {
             TRY(function_.assign_row(number, {}, {}));
             shape = function_.shapes[number];
         }
-        if (!shape || shape->fields.empty())
+        if (!shape || (shape->fields.empty() && !rest.empty()))
             return error(SqlState::kObjectNotInPrerequisiteState,
                          "record \"{}\" is not assigned yet", variable.name)
                 .detail("The tuple structure of a not-yet-assigned record is indeterminate.");
@@ -115,6 +126,7 @@ class EmbeddedSql::Names final : public Variables {
         if (found.places.empty() && !rest.empty())
             return error(SqlState::kUndefinedColumn, "record \"{}\" has no field \"{}\"",
                          variable.name, rest[0]);
+        note_read(found);
         return std::optional(std::move(found));
     }
 
@@ -143,6 +155,7 @@ Result<PreparedPtr> EmbeddedSql::prepare(Activation& function) {
     plain_in_ = 0;
     appends_to_.reset();
     records_.clear();
+    read_names_.clear();
     tables_ = function.table_names;
     Names names(*this, function);
     Result<PreparedPtr> prepared = stored_ ? function.sql.prepare(stored_, names)
@@ -255,6 +268,7 @@ Result<std::uint64_t> EmbeddedSql::run(Activation& function, PushTarget& target)
     const PreparedPtr prepared = TRY(prepare(function));
     Names names(*this, function);
     prepared->variables = &names;  // in case it must be replanned
+    const CallFrame frame(function, this);
     Result<std::uint64_t> rows = function.sql.run(
         *prepared, function.values, function.reads_as_caller, target, &function.tables);
     prepared->variables = nullptr;
@@ -266,6 +280,7 @@ Result<std::optional<std::uint64_t>> EmbeddedSql::run_utility_statement(Activati
                                                                         Client& client) {
     const PreparedPtr prepared = TRY(prepare(function));
     Names names(*this, function);
+    const CallFrame frame(function, this);
     Result<std::string> tag =
         function.sql.run_utility_statement(*prepared, names, function.values, client);
     if (!tag.ok()) return with_statement(tag.take_error());
@@ -275,11 +290,34 @@ Result<std::optional<std::uint64_t>> EmbeddedSql::run_utility_statement(Activati
     return count;
 }
 
+std::string EmbeddedSql::context_line() const {
+    return is_expression_ ? "SQL expression \"" + text_.substr(7) + "\""
+                          : "SQL statement \"" + text_ + "\"";
+}
+
+std::string EmbeddedSql::parameters_text(const Activation& function) const {
+    std::map<std::uint32_t, std::string> names = read_names_;
+    const bool is_dynamic = function.program.variables.empty();
+    for (std::uint32_t i = 0; is_dynamic && i < function.values.size(); ++i)
+        names[i] = fmt::format("${}", i + 1);
+    std::string text;
+    for (const auto& [slot, name] : names) {
+        const Value& value = function.values[slot];
+        text += fmt::format("{}{} = {}", text.empty() ? "" : ", ", name,
+                            value.is_null() ? "NULL" : "'");
+        if (value.is_null()) continue;
+        std::string printed;
+        type_info(value.type().oid).print(value.datum(), function.sql.eval().format(), printed);
+        for (const char c : printed) text.append(c == '\'' ? 2 : 1, c);
+        text += '\'';
+    }
+    return text;
+}
+
 Error EmbeddedSql::with_statement(Error failure) const {
     std::string& context = failure.diagnostic().context;
     if (!context.empty()) context += '\n';
-    context += is_expression_ ? "SQL expression \"" + text_.substr(7) + "\""
-                              : "SQL statement \"" + text_ + "\"";
+    context += context_line();
     failure.diagnostic().position = -1;
     return failure;
 }
@@ -304,6 +342,7 @@ Status QueryText::use(Activation& function, const Use& use, const Use& leading) 
         return Error(SqlState::kNullValueNotAllowed, "query string argument of EXECUTE is null");
     Program program;
     program.name = function.program.name;
+    program.prints_strict_params = function.program.prints_strict_params;
     std::vector<Value> values;
     for (const SqlPtr& argument : arguments) {
         Value value = TRY(argument->evaluate(function));

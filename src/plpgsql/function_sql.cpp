@@ -70,6 +70,14 @@ Status FunctionSql::check_not_speculative() const {
                  "cannot access data or cause side effects during speculative trigger execution");
 }
 
+Status FunctionSql::report(plpgsql::ExtraCheck check, Error finding) {
+    if (extra_checks().errors & check) return finding;
+    TRY(check_not_speculative());
+    finding.diagnostic().severity = Severity::kWarning;
+    eval().notice(std::move(finding.diagnostic()));
+    return {};
+}
+
 EvalContext& FunctionSql::eval() {
     return session_.eval();
 }

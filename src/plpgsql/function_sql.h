@@ -8,6 +8,7 @@
 #include "executor/expression/evaluator.h"
 #include "planner/bind/coerce.h"
 #include "planner/bind/variables.h"
+#include "plpgsql/extra_checks.h"
 #include "plpgsql/scalar_tree.h"
 #include "portal/client.h"
 #include "portal/portal.h"
@@ -16,6 +17,9 @@
 namespace aerolith {
 
 class CatalogView;
+namespace plpgsql {
+class CallFrame;
+}
 
 /// A bound expression that reads only variables, prepared for repeated evaluation. Reentrant, so that recursive
 /// functions can share it.
@@ -63,6 +67,13 @@ class FunctionSql {
     Status check_not_speculative() const;
     /// True while BEFORE ROW triggers run speculatively for a batch of rows, and must have no side effects.
     bool is_quiet = false;
+    /// The innermost running routine or statement of a routine, or null.
+    const plpgsql::CallFrame* call_stack = nullptr;
+
+    /// Returns the optional checks that the session has enabled.
+    virtual plpgsql::ExtraChecks extra_checks() const = 0;
+    /// Returns `finding` or sends it as a warning, as the settings specify. REQUIRES: `check` is enabled.
+    Status report(plpgsql::ExtraCheck check, Error finding);
 
     /// Parses and plans exactly one statement; fails with 42601 otherwise. If `wanted` is set, the only result column
     /// is converted to that type.

@@ -105,7 +105,11 @@ class QueryLoop final : public LoopStep {
             }));
         }
         function.sql.keep_beyond_transaction(portal);
+        const bool is_unnamed = cursor && function.values[cursor->slot].is_null();
+        if (is_unnamed)
+            function.values[cursor->slot] = Value::of<std::string_view>(cursor->type, portal);
         Result<Flow> flow = each_row(function, portal, fields);
+        if (is_unnamed) function.values[cursor->slot] = Value::null(cursor->type);
         Status closed = function.sql.close(portal);
         if (flow.ok()) TRY(std::move(closed));
         return flow;
@@ -113,7 +117,7 @@ class QueryLoop final : public LoopStep {
 
     Places places;
     QueryText query;
-    bool cursor = false;
+    const Variable* cursor = nullptr;
     CursorOpener open_cursor;
 
   private:
@@ -162,6 +166,11 @@ class ArrayLoop final : public LoopStep {
             return error(SqlState::kArraySubscriptError,
                          "slice dimension ({}) is out of the valid range 0..{}", slice,
                          dimensions.size());
+        if (const Place& target = places.places[0];
+            slice > 0 && target.field.empty() &&
+            !type_info(base_type(function.type_of(target.variable)).oid).is_array())
+            return Error(SqlState::kDatatypeMismatch,
+                         "FOREACH ... SLICE loop variable must be of an array type");
         const std::vector<ArrayDimension> part(dimensions.end() - slice, dimensions.end());
         std::size_t size = 1;
         for (const ArrayDimension& dimension : part)
@@ -267,9 +276,9 @@ StepPtr make_for_query(const Statement& statement, const ForQuery& loop, Compile
         compiler.fail(
             Error(SqlState::kSyntaxError, "cursor FOR loop must use a bound cursor variable"),
             loop.cursor.position);
-    step->cursor = true;
-    step->open_cursor = make_bound_opener(variable.name, *variable.cursor, loop.arguments,
-                                          loop.cursor.position, compiler);
+    step->cursor = &variable;
+    step->open_cursor =
+        make_bound_opener(place.variable, loop.arguments, loop.cursor.position, compiler);
     compiler.open_scope(statement.label);
     step->places.is_record = true;
     step->places.places.emplace_back().variable =

@@ -66,6 +66,9 @@ struct Program {
     std::vector<std::uint32_t> argument_slots;
     std::vector<RowTypeField> columns;  // the result row formed by the OUT parameters
     bool is_plpgsql = true;             // false for a SQL function
+    Oid routine = kInvalidOid;
+    bool is_procedure = false;
+    bool prints_strict_params = false;
     StepPtr body;
     Variables::Conflict conflict = Variables::Conflict::kRefuse;
     std::vector<std::uint32_t> outputs;  // OUT parameters
@@ -140,6 +143,8 @@ class Activation {
     /// Returns the value of a variable. A record is returned as one composite value.
     Value value_of(std::uint32_t variable) const;
     std::vector<Value> row_of(std::uint32_t record) const;
+    /// Returns the line of an error's CONTEXT for `step`, or for the outermost block if `step` is null.
+    std::string context_line(const Step* step) const;
     void set_found(bool found) {
         if (program.found)
             values[program.variables[*program.found].slot].set({type_oid::kBool}, found);
@@ -157,6 +162,7 @@ class Activation {
     std::string exit_label;
     std::uint64_t row_count = 0;
     const Error* handled = nullptr;  // the error that an exception handler is handling
+    const Step* failed = nullptr;    // the step that raised `handled`
     // The result: a value, a row, or rows.
     Type result_type;
     std::optional<Value> result;
@@ -212,6 +218,13 @@ class EmbeddedSql {
     /// Opens a cursor over the query with the current variable values, and returns the cursor's name.
     Result<std::string> open(Activation& function, std::string name, std::optional<bool> scroll,
                              bool is_positioned = true);
+    /// Makes the variables with numbers in [first, end) invisible, because they are declared after this text.
+    void hide_variables(std::uint32_t first, std::uint32_t end) { hidden_ = {first, end}; }
+    /// Returns the line of an error's CONTEXT for this statement.
+    std::string context_line() const;
+    /// Returns the variables or USING values that the statement reads, as in "a = '1', b = NULL".
+    /// REQUIRES: Program::prints_strict_params.
+    std::string parameters_text(const Activation& function) const;
 
   private:
     class Names;
@@ -229,6 +242,8 @@ class EmbeddedSql {
     const Scope& scope_;
     Type wanted_;
     bool is_expression_;
+    std::pair<std::uint32_t, std::uint32_t> hidden_;
+    std::map<std::uint32_t, std::string> read_names_;  // by slot, for parameters_text()
     PreparedPtr prepared_;
     // The record variables that the SQL reads, with their field layouts at planning time.
     std::vector<std::pair<std::uint32_t, const Shape*>> records_;

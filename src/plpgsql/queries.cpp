@@ -1,4 +1,5 @@
 #include "parser/ast/call.h"
+#include "plpgsql/call_frame.h"
 #include "plpgsql/capturing_client.h"
 #include "plpgsql/compiler.h"
 #include "types/type_info.h"
@@ -129,16 +130,29 @@ class ExecuteStep final : public Step {
         if (outcome.fields.empty())
             return Error(SqlState::kSyntaxError,
                          "INTO used with a command that cannot return data");
-        if (outcome.rows.empty() && strict)
-            return Error(SqlState::kNoDataFound, "query returned no rows");
-        if (outcome.rows.size() > 1 && (strict || (!outcome.is_select && !query.is_dynamic))) {
-            Error too_many(SqlState::kTooManyRows, "query returned more than one row");
-            if (query.is_dynamic) return too_many;
-            return std::move(too_many).hint(
-                "Make sure the query returns a single row, or use LIMIT 1.");
-        }
+        if (outcome.rows.size() != 1) TRY(check_row_count(outcome, sql, values));
         return into.assign(function, outcome.fields,
                            outcome.rows.empty() ? std::vector<Value>() : outcome.rows[0]);
+    }
+
+    /// Handles a result for INTO that has no row, or several.
+    Status check_row_count(const Outcome& outcome, const EmbeddedSql& sql,
+                           Activation& values) const {
+        if (!strict && (outcome.rows.empty() || query.is_dynamic)) return {};
+        std::string detail = values.program.prints_strict_params ? sql.parameters_text(values) : "";
+        if (!detail.empty()) detail.insert(0, "parameters: ");
+        if (outcome.rows.empty())
+            return Error(SqlState::kNoDataFound, "query returned no rows")
+                .detail(std::move(detail));
+        Error too_many =
+            Error(SqlState::kTooManyRows, "query returned more than one row")
+                .detail(std::move(detail))
+                .hint(query.is_dynamic
+                          ? ""
+                          : "Make sure the query returns a single row, or use LIMIT 1.");
+        if (strict || !outcome.is_select) return too_many;
+        if (!values.sql.extra_checks().has(kTooManyRows)) return {};
+        return values.sql.report(kTooManyRows, std::move(too_many));
     }
 
     Result<Outcome> run_query(EmbeddedSql& sql, const Prepared& prepared,
@@ -155,7 +169,9 @@ class ExecuteStep final : public Step {
             return outcome;
         }
         // A data-modifying statement runs to completion, however few of its rows are needed.
-        FirstRows first(outcome.is_select && !strict ? 1 : 2, query.is_dynamic);
+        const bool needs_one =
+            outcome.is_select && !strict && !values.sql.extra_checks().has(kTooManyRows);
+        FirstRows first(needs_one ? 1 : 2, query.is_dynamic);
         outcome.count = TRY(sql.run(values, first));
         if (outcome.is_select && !query.is_dynamic) outcome.count = first.rows.size();
         outcome.rows = std::move(first.rows);
@@ -218,6 +234,12 @@ class GetStep final : public Step {
                                  Value::int8(static_cast<std::int64_t>(function.row_count))));
                 continue;
             }
+            if (item == "pg_routine_oid") {
+                TRY(place.assign(function,
+                                 Value::of({type_oid::kOid},
+                                           static_cast<std::int32_t>(function.program.routine))));
+                continue;
+            }
             std::string text;
             if (stacked) {
                 const Diagnostic& error = function.handled->diagnostic();
@@ -231,9 +253,11 @@ class GetStep final : public Step {
                        : item == "pg_datatype_name"     ? error.data_type_name
                        : item == "table_name"           ? error.table_name
                                                         : error.schema_name;
+                if (item == "pg_exception_context")
+                    text +=
+                        (text.empty() ? "" : "\n") + CallFrame::trace(function, function.failed);
             } else {
-                text = fmt::format("PL/pgSQL function {} line {} at GET DIAGNOSTICS",
-                                   function.program.name, line);
+                text = CallFrame::trace(function, this);
             }
             TRY(place.assign(function, Value::text(text)));
         }
@@ -291,7 +315,7 @@ StepPtr make_execute(const Statement& statement, const Execute& execute, Compile
 
 StepPtr make_get_diagnostics(const Statement& statement, const GetDiagnostics& get,
                              Compiler& compiler) {
-    static constexpr std::string_view kCurrent[] = {"row_count", "pg_context"};
+    static constexpr std::string_view kCurrent[] = {"row_count", "pg_context", "pg_routine_oid"};
     static constexpr std::string_view kStacked[] = {
         "returned_sqlstate", "message_text",        "pg_exception_detail", "pg_exception_hint",
         "column_name",       "constraint_name",     "pg_datatype_name",    "table_name",
@@ -313,7 +337,13 @@ StepPtr make_get_diagnostics(const Statement& statement, const GetDiagnostics& g
                                 get.stacked ? "STACKED" : "CURRENT"),
                           item.target.position);
         }
-        step->items.emplace_back(compiler.place(item.target), item.name);
+        Place place = compiler.place(item.target);
+        if (const Variable& variable = compiler.program().variables[place.variable];
+            variable.is_record && place.field.empty())
+            compiler.fail(
+                error(SqlState::kSyntaxError, "\"{}\" is not a scalar variable", variable.name),
+                item.target.position);
+        step->items.emplace_back(std::move(place), item.name);
     }
     return step;
 }

@@ -1,5 +1,5 @@
+#include "functions/text/text_functions.h"
 #include "plpgsql/compiler.h"
-#include "types/boolean/boolean.h"
 #include "types/type_info.h"
 
 /// RAISE, ASSERT and the names of error conditions.
@@ -25,8 +25,7 @@ bool matches(const std::string& condition, const Diagnostic& error) {
 
 namespace {
 
-Result<std::string> text_of(Activation& function, EmbeddedSql& sql) {
-    const Value value = TRY(sql.evaluate(function));
+std::string text_of(Activation& function, const Value& value) {
     if (value.is_null()) return std::string("<NULL>");
     std::string text;
     type_info(value.type().oid).print(value.datum(), function.sql.eval().format(), text);
@@ -54,7 +53,8 @@ class RaiseStep final : public Step {
             if (given.is_null())
                 return Error(SqlState::kNullValueNotAllowed,
                              "RAISE statement option cannot be null");
-            const std::string text = TRY(text_of(function, *value));
+            const std::string text = text_of(function, given);
+            if (option == repeated) return already_specified();
             if (option == "errcode" && code_of_condition(text).empty())
                 return error(SqlState::kUndefinedObject, "unrecognized exception condition \"{}\"",
                              text);
@@ -88,8 +88,14 @@ class RaiseStep final : public Step {
     std::optional<std::string> format;
     std::vector<SqlPtr> arguments;
     std::vector<std::pair<std::string, SqlPtr>> options;
+    std::string repeated;  // an option that is given twice, which is an error only at run time
 
   private:
+    Error already_specified() const {
+        std::string word;
+        upper_text(repeated, word);
+        return error(SqlState::kSyntaxError, "RAISE option already specified: {}", word);
+    }
     Severity severity() const {
         return level == "debug"     ? Severity::kDebug
                : level == "log"     ? Severity::kLog
@@ -126,7 +132,7 @@ class RaiseStep final : public Step {
                 text += '%';
                 ++i;
             } else {
-                text += TRY(text_of(function, *arguments[next++]));
+                text += text_of(function, TRY(arguments[next++]->evaluate(function)));
             }
         }
         return text;
@@ -138,11 +144,13 @@ class AssertStep final : public Step {
     using Step::Step;
     std::string_view name() const override { return "ASSERT"; }
     Result<Flow> run(Activation& function) override {
-        const std::string checks = TRY(function.sql.eval().setting("plpgsql.check_asserts", true));
-        const bool is_off = !checks.empty() && parse_boolean_word(checks) == false;
+        const bool is_off =
+            TRY(function.sql.eval().setting("plpgsql.check_asserts", false)) == "off";
         if (is_off || TRY(condition->is_true(function))) return Flow::kNext;
         std::string text = "assertion failed";
-        if (message) text = TRY(text_of(function, *message));
+        if (message)
+            if (const Value given = TRY(message->evaluate(function)); !given.is_null())
+                text = text_of(function, given);
         return Error(SqlState::kAssertFailure, std::move(text));
     }
     SqlPtr condition, message;
@@ -160,8 +168,13 @@ StepPtr make_raise(const Statement& statement, const Raise& raise, Compiler& com
                       -1);
     step->format = raise.format;
     step->arguments = compiler.expressions(raise.arguments);
-    for (const Raise::Option& option : raise.options)
+    for (const Raise::Option& option : raise.options) {
+        if (std::ranges::count(raise.options, option.name, &Raise::Option::name) > 1 ||
+            (option.name == "message" && raise.format) ||
+            (option.name == "errcode" && !raise.condition.empty()))
+            step->repeated = option.name;
         step->options.emplace_back(option.name, compiler.expression(option.value));
+    }
     return step;
 }
 

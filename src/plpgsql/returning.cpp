@@ -45,15 +45,17 @@ class ReturnNextStep final : public Step {
             Value given = TRY(value->evaluate(function));
             const TypeInfo& type = type_info(given.type().oid);
             const bool is_row = type.kind == 'c' || type.oid == type_oid::kRecord;
-            if (is_row && !(function.result_columns.size() == 1 &&
-                            function.result_columns[0].type.oid == given.type().oid)) {
+            if (is_row && !given.is_null() &&
+                !(function.result_columns.size() == 1 &&
+                  function.result_columns[0].type.oid == given.type().oid)) {
                 TRY(function.assign(row_variable, std::move(given)));
                 row = function.row_of(row_variable);
                 TRY(rows.check(row.size()));
             } else {
                 row.push_back(std::move(given));
                 // NULL stands for a row of NULLs.
-                if (row[0].is_null()) row.resize(function.result_columns.size(), row[0]);
+                if (row[0].is_null())
+                    row.assign(function.result_columns.size(), Value::null({type_oid::kText}));
                 TRY(rows.check(row.size()));
             }
         } else if (returns_fields_of_output(function)) {
@@ -117,6 +119,10 @@ StepPtr make_return(const Statement& statement, const Return& returned, Compiler
         return step;
     }
     const bool has_value = !returned.value.empty();
+    if (has_value && program.is_procedure)
+        compiler.fail(
+            Error(SqlState::kSyntaxError, "RETURN cannot have a parameter in a procedure"),
+            position);
     if (has_value && !program.outputs.empty())
         compiler.fail(error(SqlState::kDatatypeMismatch,
                             "RETURN{} cannot have a parameter in function with OUT parameters",

@@ -19,9 +19,12 @@ Function Builder::function() {
             const std::string word = word_at(value);
             if (word != "error" && word != "use_variable" && word != "use_column") fail(value);
             function.variable_conflict = word;
-        } else if (name != "print_strict_params" && name != "option") {
+        } else if (name == "print_strict_params") {
+            function.print_strict_params = word_at(value);
+            if (word_at(value) != "on" && word_at(value) != "off") fail(value);
+        } else if (name != "option") {
             fail(value - 1);
-        } else if (name == "option" || word_at(value) != "off") {
+        } else {
             throw antlr_glue::ParseFailure{
                 error(SqlState::kFeatureNotSupported, "#{} {} is not supported in PL/pgSQL", name,
                       word_at(value))

@@ -48,6 +48,7 @@ class BodyReader {
         for (std::size_t at = 0; at < tokens.size(); ++at) {
             SqlToken& token = tokens[at];
             const std::string_view raw = body.substr(token.begin, token.length);
+            if (begins && token.type == PlPgSqlParser::K_CREATE) hide_inner_semicolons(at);
             if (token.type == PlPgSqlParser::IDENT) {
                 token.type = word_type(raw, begins, tokens[at + 1].type);
             } else if (token.type == PlPgSqlParser::OP && begins && raw == "<<") {
@@ -79,6 +80,23 @@ class BodyReader {
                 default:
                     begins = false;
             }
+        }
+    }
+
+    /// Keeps a CREATE statement in one piece although BEGIN ATOMIC or the actions of a rule contain semicolons.
+    void hide_inner_semicolons(std::size_t first) {
+        std::vector<SqlToken>& tokens = stream_.tokens;
+        int parentheses = 0, blocks = 0;
+        for (std::size_t at = first + 1; at < tokens.size(); ++at) {
+            const std::uint32_t type = tokens[at].type;
+            parentheses += (type == PlPgSqlParser::LP) - (type == PlPgSqlParser::RP);
+            blocks +=
+                type == PlPgSqlParser::K_ATOMIC && tokens[at - 1].type == PlPgSqlParser::K_BEGIN;
+            if (blocks > 0)
+                blocks += (type == PlPgSqlParser::K_CASE) - (type == PlPgSqlParser::K_END);
+            if (type != PlPgSqlParser::SEMI) continue;
+            if (parentheses <= 0 && blocks == 0) return;
+            tokens[at].type = PlPgSqlParser::IDENT;
         }
     }
 

@@ -70,7 +70,7 @@ Statement Builder::sql(Range range) {
     int depth = 0;
     std::string text = sql_of(range).text;
     const std::uint32_t begin = tokens_[range.at].begin;
-    for (std::uint32_t at = range.at + 1; at < range.end; ++at) {
+    for (std::uint32_t at = range.at + 1; at < range.end && type(range.at) != K_IMPORT; ++at) {
         const std::uint32_t found = type(at);
         depth += (found == LP) - (found == RP);
         const std::uint32_t before = type(at - 1);
@@ -220,7 +220,13 @@ Statement Builder::fetch(Range range, bool moves) {
     Range name{cursor, head.end};
     statement.cursor = target(name);
     if (cursor > head.at && (type(cursor - 1) == K_FROM || type(cursor - 1) == K_IN)) --cursor;
-    statement.direction = sql_of({head.at, cursor}).text;
+    Range count{head.at, cursor};
+    for (const char* word :
+         {"next", "prior", "first", "last", "absolute", "relative", "forward", "backward"})
+        if (!count.empty() && accept_word(count, word)) break;
+    accept(count, K_ALL);
+    statement.direction = sql_of({head.at, count.at}).text;
+    statement.count = sql_of(count);
     if (!moves) {
         if (range.empty()) fail(range.end);
         statement.into = targets(range);

@@ -159,7 +159,8 @@ struct Open {
     std::vector<Sql> arguments;
 };
 struct Fetch {
-    std::string direction;  // in the syntax of SQL FETCH, without FROM
+    std::string direction;  // in the syntax of SQL FETCH, without FROM and the count
+    Sql count;
     Target cursor;
     std::vector<Target> into;
     bool moves = false;
@@ -184,7 +185,8 @@ struct Statement {
 
 struct Function {
     Statement block;
-    std::string variable_conflict = "error";
+    /// The values of the directives; empty if the setting of the same name applies.
+    std::string variable_conflict, print_strict_params;
 };
 
 }  // namespace aerolith::plpgsql

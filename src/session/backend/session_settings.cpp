@@ -106,6 +106,10 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
     if (spec.name == "row_security") hot_.row_security = value == "on";
     if (spec.name == "standard_conforming_strings") hot_.strings_have_escapes = value == "off";
     if (spec.name == "client_encoding") hot_.client_encoding = find_encoding(value);
+    if (spec.name == "plpgsql.extra_errors")
+        hot_.extra_checks.errors = *plpgsql::parse_extra_checks(spec.name, value);
+    if (spec.name == "plpgsql.extra_warnings")
+        hot_.extra_checks.warnings = *plpgsql::parse_extra_checks(spec.name, value);
     if (spec.name == "track_counts") hot_.counts_tables = value == "on";
     if (spec.name == "pg_stat_statements.track") {
         hot_.counts_statements = value != "none";

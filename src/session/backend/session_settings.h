@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "plpgsql/extra_checks.h"
 #include "session/backend/backend_process.h"
 #include "session/backend/transaction_timer.h"
 #include "session/settings/settings.h"
@@ -19,6 +20,7 @@ struct HotSettings {
     std::int64_t statement_timeout_ms = 0;
     std::int64_t idle_timeout_ms = 0, idle_in_transaction_timeout_ms = 0;
     TcpSettings tcp;
+    plpgsql::ExtraChecks extra_checks;
     std::size_t work_mem_bytes = 4u << 20;
     std::size_t pending_list_bytes = 4u << 20;
     double hash_mem_multiplier = 2;

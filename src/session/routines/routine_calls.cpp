@@ -4,6 +4,7 @@
 #include "common/scoped_value.h"
 #include "executor/spill/row_spool.h"
 #include "planner/physical/builder.h"
+#include "plpgsql/call_frame.h"
 #include "plpgsql/compile.h"
 #include "runtime/stack_depth.h"
 #include "session/backend/backend.h"
@@ -97,6 +98,7 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine
     auto& entry = *compiled_.try_emplace({function.oid, types, routine.collation}).first;
     Compiled& known = entry.second;
     if (!known.program || known.catalog != catalog || !is_same(known.source, function)) {
+        const Caller caller(session_, function);  // its SET clauses may affect the compiler
         known.program = TRY(compile(function, {types.begin(), types.end()}, sql_, false));
         known.program->collation = routine.collation;
         known.source = function;
@@ -138,21 +140,14 @@ Status RoutineCalls::run(Program& program, const Routine& routine, Activation& f
     function.reads_as_caller = routine.descriptor.volatility != 'v';
     const ScopedValue depth(depth_, depth_ + 1);
     const ScopedValue may_end(may_end_transaction_, function.in_procedure);
+    const plpgsql::CallFrame frame(function);
     Result<plpgsql::Flow> flow = program.body->run(function);
     if (!flow.ok()) {
         Error failure = flow.take_error();
         Diagnostic& diagnostic = failure.diagnostic();
         if (diagnostic.position >= 0) diagnostic.position = -1;
         if (!diagnostic.context.empty()) diagnostic.context += '\n';
-        diagnostic.context +=
-            program.is_plpgsql
-                ? fmt::format("PL/pgSQL function {} line {} {}{}", program.name,
-                              function.current ? function.current->line : program.body->line,
-                              function.doing.empty() ? "at " : function.doing,
-                              !function.doing.empty() ? std::string_view()
-                              : function.current      ? function.current->name()
-                                                      : program.body->name())
-                : fmt::format("SQL function \"{}\"", routine.descriptor.name);
+        diagnostic.context += function.context_line(function.current);
         return failure;
     }
     const bool needs_return = program.is_plpgsql && *flow != plpgsql::Flow::kReturn &&
@@ -194,6 +189,10 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
     }
     if (!function.result) return Value::null(wanted);
     if (function.result->type() == wanted) return std::move(*function.result);
+    if (program.is_plpgsql && is_row(wanted.oid) && !function.result->is_null() &&
+        !is_row(base_type(function.result->type()).oid))
+        return Error(SqlState::kDatatypeMismatch,
+                     "cannot return non-composite value from function returning composite type");
     return sql_.convert(std::move(*function.result), wanted);
 }
 

@@ -34,6 +34,10 @@ Result<Value> SessionSql::call(const Routine& routine, std::span<Value> argument
     return calls_.call_one(routine, arguments, result);
 }
 
+plpgsql::ExtraChecks SessionSql::extra_checks() const {
+    return session_.settings().hot().extra_checks;
+}
+
 std::uint64_t SessionSql::epoch() const {
     return session_.transaction_state().count();
 }

@@ -16,6 +16,7 @@ class SessionSql final : public FunctionSql {
     SessionSql(Backend& session, RoutineCalls& calls, const CatalogPtr& catalog);
 
     std::uint64_t epoch() const override;
+    plpgsql::ExtraChecks extra_checks() const override;
     Result<PreparedPtr> prepare(const std::string& text, Variables& variables,
                                 Type wanted = {}) override;
     Result<PreparedPtr> prepare(const StoredTree& statement, Variables& variables) override;

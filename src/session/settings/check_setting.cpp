@@ -2,6 +2,7 @@
 #include "common/fast_paths.h"
 #include "common/name_list.h"
 #include "planner/rules/rule.h"
+#include "plpgsql/extra_checks.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"
 #include "types/datetime/zone.h"
@@ -45,6 +46,8 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
         return not_supported(fmt::format("log_destination = '{}'", value))
             .hint("Set log_destination to either stderr (plain text) or jsonlog.");
+    if (spec.name == "plpgsql.extra_errors" || spec.name == "plpgsql.extra_warnings")
+        TRY(plpgsql::parse_extra_checks(spec.name, value));
     if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
