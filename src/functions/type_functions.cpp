@@ -58,4 +58,17 @@ Volatility text_conversion_volatility(Oid from, Oid to) {
                : Volatility::kStable;
 }
 
+std::vector<Oid> functions_with_symbol(std::string_view symbol) {
+    static constexpr struct {
+        const char* symbol;
+        Oid function;
+    } kSymbols[] = {
+#include "postgresql/function_symbols.def"
+    };
+    std::vector<Oid> found;
+    for (const auto& each : kSymbols)
+        if (symbol == each.symbol) found.push_back(each.function);
+    return found;
+}
+
 }  // namespace aerolith

@@ -32,4 +32,7 @@ const TypeIo* find_type_io(Oid type);
 /// of `to` are both immutable, and stable otherwise.
 Volatility text_conversion_volatility(Oid from, Oid to);
 
+/// Returns the OIDs of PostgreSQL's built-in functions whose pg_proc.prosrc is `symbol`.
+std::vector<Oid> functions_with_symbol(std::string_view symbol);
+
 }  // namespace aerolith

@@ -7,13 +7,6 @@
 namespace aerolith {
 namespace {
 
-constexpr struct {
-    const char* symbol;
-    Oid function;
-} kFunctionSymbols[] = {
-#include "postgresql/function_symbols.def"
-};
-
 const Signature* callable_signature(Oid function) {
     if (const ScalarFunction* scalar = Registry::instance().scalar(function))
         return &scalar->signature;
@@ -69,10 +62,9 @@ Result<std::string> query_of_alias(const FunctionDescriptor& function, const Cat
             return not_supported(
                 fmt::format("calling a LANGUAGE internal function with an argument of type {}",
                             format_type({type})));
-    bool is_known = false, is_callable = false;
-    for (const auto& [symbol, oid] : kFunctionSymbols) {
-        if (function.body != symbol) continue;
-        is_known = true;
+    const std::vector<Oid> known = functions_with_symbol(function.body);
+    bool is_callable = false;
+    for (const Oid oid : known) {
         const Signature* target = callable_signature(oid);
         if (!target) continue;
         is_callable = true;
@@ -80,7 +72,7 @@ Result<std::string> query_of_alias(const FunctionDescriptor& function, const Cat
             return std::move(*query);
     }
     if (is_callable) return alias_mismatch(function);
-    if (is_known)
+    if (!known.empty())
         return not_supported(fmt::format("calling the built-in function \"{}\"", function.body));
     return error(SqlState::kUndefinedFunction, "there is no built-in function named \"{}\"",
                  function.body);

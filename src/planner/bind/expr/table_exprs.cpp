@@ -8,6 +8,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 
@@ -95,6 +96,13 @@ Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& colum
     if (const TypePtr domain =
             stored ? nullptr : context.environment.catalog.types().find(column.type.oid))
         stored = domain->default_value;
+    if (const TypePtr base =
+            stored ? nullptr : context.environment.catalog.types().find(base_type(column.type).oid);
+        base && base->default_text)
+        return assign_to_column(
+            context,
+            make_constant(Value::of<std::string_view>({type_oid::kUnknown}, *base->default_text)),
+            column);
     if (!stored) return with_domain_checks(make_constant(Value::null(column.type)));
     return assign_to_column(context, TRY(bind_stored(context, *stored, nullptr, {})), column);
 }
