@@ -83,7 +83,7 @@ class EmbeddedSql::Names final : public Variables {
 
     void note_read(const Variable& variable) {
         if (!function_.program.prints_strict_params) return;
-        for (const Place& place : variable.places) sql_.read_names_[place.index] = place.name;
+        for (const Place& place : variable.places) sql_.read_names_[place.parameter] = place.name;
     }
 
     Result<std::optional<Variable>> in_variable(std::uint32_t number,
