@@ -2,6 +2,7 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/objects/tablespace.h"
+#include "ddl/objects/wrapper_functions.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/typed_table.h"
 
@@ -82,6 +83,7 @@ Status TableAlteration::set_foreign_options(const ast::AlterTableCommand& comman
     std::vector<std::string>* options = &changed.options;
     if (!command.name.empty()) options = &TRY(column_of(changed, command.name))->foreign_options;
     TRY(change_foreign_options(*options, command.options));
+    TRY(validate_foreign_options(changed, context_));
     return save(changed);
 }
 
