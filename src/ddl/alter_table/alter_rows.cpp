@@ -16,8 +16,10 @@ Status TableAlteration::rewrite_or_validate_rows() {
         constexpr int kNewColumn = 2, kChangedColumn = 4;
         int reason = 0;
         for (const auto& [column, value] : values_)
-            if (!value.is_old)
-                reason |= column >= before_->next_column ? kNewColumn : kChangedColumn;
+            if (column < before_->next_column)
+                reason |= value.is_old ? 0 : kChangedColumn;
+            else if (table_->column(column).generated || !value.expr->is_constant())
+                reason |= kNewColumn;
         if (writes_rows_ && reason != 0 && table_->has_rows() && !table_->partition_key)
             planned->emplace_back(table_->oid, reason);
         return {};

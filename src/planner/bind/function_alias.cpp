@@ -62,6 +62,11 @@ Result<std::string> query_of_alias(const FunctionDescriptor& function, const Cat
             return not_supported(
                 fmt::format("calling a LANGUAGE internal function with an argument of type {}",
                             format_type({type})));
+    if (const Oid result = function.result;
+        type_info(result).kind == 'p' && !is_polymorphic(result) && result != type_oid::kRecord &&
+        result != type_oid::kVoid)
+        return not_supported(fmt::format("calling a LANGUAGE internal function that returns {}",
+                                         format_type({result})));
     const std::vector<Oid> known = functions_with_symbol(function.body);
     bool is_callable = false;
     for (const Oid oid : known) {
