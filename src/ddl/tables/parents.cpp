@@ -154,7 +154,10 @@ Status check_inheritance_compatible(const RelationDescriptor& child,
         if (trigger.each_row && trigger.has_transition_table())
             return error(SqlState::kFeatureNotSupported,
                          "trigger \"{}\" prevents table \"{}\" from becoming {}", trigger.name,
-                         child.name, parent.partition_key ? "a partition" : "an inheritance child");
+                         child.name, parent.partition_key ? "a partition" : "an inheritance child")
+                .detail(fmt::format(
+                    "ROW triggers with transition tables are not supported {}.",
+                    parent.partition_key ? "on partitions" : "in inheritance hierarchies"));
     for (const ConstraintDescriptor& check : parent.constraints) {
         if (!check.is_inheritable()) continue;
         const ConstraintDescriptor* own = child.find_constraint(check.name);

@@ -192,8 +192,17 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
     if (firing.empty()) return {};
     if (before) old_rows = std::make_shared<const Chunk>(*before);
     if (after) new_rows = std::make_shared<const Chunk>(*after);
+    const bool has_conditions = std::ranges::any_of(
+        firing, [](const TriggerDescriptor* trigger) { return trigger->when != nullptr; });
+    TriggerCall test = has_conditions ? call_for(operation) : TriggerCall();
+    test.part = TriggerCall::Part::kCondition;
+    std::vector<Value> old_row, new_row;
     for (std::size_t at = 0; at < count; ++at) {
+        if (has_conditions && before) test.old_row = &(old_row = row_of(*before, at));
+        if (has_conditions && after) test.new_row = &(new_row = row_of(*after, at));
         for (const TriggerDescriptor* trigger : firing) {
+            test.trigger = trigger;
+            if (trigger->when && !TRY(context_.session.internal->fire(test)).was_called) continue;
             context_.statement.events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
                 table_, trigger->oid, operation, row_, old_rows, new_rows, at, change}));
         }
@@ -238,6 +247,7 @@ Status fire_trigger(const TriggerEvent& event, InternalQueries& queries) {
     call.table = event.table;
     call.trigger = trigger;
     call.operation = operation_name(event.operation);
+    if (trigger->each_row) call.part = TriggerCall::Part::kFunction;
     call.fields = trigger_fields(*event.table, event.row);
     std::vector<Value> old_row, new_row;
     if (event.before) call.old_row = &(old_row = row_of(*event.before, event.at));

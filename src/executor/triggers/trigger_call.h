@@ -27,6 +27,8 @@ struct TriggerCall {
     /// The transition tables, keyed by their ids in StatementState::ctes.
     std::map<std::uint32_t, CteSource*> tables;
     std::vector<std::string> table_names;  // in the order of their ids
+    /// The WHEN condition of an AFTER ROW trigger is evaluated when the row changes, and its function is called later.
+    enum class Part : std::uint8_t { kBoth, kCondition, kFunction } part = Part::kBoth;
 };
 
 }  // namespace aerolith

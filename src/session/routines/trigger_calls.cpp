@@ -101,15 +101,14 @@ void RoutineCalls::set_trigger_variables(const TriggerCall& call, Activation& fu
     set("tg_table_schema", Value::text(schema ? schema->name : ""));
     set("tg_relid", Value::int4(static_cast<std::int32_t>(call.table->oid)));
     set("tg_nargs", Value::int4(static_cast<std::int32_t>(trigger.arguments.size())));
+    if (trigger.arguments.empty()) return set("tg_argv", Value::null({type_oid::kTextArray}));
     ArrayBuilder arguments(type_oid::kText);
     for (const std::string& argument : trigger.arguments)
         arguments.add(Datum::of(std::string_view(argument)));
     std::string bytes;
     // TG_ARGV counts from 0.
-    if (trigger.arguments.empty())
-        arguments.finish(bytes);
-    else
-        arguments.finish({{static_cast<std::int32_t>(trigger.arguments.size()), 0}}, bytes);
+
+    arguments.finish({{static_cast<std::int32_t>(trigger.arguments.size()), 0}}, bytes);
     set("tg_argv", Value::of<std::string_view>({type_oid::kTextArray}, bytes));
 }
 
@@ -145,11 +144,12 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
         TRY(require_trusted_trigger(*call.trigger, *call.table, session_.current_role(),
                                     session_.catalog(), session_.database()));
     TriggerOutcome outcome;
-    if (!TRY(holds(call))) {
+    if (call.part != TriggerCall::Part::kFunction && !TRY(holds(call))) {
         outcome.row.emplace();
         return outcome;
     }
     outcome.was_called = true;
+    if (call.part == TriggerCall::Part::kCondition) return outcome;
     if (const BuiltInTrigger built_in = find_built_in_trigger(call.trigger->function)) {
         outcome.row = TRY(built_in(call, session_.eval()));
         return outcome;
