@@ -3,6 +3,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
+#include "functions/registry.h"
 #include "functions/type_functions.h"
 #include "parser/ast/definition.h"
 #include "planner/bind/resolve.h"
@@ -61,7 +62,7 @@ Status check_hints(const OperatorDescriptor& op) {
         if (hint.is_given && hint.needs_truth && op.result != type_oid::kBool)
             return wrong_operator(fmt::format("only boolean operators can {}", hint.what));
     if (op.negator == OperatorName{op.schema, op.name})
-        return wrong_operator("operator cannot be its own negator or sort operator");
+        return wrong_operator("operator cannot be its own negator");
     return {};
 }
 
@@ -75,6 +76,42 @@ Result<OperatorName> partner(const ast::Option* option, Oid left, Oid right,
         return OperatorName{own ? own->descriptor.schema : kPgCatalogSchema, name.name};
     }
     return OperatorName{TRY(creation_schema({{}, name.schema, name.name}, context)), name.name};
+}
+
+/// Checks that `op` agrees with its commutator or negator. Either operator may be the one that names the other.
+Status check_partner(const OperatorDescriptor& op, bool commutes, const Catalog& catalog) {
+    const auto link = commutes ? &OperatorDescriptor::commutator : &OperatorDescriptor::negator;
+    const std::string_view word = commutes ? "commutator" : "negator";
+    const Oid left = commutes ? op.right : op.left, right = commutes ? op.left : op.right;
+    const auto check = [&](std::string_view name, Oid result, std::string_view taken_by) -> Status {
+        if (!taken_by.empty())
+            return wrong_operator(fmt::format("{0} operator {1} is already the {0} of operator {2}",
+                                              word, name, taken_by));
+        if (result == op.result) return {};
+        if (!commutes && op.result != type_oid::kBool)
+            return wrong_operator("only boolean operators can have negators");
+        return wrong_operator(
+            fmt::format("{} operator {} does not return the same data type as operator {}", word,
+                        name, op.name));
+    };
+    const OperatorName own{op.schema, op.name}, &named = op.*link;
+    for (const auto& [oid, each] : catalog.operators()) {
+        const OperatorDescriptor& other = each->descriptor;
+        if (other.left != left || other.right != right) continue;
+        const bool is_named = named == OperatorName{other.schema, other.name};
+        if (other.*link == own)
+            TRY(check(other.name, other.result, is_named || named.name.empty() ? "" : op.name));
+        else if (is_named)
+            TRY(check(other.name, other.result, ""));
+    }
+    const Registry& registry = Registry::instance();
+    const OperatorSpec* built_in = named.schema == kPgCatalogSchema
+                                       ? registry.find_operator(named.name, left, right)
+                                       : nullptr;
+    if (!built_in) return {};
+    const OperatorSpec* third =
+        registry.find_operator(commutes ? built_in->commutator : built_in->negator);
+    return check(built_in->name, built_in->result, third ? third->name : "");
 }
 
 Result<Oid> operand_type(const ast::Option& option, StatementContext& context) {
@@ -183,6 +220,7 @@ Result<std::string> execute_create_operator(const ast::Statement& syntax,
     op.commutator = TRY(partner(commutator, op.right, op.left, context));
     op.negator = TRY(partner(negator, op.left, op.right, context));
     TRY(check_hints(op));
+    for (const bool commutes : {true, false}) TRY(check_partner(op, commutes, context.catalog()));
     if (!TRY(put_new_object(op, context)))
         return error(SqlState::kDuplicateFunction, "operator {} already exists", op.name);
     return std::string("CREATE OPERATOR");
