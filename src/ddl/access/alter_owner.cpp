@@ -57,6 +57,11 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     if (!is_schema_object(statement.object_type))
         return not_supported("changing the owner of this kind of object");
     const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
+    if (statement.object_type == ast::ObjectType::kForeignDataWrapper &&
+        !authority_of(context).is_superuser(context.current_role()))
+        return error(SqlState::kInsufficientPrivilege,
+                     "permission denied to change owner of foreign-data wrapper \"{}\"", name)
+            .hint("Must be superuser to change owner of a foreign-data wrapper.");
     if (object.head.owner == wanted) return alter_tag(statement.object_type);
     TRY(require_owner_of(object.head, object.kind, context));
     const Oid owner = TRY(new_owner(*statement.owner, context));

@@ -275,10 +275,11 @@ class Grant {
                 : AclKind::kForeignDataWrapper;
         const Privileges wanted = TRY(whole_privileges(kind, object.kind));
         std::optional<Acl> acl = object.head.acl;
-        TRY(change_acl(acl, kind, object.head.owner, effective_acl(acl, kind, object.head.owner),
-                       wanted, object.head.name,
-                       error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
-                             object.kind, object.head.name)));
+        TRY(change_acl(
+            acl, kind, object.head.owner, effective_acl(acl, kind, object.head.owner), wanted,
+            object.head.name,
+            error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
+                  object.kind == "server" ? "foreign server" : object.kind, object.head.name)));
         return change_head(
             object, [&](ObjectHead& head) { head.acl = acl; }, context_);
     }

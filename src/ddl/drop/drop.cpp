@@ -1,4 +1,5 @@
 #include "parser/ast/drop.h"
+#include "catalog/index_methods.h"
 #include "catalog/object_parts.h"
 #include "ddl/access/authorize.h"
 #include "ddl/dependency_lock.h"
@@ -48,8 +49,8 @@ Result<RelationPtr> find_dropped(const ast::ObjectReference& object, const DropK
         }
         if (!statement.if_exists)
             return error(SqlState::kUndefinedTable, "{} \"{}\" does not exist", kind.word,
-                         display_name(name));
-        skip_notice(kind.word, display_name(name), context);
+                         name.name);
+        skip_notice(kind.word, name.name, context);
         return RelationPtr{};
     }
     if (relation->kind != kind.kind) {
@@ -104,15 +105,17 @@ Status drop_relations(const DropKind& kind, const ast::DropStatement& statement,
     return plan.execute();
 }
 
-Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStatement& statement,
-                         StatementContext& context) {
+/// Returns null if the schema does not exist and IF EXISTS was specified.
+Result<const SchemaDescriptor*> find_dropped_schema(const ast::ObjectReference& object,
+                                                    const ast::DropStatement& statement,
+                                                    StatementContext& context) {
     std::string_view name = object.name.base();
     const SchemaDescriptor* schema = context.catalog().find_schema(name);
     if (!schema) {
         if (!statement.if_exists)
             return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name);
         skip_notice("schema", name, context);
-        return {};
+        return schema;
     }
     TRY(require_owner(*schema, context));
     if (schema->oid < kFirstUserOid && schema->oid != kPublicSchema) {
@@ -120,14 +123,25 @@ Status drop_schema_named(const ast::ObjectReference& object, const ast::DropStat
                      "cannot drop schema {} because it is required by the database system", name);
     }
     TRY(check_not_of_extension(schema->oid, "schema " + quoted_name(name), context));
-    const SchemaDescriptor dropped = *schema;
+    return schema;
+}
+
+Status drop_schemas(const ast::DropStatement& statement, StatementContext& context) {
+    std::vector<SchemaDescriptor> schemas;
+    for (const ast::ObjectReference& object : statement.objects)
+        if (const SchemaDescriptor* schema = TRY(find_dropped_schema(object, statement, context)))
+            schemas.push_back(*schema);
+    if (schemas.empty()) return {};
     DropPlan plan(context);
-    plan.add_schema(*schema);
+    for (const SchemaDescriptor& schema : schemas) plan.add_schema(schema);
     TRY(plan.check_dependents(statement.behavior == ast::DropBehavior::kCascade,
-                              "schema " + quoted_name(name)));
-    TRY(lock_for_dependency(dropped.oid, true, context));
+                              schemas.size() == 1 ? "schema " + quoted_name(schemas[0].name) : ""));
+    for (const SchemaDescriptor& schema : schemas)
+        TRY(lock_for_dependency(schema.oid, true, context));
     TRY(plan.execute());
-    return erase_schema(dropped, context);
+    for (const SchemaDescriptor& schema : schemas)
+        if (context.catalog().schema(schema.oid)) TRY(erase_schema(schema, context));
+    return {};
 }
 
 /// Like find_object(), but also locks the table of a trigger, policy or rule.
@@ -145,10 +159,15 @@ FoundObject find_dropped_object(const ObjectLookup& lookup) {
 
 Status drop_absent(const ObjectLookup& lookup, bool if_exists) {
     const auto& [kind, reference, context] = lookup;
-    const std::string_view schema =
+    const auto is_missing = [&](std::string_view name) {
+        return !name.empty() && !lookup.context.catalog().find_schema(name);
+    };
+    std::string_view schema =
         reference.name.qualified() ? relation_name(reference.name).schema : reference.on.schema;
-    if (schema.empty() || context.catalog().find_schema(schema))
-        return kind.drop_missing(lookup, if_exists);
+    for (const ast::TypeName* type : reference.argument_types)
+        if (type && !is_missing(schema)) schema = relation_name(type->name).schema;
+    if (!reference.method.empty() && !find_index_method(reference.method)) if_exists = false;
+    if (!is_missing(schema)) return kind.drop_missing(lookup, if_exists);
     return report_missing(SqlState::kInvalidSchemaName, fmt::format("schema \"{}\"", schema),
                           if_exists, context);
 }
@@ -206,8 +225,7 @@ Result<std::string> execute_drop(const ast::Statement& syntax, StatementContext&
         return std::string("DROP INDEX");
     }
     if (statement.object_type == ast::ObjectType::kSchema) {
-        for (const ast::ObjectReference& object : statement.objects)
-            TRY(drop_schema_named(object, statement, context));
+        TRY(drop_schemas(statement, context));
         return std::string("DROP SCHEMA");
     }
     if (statement.object_type == ast::ObjectType::kExtension) {

@@ -23,7 +23,9 @@ struct SchemaObject {
     RelationPtr table = nullptr;
 
     /// Returns the description for messages, e.g. "function f(integer)".
-    std::string text() const { return std::string(kind) + " " + name; }
+    std::string text() const {
+        return std::string(kind == "procedure" ? "function" : kind) + " " + name;
+    }
 };
 
 /// Returns the object's name for messages, schema-qualified if the search path would not find it.

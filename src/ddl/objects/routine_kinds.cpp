@@ -97,10 +97,6 @@ Status drop_missing_routine(const ObjectLookup& lookup, bool if_exists) {
         Result<Type> type = binder.bind_type_name(*name);
         if (!type.ok()) {
             if (!if_exists) return type.take_error();
-            if (name->name.qualified() && !context.catalog().find_schema(name->name.parts[0]))
-                return report_missing(SqlState::kInvalidSchemaName,
-                                      fmt::format("schema \"{}\"", name->name.parts[0]), true,
-                                      context);
             return report_missing(SqlState::kUndefinedObject,
                                   fmt::format("type \"{}\"", written_name(name->name)), true,
                                   context);
