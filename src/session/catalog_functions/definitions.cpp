@@ -16,6 +16,7 @@
 #include "planner/deparse/catalog_names.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
+#include "session/event_triggers/address_names.h"
 #include "session/event_triggers/addresses.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
@@ -267,7 +268,7 @@ Result<Value> get_statistics_expressions(CatalogView& session,
     return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
 }
 
-/// Supports only the object kinds in catalog/object_kinds.h, and returns NULL for others.
+/// Returns NULL for most built-in objects.
 Result<Value> describe_object(StatementContext& session, const std::vector<Value>& arguments) {
     const auto catalog = static_cast<Oid>(arguments[0].as<std::int32_t>()),
                object = static_cast<Oid>(arguments[1].as<std::int32_t>());
@@ -286,9 +287,13 @@ Result<Value> describe_object(StatementContext& session, const std::vector<Value
     for (const IndexMethod& method : index_methods())
         if (catalog == kPgAm && !method.extension.empty() && object == method.oid)
             return Value::text(fmt::format("access method {}", method.name));
-    if (catalog == kInvalidOid || session.catalog().catalog_of(object) != catalog)
-        return Value::null({type_oid::kText});
-    return Value::text(object_of(object, session).text());
+    if (catalog != kInvalidOid && session.catalog().catalog_of(object) == catalog)
+        return Value::text(object_of(object, session).text());
+    const ObjectAddress wanted{catalog, object, arguments[2].as<std::int32_t>()};
+    const ObjectAddress address =
+        find_address(session.catalog(), session.database(),
+                     [&](const ObjectAddress& each) { return each.is(wanted); });
+    return address.type.empty() ? no_text() : Value::text(describe_address(address, session));
 }
 
 /// Produces one row. See SessionRows for the calling convention.
@@ -297,7 +302,8 @@ Result<Value> identify_object(CatalogView& session, const std::vector<Value>& ar
     const ObjectAddress wanted{oid_at(arguments, 0), oid_at(arguments, 1),
                                arguments[2].as<std::int32_t>()};
     const ObjectAddress address =
-        find_address(session.catalog(), [&](const ObjectAddress& each) { return each.is(wanted); });
+        find_address(session.catalog(), session.database(),
+                     [&](const ObjectAddress& each) { return each.is(wanted); });
     auto name = [&](const std::string& text) { return text.empty() ? text : quoted_name(text); };
     // A column has the name of its table.
     const std::string row[] = {address.type, name(address.schema),

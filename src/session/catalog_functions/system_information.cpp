@@ -3,6 +3,7 @@
 #include "executor/rows/table_format.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
+#include "session/event_triggers/address_names.h"
 #include "session/event_triggers/addresses.h"
 #include "types/array/array.h"
 
@@ -74,25 +75,20 @@ Result<Value> identify_as_address(CatalogView& session, const std::vector<Value>
     const ObjectAddress wanted{oid_at(arguments, 0), oid_at(arguments, 1),
                                arguments[2].as<std::int32_t>()};
     const ObjectAddress address =
-        find_address(session.catalog(), [&](const ObjectAddress& each) { return each.is(wanted); });
+        find_address(session.catalog(), session.database(),
+                     [&](const ObjectAddress& each) { return each.is(wanted); });
     if (address.type.empty()) return no_text();
     const std::int64_t column = arguments[4].as<std::int64_t>();
     if (column == 0) return Value::text(address.type);
     return array_of_names(column == 1 ? address.names : address.arguments);
 }
 
-Result<Value> get_object_address(CatalogView& session, const std::vector<Value>& arguments) {
+Result<Value> get_object_address(StatementContext& session, const std::vector<Value>& arguments) {
     if (arguments.size() == 3) return Value::int8(1);
     const auto type = arguments[0].as<std::string_view>();
     const std::vector<std::string> names = TRY(names_in_array(arguments[1]));
     const std::vector<std::string> types = TRY(names_in_array(arguments[2]));
-    const ObjectAddress address = find_address(session.catalog(), [&](const ObjectAddress& each) {
-        return each.type == type && each.names == names && each.arguments == types;
-    });
-    if (address.type.empty())
-        return error(SqlState::kUndefinedObject, "{} \"{}\" does not exist", type,
-                     fmt::join(names, "."))
-            .hint("Name a user-defined object as pg_identify_object_as_address() does.");
+    const ObjectAddress address = TRY(resolve_address(type, names, types, session));
     const std::int64_t column = arguments[4].as<std::int64_t>();
     if (column == 2) return Value::int4(address.column);
     return Value::of({type_oid::kOid},

@@ -1,5 +1,6 @@
 #include "session/event_triggers/addresses.h"
 
+#include "catalog/built_in_access.h"
 #include "catalog/table_objects.h"
 #include "ddl/names.h"
 #include "planner/deparse/catalog_names.h"
@@ -75,6 +76,12 @@ class AddressList {
         ObjectAddress& whole = all.emplace_back(in_schema(type.kCatalog, type, "type"));
         whole.names = {whole.identity};
         add_type_part(type.array);
+        for (const DomainCheck& check : type.checks) {
+            ObjectAddress& part = add_part(kConstraintClass, check.oid, "domain constraint",
+                                           check.name, check.comment);
+            part.names.pop_back();
+            part.arguments = {check.name};
+        }
     }
     void add(const CastDescriptor& cast) {
         const std::string source = type_name(cast.spec.source),
@@ -124,6 +131,35 @@ class AddressList {
         if (object.schema != kInvalidOid) return;
         address.identity = quoted_name(object.name);
         address.names = {object.name};
+    }
+
+    /// Adds the objects that event triggers never report.
+    void add_unreported(Oid database) {
+        const auto add_named = [&](Oid catalog, const auto& object, const char* type) {
+            const std::string name(object.name);
+            all.push_back({catalog, object.oid, 0, type, "", name, quoted_name(name), {name}});
+        };
+        for (const auto& [oid, role] : catalog_.roles()) add_named(kRoleClass, *role, "role");
+        for (const auto& [oid, each] : catalog_.databases()) {
+            add_named(kDatabaseClass, *each, "database");
+            for (const ExtensionDescriptor& extension : each->extensions)
+                if (oid == database) add_named(kExtensionClass, extension, "extension");
+        }
+        for (const auto& [oid, trigger] : catalog_.objects<EventTriggerDescriptor>())
+            add_named(trigger->kCatalog, *trigger, "event trigger");
+        for (const char* name : {"internal", "c", "sql", "plpgsql"})
+            add_named(kLanguageClass, *find_language(name), "language");
+        for (const TypeInfo* type : all_types()) {
+            const std::string name = type_name(type->oid);
+            all.push_back({TypeDescriptor::kCatalog,
+                           type->oid,
+                           0,
+                           "type",
+                           "pg_catalog",
+                           std::string(type->name),
+                           name,
+                           {name}});
+        }
     }
 
     std::vector<ObjectAddress> all;
@@ -198,6 +234,7 @@ class AddressList {
                            true,
                            comment};
         part.names.push_back(name);
+        part.whole = whole.oid;
         return all.emplace_back(std::move(part));
     }
 
@@ -234,7 +271,7 @@ std::vector<ObjectAddress> addresses_of(Oid oid, const Catalog& catalog) {
     return std::move(addresses.all);
 }
 
-ObjectAddress find_address(const Catalog& catalog,
+ObjectAddress find_address(const Catalog& catalog, Oid database,
                            const std::function<bool(const ObjectAddress&)>& matches) {
     std::vector<Oid> wholes;
     for (const auto& [oid, schema] : catalog.schemas()) wholes.push_back(oid);
@@ -243,7 +280,10 @@ ObjectAddress find_address(const Catalog& catalog,
     for (Oid whole : wholes)
         for (const ObjectAddress& address : addresses_of(whole, catalog))
             if (matches(address)) return address;
-    return {};
+    AddressList others(catalog);
+    others.add_unreported(database);
+    const auto found = std::ranges::find_if(others.all, matches);
+    return found == others.all.end() ? ObjectAddress() : *found;
 }
 
 }  // namespace aerolith

@@ -19,6 +19,8 @@ struct ObjectAddress {
     /// Whether this is a sub-object of another object, such as a table's index, constraint or trigger.
     bool is_part = false;
     std::string comment;
+    Oid whole =
+        kInvalidOid;  ///< the object that a column, constraint, trigger, policy or rule belongs to
 
     bool is(const ObjectAddress& other) const {
         return catalog == other.catalog && oid == other.oid && column == other.column;
@@ -28,8 +30,8 @@ struct ObjectAddress {
 /// Returns the address of a schema, a relation or an object of catalog/object_kinds.h, followed by the addresses of its
 /// sub-objects. Returns an empty list if the object does not exist.
 std::vector<ObjectAddress> addresses_of(Oid oid, const Catalog& catalog);
-/// Returns the first user-defined object or sub-object that `matches`, or an empty address if there is none.
-ObjectAddress find_address(const Catalog& catalog,
+/// Returns the first object or sub-object that `matches`, or an empty address if there is none.
+ObjectAddress find_address(const Catalog& catalog, Oid database,
                            const std::function<bool(const ObjectAddress&)>& matches);
 
 }  // namespace aerolith

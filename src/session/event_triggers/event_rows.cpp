@@ -83,11 +83,18 @@ bool has_lost_its_table(Oid oid, const CatalogDifference& difference) {
     return has_lost;
 }
 
-/// Returns whether `part` is a column default that uses a dropped sequence or function.
+/// Returns whether `part` is a check or policy that reads a dropped column, or a column default that uses a dropped
+/// sequence or function.
 bool has_lost_a_need(const ObjectAddress& part, Oid table, const CatalogDifference& difference) {
+    const RelationPtr before = difference.before.relation(table);
+    if (part.type == "table constraint")
+        return !own_columns(before->find_constraint(part.names.back())->check).empty();
+    if (part.type == "policy") {
+        const auto policy = std::ranges::find(before->policies, part.oid, &PolicyDescriptor::oid);
+        return !own_columns(policy->condition).empty() || !own_columns(policy->check).empty();
+    }
     if (part.type != "default value") return false;
-    const ColumnDescriptor& column =
-        *difference.before.relation(table)->find_column(part.names.back());
+    const ColumnDescriptor& column = *before->find_column(part.names.back());
     return std::ranges::any_of(column.default_value->uses, [&](const ObjectUse& use) {
         return addresses_of(use.object, difference.after).empty() &&
                !addresses_of(use.object, difference.before).empty();
@@ -185,7 +192,8 @@ EventRows ddl_commands(const CatalogDifference& difference) {
             made.push_back(command_row(part ? *part : whole, tag, in_extension));
             continue;
         }
-        const bool is_by_the_way = in_extension || is_serial || tag == "CREATE SCHEMA";
+        const bool is_by_the_way =
+            in_extension || is_serial || tag == "CREATE SCHEMA" || tag == "CREATE OPERATOR CLASS";
         if (whole.type == "schema" && whole.name.starts_with(kTemporarySchema)) continue;
         (is_serial ? first : made)
             .push_back(command_row(
@@ -194,7 +202,7 @@ EventRows ddl_commands(const CatalogDifference& difference) {
         if (is_serial && tag != "CREATE SEQUENCE")
             last.push_back(command_row(whole, "ALTER SEQUENCE", in_extension));
         for (const ObjectAddress& part : after)
-            if (part.type == "index")
+            if (part.type == "index" && !difference.after.index(part.oid).index->parent)
                 made.push_back(command_row(part, "CREATE INDEX", in_extension));
     }
     for (const EventRows* rows : {&made, &last})
