@@ -1,9 +1,11 @@
 #include "session/event_triggers/address_names.h"
 #include "common/name_list.h"
+#include "ddl/catalog/large_object_store.h"
 #include "ddl/names.h"
 #include "ddl/objects/objects.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/catalog_functions/comments.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -42,6 +44,16 @@ Status check_address_form(std::string_view type, std::size_t names) {
     return {};
 }
 
+Result<ObjectAddress> large_object_address(std::string_view number, CatalogView& session) {
+    constexpr Oid kPgLargeObject = 2613;
+    std::string unused;
+    const auto oid = static_cast<Oid>(
+        TRY(type_info(type_oid::kOid).parse(number, -1, {}, unused)).as<std::int32_t>());
+    LargeObjectStore store(session);
+    TRY(store.get(store.now(), oid));
+    return ObjectAddress{kPgLargeObject, oid};
+}
+
 /// Replaces any spelling of a type by the one that addresses use.
 Status normalize_type_name(std::string& name, StatementContext& session) {
     if (name == "NONE") return {};
@@ -61,7 +73,7 @@ Result<ObjectAddress> resolve_address(std::string_view type, std::vector<std::st
                                       std::vector<std::string> arguments,
                                       StatementContext& session) {
     TRY(check_address_form(type, names.size()));
-    if (type == "large object") return not_supported("the address of a large object");
+    if (type == "large object") return large_object_address(names[0], session);
     if (is_among(type, "type,cast,domain constraint")) TRY(normalize_type_name(names[0], session));
     if (is_among(type, kTypesWithSignature))
         for (std::string& argument : arguments) TRY(normalize_type_name(argument, session));

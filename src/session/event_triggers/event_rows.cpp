@@ -91,7 +91,7 @@ bool has_lost_a_need(const ObjectAddress& part, Oid table, const CatalogDifferen
         return !own_columns(before->find_constraint(part.names.back())->check).empty();
     if (part.type == "policy") {
         const auto policy = std::ranges::find(before->policies, part.oid, &PolicyDescriptor::oid);
-        return !own_columns(policy->condition).empty() || !own_columns(policy->check).empty();
+        return !own_columns(policy->visible).empty() || !own_columns(policy->writable).empty();
     }
     if (part.type != "default value") return false;
     const ColumnDescriptor& column = *before->find_column(part.names.back());
