@@ -208,6 +208,10 @@ Status Transaction::note_read(const Snapshot& snapshot, const KeySpan& span) {
     return check_kept(snapshot, span.start);
 }
 
+void Transaction::note_key_read(std::string_view key) {
+    if (read_spans_) read_spans_->add_key(key);
+}
+
 Status Transaction::scan_own_writes(
     const Snapshot& snapshot, const KeySpan& span,
     const std::function<Status(std::string_view key, std::optional<std::string_view> row)>& each) {

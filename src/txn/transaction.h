@@ -152,6 +152,9 @@ class Transaction {
     /// Records that the committed rows of `span` are read from a cache, for SERIALIZABLE validation. Fails with 72000
     /// like scan().
     Status note_read(const Snapshot& snapshot, const KeySpan& span);
+    /// Records, for SERIALIZABLE validation, that the transaction depends on the snapshot's version of `key`. latest()
+    /// does not record its reads.
+    void note_key_read(std::string_view key);
     /// Calls `each` for the keys of `span` that this transaction has written and the snapshot sees, with nullopt for a
     /// deletion. Returns the first error.
     Status scan_own_writes(const Snapshot& snapshot, const KeySpan& span,

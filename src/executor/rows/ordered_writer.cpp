@@ -114,6 +114,8 @@ Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) 
         if (old.value == fresh.value) return {};
         return transaction.put(fresh.key, fresh.value, PutKind::kReplace);
     }
+    // A concurrent transaction that reuses the freed key must follow this one in the serial order.
+    if (old.unique) transaction.note_key_read(old.key);
     if (!old.key.empty()) TRY(transaction.erase(old.key));
     return fresh.key.empty() ? Status() : add(fresh, *after);
 }

@@ -3,7 +3,13 @@
 namespace aerolith {
 
 Result<bool> UniqueKeyChecker::exists(std::string_view key) {
-    return TRY(transaction_.latest(key, buffer_)).exists();
+    const LatestVersion version = TRY(transaction_.latest(key, buffer_));
+    if (!version.exists()) return false;
+    // A transaction that catches the unique violation has learned that the key exists.
+    if (version.source == LatestVersion::Source::kCommitted &&
+        version.commit <= transaction_.snapshot().timestamp)
+        transaction_.note_key_read(key);
+    return true;
 }
 
 Result<bool> UniqueKeyChecker::row_taken(std::string_view key) {
