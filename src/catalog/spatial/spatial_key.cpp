@@ -72,6 +72,12 @@ std::vector<PositionRange> covering_cells(const Extent& corners) {
     return merged;
 }
 
+/// Returns the area in which an extent of `level` that intersects `window` has its low corner.
+Extent low_corners(Extent window, std::uint8_t level) {
+    for (Coordinate& low : window.low) low -= std::min(low, low_bits(level));
+    return window;
+}
+
 }  // namespace
 
 SpatialKey SpatialKey::of(const Extent& extent) {
@@ -98,10 +104,21 @@ void SpatialKey::append_to(std::string& out) const {
 std::vector<PositionRange> covering_ranges(const SpatialQuery& query, std::uint8_t level) {
     if (level == SpatialKey::kEmptyLevel ? !query.includes_empty : !query.window) return {};
     if (level == SpatialKey::kEmptyLevel) return {{0, 0}};
-    Extent corners = *query.window;
-    for (Coordinate& low : corners.low) low -= std::min(low, low_bits(level));
+    const Extent corners = low_corners(*query.window, level);
     if (corners.axes == 2) return covering_cells(corners);
     return {{corners.low[0], corners.high[0]}};
+}
+
+std::vector<PositionRange> covering_ranges_within(const SpatialQuery& query, std::uint8_t level,
+                                                  const PositionRange& bounds) {
+    const PositionRange block = common_block(bounds.first, bounds.last);
+    Extent corners = low_corners(*query.window, level);
+    for (std::size_t axis = 0; axis < 2; ++axis) {
+        corners.low[axis] = std::max(corners.low[axis], axis_of(block.first, axis));
+        corners.high[axis] = std::min(corners.high[axis], axis_of(block.last, axis));
+        if (corners.low[axis] > corners.high[axis]) return {};
+    }
+    return covering_cells(corners);
 }
 
 PositionRange common_block(Coordinate one, Coordinate other) {

@@ -33,6 +33,11 @@ struct PositionRange {
 /// that can match `query`.
 std::vector<PositionRange> covering_ranges(const SpatialQuery& query, std::uint8_t level);
 
+/// Like covering_ranges(), but covers only the keys in `bounds`, which allows a finer grid.
+/// REQUIRES: `query` has a window with two axes, and `level` is not kEmptyLevel.
+std::vector<PositionRange> covering_ranges_within(const SpatialQuery& query, std::uint8_t level,
+                                                  const PositionRange& bounds);
+
 /// Returns the smallest aligned block of Z-order positions that contains both positions.
 PositionRange common_block(Coordinate one, Coordinate other);
 

@@ -35,10 +35,39 @@ KeySpan SpatialEntries::nulls() const {
     return KeySpan::of_prefix(key);
 }
 
+/// A cell of a grid over a half-plane would hold all ordinary coordinates. The grid therefore covers only the occupied
+/// area of each quadrant.
+Status SpatialEntries::add_half_plane_spans(const SpatialQuery& query, std::uint8_t level,
+                                            std::vector<KeySpan>& spans) const {
+    constexpr Coordinate kQuadrantSize = Coordinate{1} << 126;
+    KeyValueBatch entry;
+    for (Coordinate number = 0; number < 4; ++number) {
+        PositionRange bounds{number * kQuadrantSize, number * kQuadrantSize + (kQuadrantSize - 1)};
+        if (covering_ranges_within(query, level, bounds).empty()) continue;
+        const KeySpan quadrant = span_of(level, bounds);
+        TRY(TRY(context_.transaction.scan(context_.snapshot, quadrant))->next(entry, 1));
+        if (entry.empty()) continue;
+        bounds.first = key_of(entry.key(0)).position;
+        TRY(TRY(context_.transaction.scan(context_.snapshot, quadrant, Direction::kReverse))
+                ->next(entry, 1));
+        if (!entry.empty()) bounds.last = key_of(entry.key(0)).position;
+        for (const PositionRange& positions : covering_ranges_within(query, level, bounds))
+            spans.push_back(span_of(level, positions));
+    }
+    return {};
+}
+
 Status SpatialEntries::add_spans(const SpatialQuery& query, std::vector<KeySpan>& spans) const {
-    for (const std::uint8_t level : TRY(levels()))
+    const bool is_half_plane = query.window && query.window->axes == 2 &&
+                               (query.window->low[0] == 0 || query.window->low[1] == 0);
+    for (const std::uint8_t level : TRY(levels())) {
+        if (is_half_plane && level != SpatialKey::kEmptyLevel) {
+            TRY(add_half_plane_spans(query, level, spans));
+            continue;
+        }
         for (const PositionRange& positions : covering_ranges(query, level))
             spans.push_back(span_of(level, positions));
+    }
     return {};
 }
 

@@ -26,6 +26,9 @@ class SpatialEntries {
     Status add_spans(const SpatialQuery& query, std::vector<KeySpan>& spans) const;
 
   private:
+    Status add_half_plane_spans(const SpatialQuery& query, std::uint8_t level,
+                                std::vector<KeySpan>& spans) const;
+
     std::string prefix_, values_;  // values_ adds the not-NULL marker
     ExecContext& context_;
 };
