@@ -53,11 +53,14 @@ Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDes
     return parent;
 }
 
-Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
-                                                  StatementContext& context) {
+Result<std::vector<RelationPtr>> lock_descendants(
+    Oid table, RelationLockMode mode, StatementContext& context,
+    const std::function<bool(const RelationDescriptor&)>& skips) {
     // Repeat until stable: descendants may have been added during a lock wait.
     for (std::set<Oid> locked;;) {
         std::vector<RelationPtr> all = descendants_of(table, context.catalog());
+        if (skips)
+            std::erase_if(all, [&](const RelationPtr& descendant) { return skips(*descendant); });
         const std::size_t known = locked.size();
         for (const RelationPtr& descendant : all)
             if (locked.insert(descendant->oid).second)

@@ -10,8 +10,10 @@ namespace aerolith {
 Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDescriptor& child,
                                 StatementContext& context);
 /// Locks all descendants of `table` and returns them, parents before their children.
-Result<std::vector<RelationPtr>> lock_descendants(Oid table, RelationLockMode mode,
-                                                  StatementContext& context);
+/// Omits the descendants for which `skips` returns true.
+Result<std::vector<RelationPtr>> lock_descendants(
+    Oid table, RelationLockMode mode, StatementContext& context,
+    const std::function<bool(const RelationDescriptor&)>& skips = {});
 /// Locks `table` and all of its descendants.
 Status lock_with_descendants(Oid table, RelationLockMode mode, StatementContext& context);
 

@@ -27,6 +27,10 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
         tables.push_back(TRY(lock_table(ref->name, RelationLockMode::kAccessExclusive, context)));
         TRY(require_privilege(*tables.back(), privilege::kTruncate, context));
     }
+    const auto is_of_another_session = [&](const RelationDescriptor& table) {
+        return table.temporary &&
+               context.catalog().schema(table.schema)->name != context.temporary_schema_name();
+    };
     auto listed = [&](Oid oid) {
         return std::ranges::any_of(tables,
                                    [&](const RelationPtr& table) { return table->oid == oid; });
@@ -38,14 +42,13 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                     "Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions "
                     "directly.");
         if (statement.relations[i]->only) continue;
-        TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context));
+        TRY(lock_descendants(tables[i]->oid, RelationLockMode::kAccessExclusive, context,
+                             is_of_another_session));
         for (RelationPtr& descendant :
              descendants_of(tables[i]->oid, context.catalog(), DetachPolicy::kLeftOut)) {
             if (descendant->server) return no_handler(*descendant, context.catalog());
-            const bool is_of_another =
-                descendant->temporary && context.catalog().schema(descendant->schema)->name !=
-                                             context.temporary_schema_name();
-            if (!is_of_another && !listed(descendant->oid)) tables.push_back(std::move(descendant));
+            if (!is_of_another_session(*descendant) && !listed(descendant->oid))
+                tables.push_back(std::move(descendant));
         }
     }
     for (std::size_t i = 0; i < tables.size(); ++i) {
