@@ -51,7 +51,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         if (table.table) {
             // A table name is a whole-row reference, except that a single-column function in FROM yields that column.
             if (table.table->is_function && table.table->columns.size() == 1 &&
-                table.table->dropped.empty()) {
+                table.table->dropped.empty() && table.table->row_type == type_oid::kRecord) {
                 const ScopeColumn& only = table.table->columns.front();
                 return make_column(only.id, only.type, ref.location);
             }
