@@ -20,7 +20,10 @@ void add_referenced_columns(const std::vector<ColumnDescriptor>& columns, Refere
 
 void add_tree_uses(const StoredTree& tree, References& to) {
     if (!tree) return;
-    for (const ObjectUse& use : tree->uses) to.others.insert(use.object);
+    for (const ObjectUse& use : tree->uses) {
+        to.others.insert(use.object);
+        to.in_trees.insert(use.object);
+    }
 }
 
 }  // namespace

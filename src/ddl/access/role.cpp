@@ -3,6 +3,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/role_dependents.h"
 #include "ddl/access/role_privileges.h"
+#include "ddl/catalog/shared_locks.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "parser/ast/grant.h"
@@ -107,6 +108,40 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
     return {};
 }
 
+/// Returns nullptr if there is no such role. The name can denote another role after a lock wait.
+Result<const RoleDescriptor*> lock_role_for_drop(std::string_view name, StatementContext& context) {
+    for (Oid locked = kInvalidOid;;) {
+        const RoleDescriptor* role = context.catalog().find_role(name);
+        if (!role) return role;
+        if (role->oid == context.current_role())
+            return Error(SqlState::kObjectInUse, "current user cannot be dropped");
+        if (role->oid == context.session_role())
+            return Error(SqlState::kObjectInUse, "session user cannot be dropped");
+        if (role->superuser && !authority_of(context).is_superuser(context.current_role()))
+            return Error(SqlState::kInsufficientPrivilege, "must be superuser to drop superusers");
+        if (role->oid == locked) return role;
+        locked = role->oid;
+        TRY(lock_shared_object_for_drop(ObjectClass::kRole, locked, context));
+        TRY(context.refresh_catalog());
+    }
+}
+
+Status erase_role(const RoleDescriptor& role, StatementContext& context) {
+    TRY(check_no_dependents(role, context));
+    const auto is_in_role = [&](const Membership& membership) {
+        return membership.role == role.oid;
+    };
+    for (const auto& [oid, other] : context.catalog().roles()) {
+        if (std::ranges::none_of(other->member_of, is_in_role)) continue;
+        RoleDescriptor changed = *other;
+        std::erase_if(changed.member_of, is_in_role);
+        TRY(context.store().put(changed));
+    }
+    TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role.name));
+    TRY(context.store().erase(ObjectClass::kRole, role.oid));
+    return context.catalog_changed();
+}
+
 }  // namespace
 
 Result<std::string> execute_create_role(const ast::Statement& syntax, StatementContext& context) {
@@ -174,36 +209,14 @@ Result<std::string> execute_drop_role(const ast::Statement& syntax, StatementCon
         if (spec.type != ast::RoleSpec::Type::kName)
             return Error(SqlState::kInvalidParameterValue,
                          "cannot use special role specifier in DROP ROLE");
-        if (!context.catalog().find_role(spec.name)) {
-            if (!statement.if_exists)
-                return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", spec.name);
+        if (const RoleDescriptor* role = TRY(lock_role_for_drop(spec.name, context)))
+            TRY(erase_role(*role, context));
+        else if (statement.if_exists)
             context.notice(Severity::kNotice,
                            fmt::format("role \"{}\" does not exist, skipping", spec.name));
-            continue;
-        }
-        const RoleDescriptor* role = TRY(role_named(spec, context));
-        if (role->oid == context.current_role())
-            return Error(SqlState::kObjectInUse, "current user cannot be dropped");
-        if (role->oid == context.session_role())
-            return Error(SqlState::kObjectInUse, "session user cannot be dropped");
-        if (role->superuser && !authority_of(context).is_superuser(context.current_role())) {
-            return Error(SqlState::kInsufficientPrivilege, "must be superuser to drop superusers");
-        }
-        TRY(check_no_dependents(*role, context));
-        for (const auto& [oid, other] : context.catalog().roles()) {
-            if (std::ranges::find(other->member_of, role->oid, &Membership::role) ==
-                other->member_of.end())
-                continue;
-            RoleDescriptor changed = *other;
-            std::erase_if(changed.member_of, [&](const Membership& membership) {
-                return membership.role == role->oid;
-            });
-            TRY(context.store().put(changed));
-        }
-        TRY(context.store().release_name(ObjectClass::kRole, kInvalidOid, role->name));
-        TRY(context.store().erase(ObjectClass::kRole, role->oid));
+        else
+            return error(SqlState::kUndefinedObject, "role \"{}\" does not exist", spec.name);
     }
-    TRY(context.catalog_changed());
     return std::string("DROP ROLE");
 }
 

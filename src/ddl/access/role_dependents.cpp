@@ -39,10 +39,11 @@ class RoleDependents {
             add(object, [&] { return object_of(object.oid, context_).text(); });
         });
         LargeObjectStore large_objects(context_, database_);
-        TRY(large_objects.for_each([&](const LargeObjectDescriptor& object) -> Status {
-            add(object, [&] { return fmt::format("large object {}", object.oid); });
-            return {};
-        }));
+        TRY(large_objects.for_each(
+            large_objects.now(), [&](const LargeObjectDescriptor& object) -> Status {
+                add(object, [&] { return fmt::format("large object {}", object.oid); });
+                return {};
+            }));
         std::vector<std::string> lines;
         for (auto& [oid, line] : found_) lines.push_back(std::move(line));
         return lines;

@@ -1,7 +1,9 @@
 #include "ddl/catalog/large_object_store.h"
 
 #include "catalog/descriptor_codec.h"
+#include "catalog/shared_references.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/shared_locks.h"
 #include "ddl/statement_context.h"
 #include "txn/transaction_manager.h"
 
@@ -105,6 +107,9 @@ Result<Oid> LargeObjectStore::create(Oid object, StatementContext& statement) {
 }
 
 Status LargeObjectStore::put(const LargeObjectDescriptor& object) {
+    std::set<Oid> roles;
+    add_mentioned_roles(object.owner, object.acl, roles);
+    for (const Oid role : roles) TRY(hold_shared_object(role, context_.catalog(), context_));
     return context_.transaction().put(object_key(object.oid), encode_descriptor(object),
                                       PutKind::kReplace);
 }
@@ -128,8 +133,8 @@ Status LargeObjectStore::scan(const Snapshot& snapshot, KeySpan span, const UseR
     }
 }
 
-Status LargeObjectStore::for_each(const std::function<Status(const LargeObjectDescriptor&)>& use) {
-    return scan(context_.transaction().snapshot(), KeySpan::of_prefix(prefix(kLargeObjectIndex)),
+Status LargeObjectStore::for_each(const Snapshot& snapshot, const UseObject& use) {
+    return scan(snapshot, KeySpan::of_prefix(prefix(kLargeObjectIndex)),
                 [&](std::string_view, std::string_view row) -> Status {
                     return use(TRY(decode_large_object(row)));
                 });

@@ -43,7 +43,12 @@ class LargeObjectStore {
     /// Stores the descriptor. REQUIRES: the caller has called lock() on the object.
     Status put(const LargeObjectDescriptor& object);
     Status erase(Oid object);
-    Status for_each(const std::function<Status(const LargeObjectDescriptor&)>& use);
+    using UseObject = std::function<Status(const LargeObjectDescriptor&)>;
+    Status for_each(const Snapshot& snapshot, const UseObject& use);
+    /// Visits the objects in the statement's snapshot.
+    Status for_each(const UseObject& use) {
+        return for_each(context_.transaction().snapshot(), use);
+    }
 
     Result<std::int64_t> size(const Snapshot& snapshot, Oid object);
     /// Reads up to `size` bytes at `offset`. Returns fewer bytes only at the end of the object.

@@ -2,6 +2,7 @@
 
 #include "catalog/tablespaces.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/shared_locks.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/object_kind.h"
 #include "ddl/tables/storage_clauses.h"
@@ -24,23 +25,36 @@ Status check_tablespace_name(std::string_view name, StatementContext&) {
         .detail("The prefix \"pg_\" is reserved for system tablespaces.");
 }
 
-bool has_relation_in(Oid tablespace, const Catalog& catalog) {
-    for (const auto& [oid, table] : catalog.relations())
-        if (table->tablespace == tablespace ||
-            std::ranges::count(table->indexes, tablespace, &IndexDescriptor::tablespace) > 0)
-            return true;
-    return false;
+bool uses_tablespace(const RelationDescriptor& table, Oid tablespace) {
+    return table.tablespace == tablespace ||
+           std::ranges::count(table.indexes, tablespace, &IndexDescriptor::tablespace) > 0;
 }
 
 Status check_tablespace_empty(Oid tablespace, StatementContext& context) {
     TRY(outside_block("DROP TABLESPACE", context));
-    const Catalog& catalog = context.catalog();
+    TRY(lock_shared_object_for_drop(ObjectClass::kTablespace, tablespace, context));
+    const std::string name =
+        context.catalog().objects<TablespaceDescriptor>().find(tablespace)->name;
     const Timestamp now = context.storage().transactions().visible();
-    for (const auto& [oid, database] : catalog.databases())
-        if (database->tablespace == tablespace ||
-            has_relation_in(tablespace, *TRY(CatalogStore(context.transaction(), oid).load(now))))
-            return error(SqlState::kObjectNotInPrerequisiteState, "tablespace \"{}\" is not empty",
-                         catalog.objects<TablespaceDescriptor>().find(tablespace)->name);
+    const CatalogPtr newest =
+        TRY(CatalogStore(context.transaction(), context.database()).load(now));
+    bool is_used = false;
+    for (const auto& [oid, database] : newest->databases()) {
+        is_used |= database->tablespace == tablespace;
+        const CatalogPtr catalog = TRY(CatalogStore(context.transaction(), oid).load(now));
+        for (const auto& [table_oid, table] : catalog->relations()) {
+            if (!uses_tablespace(*table, tablespace)) continue;
+            // PostgreSQL reports relations without storage as dependents.
+            if (table->partition_key)
+                return error(
+                    SqlState::kDependentObjectsStillExist,
+                    "tablespace \"{}\" cannot be dropped because some objects depend on it", name);
+            is_used = true;
+        }
+    }
+    if (is_used)
+        return error(SqlState::kObjectNotInPrerequisiteState, "tablespace \"{}\" is not empty",
+                     name);
     return {};
 }
 
@@ -70,6 +84,7 @@ Result<Oid> usable_tablespace(std::string_view name, StatementContext& context) 
     if (oid == kGlobalTablespace)
         return Error(SqlState::kInvalidParameterValue,
                      "only shared relations can be placed in pg_global tablespace");
+    TRY(hold_shared_object(oid, catalog, context));
     return oid;
 }
 

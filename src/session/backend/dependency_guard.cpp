@@ -1,6 +1,8 @@
 #include "session/backend/dependency_guard.h"
 
 #include "catalog/references.h"
+#include "catalog/shared_references.h"
+#include "ddl/catalog/shared_locks.h"
 #include "ddl/dependency_lock.h"
 #include "session/backend/backend.h"
 #include "types/type_info.h"
@@ -40,11 +42,14 @@ void add_with_structure(Oid object, const Catalog& catalog, std::set<Oid>& objec
 
 /// `known`: a catalog that may still have the object.
 Error reference_dropped(Oid object, const Catalog& known) {
-    const char* kind = known.routines().find(object) ? "function"
-                       : known.relation(object)      ? "relation"
-                       : known.schema(object)        ? "schema"
-                       : find_type(object)           ? "type"
-                                                     : "object";
+    std::string_view kind = known.routines().find(object) ? "function"
+                            : known.relation(object)      ? "relation"
+                            : known.schema(object)        ? "schema"
+                            : find_type(object)           ? "type"
+                                                          : "object";
+    known.with_object(object, [&]<class Descriptor>(const Descriptor&) {
+        if constexpr (requires { Descriptor::kWords; }) kind = Descriptor::kWords;
+    });
     return error(SqlState::kUndefinedObject, "referenced {} was concurrently dropped", kind);
 }
 
@@ -67,7 +72,7 @@ Result<bool> DependencyGuard::hold_references() {
                          has = references_of(object, *catalog);
         for (const std::set<Oid>* group : {&has.required, &has.others}) {
             for (const Oid referenced : *group) {
-                if (had.contains(referenced)) continue;
+                if (!has.adds(referenced, had)) continue;
                 const Oid descriptor = descriptor_for(referenced, *catalog);
                 if (descriptor == kInvalidOid &&
                     (group == &has.required || descriptor_for(referenced, *before_) != kInvalidOid))
@@ -107,7 +112,7 @@ Result<bool> DependencyGuard::hold_changed() {
         std::set<Oid> reached;
         for (const std::set<Oid>* group : {&has.required, &has.others}) {
             for (const Oid referenced : *group) {
-                if (had.contains(referenced)) continue;
+                if (!has.adds(referenced, had)) continue;
                 add_with_structure(descriptor_for(referenced, *before_), *before_, reached);
             }
         }
@@ -123,7 +128,30 @@ Result<bool> DependencyGuard::hold_changed() {
     return !is_referenced;
 }
 
+Status DependencyGuard::hold_roles_and_tablespaces() {
+    const std::vector<Oid> changed = changed_objects();
+    if (changed.empty()) return {};
+    const CatalogPtr catalog = backend_.catalog_state().current();
+    std::uint64_t generation = 0;
+    // A reference that is already committed needs no lock, because DROP finds it.
+    const CatalogPtr committed = TRY(backend_.catalog_state().committed(generation));
+    std::set<Oid> held;
+    for (const Oid object : changed) {
+        std::ranges::set_difference(shared_references_of(object, *catalog),
+                                    shared_references_of(object, *committed),
+                                    std::inserter(held, held.end()));
+        // Otherwise DROP would wait for the descriptor with its lock held, and deadlock with a later use.
+        if (catalog->objects<TablespaceDescriptor>().find(object)) held.insert(object);
+    }
+    for (const Oid object : held) {
+        const bool was_known = before_->role(object) || before_->catalog_of(object) != kInvalidOid;
+        TRY(hold_shared_object(object, was_known ? *before_ : *catalog, backend_));
+    }
+    return {};
+}
+
 Result<bool> DependencyGuard::hold() {
+    TRY(hold_roles_and_tablespaces());
     return TRY(hold_references()) && TRY(hold_changed());
 }
 

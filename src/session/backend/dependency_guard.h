@@ -24,6 +24,7 @@ class DependencyGuard {
     Result<bool> hold();
 
   private:
+    Status hold_roles_and_tablespaces();
     Result<bool> hold_references();
     Result<bool> hold_changed();
     std::vector<Oid> changed_objects() const;

@@ -2,6 +2,7 @@
 
 #include "catalog/published_types.h"
 #include "ddl/access/authorize.h"
+#include "ddl/catalog/shared_locks.h"
 #include "ddl/catalog/statistics_codec.h"
 #include "ddl/objects/database.h"
 #include "ddl/objects/objects.h"
@@ -212,9 +213,11 @@ class DatabaseCopier {
         TRY(session_.storage().transactions().catch_up(session_.cancel_token()));
         TRY(session_.refresh_catalog());
         used_roles_.insert(database_.owner);
-        for (const Oid role : used_roles_)
+        for (const Oid role : used_roles_) {
             if (!session_.catalog().role(role))
                 return error(SqlState::kUndefinedObject, "role {} was concurrently dropped", role);
+            TRY(hold_shared_object(role, session_.catalog(), session_));
+        }
         TRY(source_.finish(session_));
         return session_.cancel_token().check();
     }
