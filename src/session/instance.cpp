@@ -17,6 +17,7 @@
 #include "security/md5_password.h"
 #include "session/instance_parts.h"
 #include "session/jobs/start_scheduler.h"
+#include "session/monitor/lock_wait_log.h"
 #include "session/session_impl.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/node/cluster_node.h"
@@ -293,6 +294,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
             send_traces(*parts);
             return false;
         });
+    parts->lock_wait_logger = start_lock_wait_logger(*parts);
     parts->analyzer = std::make_unique<AutoAnalyzer>(*parts);
     const auto leads = [parts = parts.get()] { return parts->has_joined.load() && parts->leads(); };
     const auto report = [parts = parts.get()](Severity severity, const std::string& text) {

@@ -101,6 +101,7 @@ struct Instance::Parts {
     LowDiskSpaceMonitor disk;
     TraceExporter traces;
     std::unique_ptr<Service> sampler;  // samples sessions, checks the disk, sends traces
+    std::unique_ptr<Service> lock_wait_logger;
     std::unique_ptr<AutoAnalyzer> analyzer;
     std::unique_ptr<BackupScheduler> backups;
     std::shared_ptr<JobScheduler> job_scheduler;

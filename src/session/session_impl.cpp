@@ -5,6 +5,7 @@
 #include "parser/ast/transaction.h"
 #include "portal/delaying_client.h"
 #include "runtime/fiber.h"
+#include "session/monitor/lock_wait_log.h"
 
 namespace aerolith {
 
@@ -37,6 +38,7 @@ void SessionImpl::end_request(const SessionLog::Request& request, std::int64_t b
     const std::int64_t nanos = system_clock().monotonic_nanos() - begin;
     if (has_succeeded) backend_.log().ended(request, nanos);
     backend_.statistics().end_request(nanos);
+    log_ended_lock_waits(backend_.process());
     show_idle();
 }
 

@@ -89,6 +89,15 @@ void parameters(const Server& server, LogReader& log) {
     expect_part(log.news(), "postgres STATEMENT:  SELECT $1::int\n");
 }
 
+void lock_waits(const Server& server, Client& holder, LogReader& log) {
+    holder.ask("BEGIN; LOCK t");
+    Client waiter(server.conninfo());
+    waiter.ask("SET deadlock_timeout = 1; SET lock_timeout = 50; SET log_lock_waits = on");
+    waiter.expect_error("TABLE t", "55P03");
+    holder.ask("COMMIT");
+    expect_part(log.news(), " still waiting for AccessShareLock on relation ");
+}
+
 void json_and_rotation(Client& client, const std::string& folder) {
     client.expect_error("ALTER SYSTEM SET log_destination = syslog", "0A000");
     client.ask("ALTER SYSTEM SET log_destination = jsonlog");
@@ -121,6 +130,7 @@ void server_log(const std::string& binary, const std::string&) {
     errors(client, log);
     statements(client, log);
     parameters(*server, log);
+    lock_waits(*server, client, log);
     json_and_rotation(client, folder.path());
 }
 

@@ -133,6 +133,13 @@ Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
         process_.slot->set_lock_timeout(std::chrono::milliseconds(std::stoll(value)));
     if (spec.name == "deadlock_timeout")
         process_.slot->set_deadlock_timeout(std::chrono::milliseconds(std::stoll(value)));
+    if (spec.name == "log_lock_waits")
+        process_.slot->locks().wait_timer =
+            value == "on" ? &process_.activity->lock_waits : nullptr;
+    if (spec.name == "log_min_messages")
+        process_.activity->logs_messages = value != "fatal" && value != "panic";
+    if (spec.name == "log_min_error_statement")
+        process_.activity->logs_statements = value != "fatal" && value != "panic";
     if (spec.name == "transaction_timeout" && !process_.options.client_address.empty())
         transaction_timer.set_limit(std::chrono::milliseconds(std::stoll(value)));
     refresh_hot(spec, value);

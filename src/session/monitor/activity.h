@@ -6,11 +6,12 @@
 
 #include "session/session.h"
 #include "storage/encoding/fields.h"
+#include "txn/locks/lock_wait_timer.h"
 
 namespace aerolith {
 
 /// The current state of one session, for pg_stat_activity. Only the session itself writes it. `mutex` protects every
-/// field except `fingerprint`.
+/// field before `fingerprint`.
 struct Activity {
     std::mutex mutex;
     SessionOptions options;
@@ -25,6 +26,9 @@ struct Activity {
     std::set<std::string> exported_snapshots;  ///< exported by the open transaction
     /// Query id of the running statement, as in pg_stat_statements. Not protected by `mutex`.
     std::atomic<std::uint64_t> fingerprint{0};
+    LockWaitTimer lock_waits;
+    /// Whether the session's log_min_messages and log_min_error_statement admit the level LOG.
+    std::atomic<bool> logs_messages{true}, logs_statements{true};
 };
 
 /// One row of pg_stat_activity, in the form that nodes exchange. Times are microseconds since the Unix epoch, or 0 if

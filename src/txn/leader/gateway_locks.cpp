@@ -8,6 +8,7 @@
 #include "runtime/statement_cancel.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/locks/lock_wait_event.h"
+#include "txn/locks/lock_wait_timer.h"
 
 namespace aerolith {
 
@@ -120,6 +121,7 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
     GatewaySession& session = session_of(owner);
     LockOutcome outcome = LockOutcome::kNotAvailable;
     const Waiting waiting(wait_event_of(tag.lock_class));
+    LockWaitTimer::Scope timed(owner, {tag, mode});
     TRY(ask(
         session, cancel,
         [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {
@@ -136,6 +138,8 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
             }
             return {};
         }));
+    if (outcome != LockOutcome::kNotAvailable || policy == WaitPolicy::kOutwait)
+        timed.set_acquired();
     return outcome;
 }
 
@@ -189,12 +193,14 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     if (names.empty()) return newest;
     if (!client_.has_remote_leader()) return LockManager::acquire_all(owner, wanted, cancel);
     const Waiting waiting(wait_event_of(names.front().tag().lock_class));
+    LockWaitTimer::Scope timed(owner, names.front(), names.size() - 1);
     TRY(ask_for_many<AcquireAllRequest>(
         session, names, cancel, [&](const Reply& reply) -> Result<std::size_t> {
             const auto answer = TRY(reply.as<AcquireAllAnswer>());
             if (answer.newest != Timestamp() && client_.trusts_snapshots()) newest = answer.newest;
             return names.size();
         }));
+    timed.set_acquired();
     return newest;
 }
 

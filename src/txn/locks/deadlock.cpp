@@ -4,7 +4,6 @@
 
 #include "common/assert.h"
 #include "common/mutex_held.h"
-#include "txn/locks/advisory_tag.h"
 
 namespace aerolith {
 
@@ -89,31 +88,10 @@ Error LockGraph::describe() const {
     std::string detail;
     for (const Step& step : path_) {
         const LockTag& tag = step.waiter->tag;
-        std::string what;
-        switch (tag.lock_class) {
-            case LockClass::kRow:
-                what = fmt::format("ShareLock on transaction {}", step.blocker->transaction_id());
-                break;
-            case LockClass::kRelation:
-                what = fmt::format(
-                    "{} on relation {} of database {}",
-                    relation_lock_name(static_cast<RelationLockMode>(step.waiter->mode)), tag.low,
-                    step.waiter->owner->database);
-                break;
-            case LockClass::kObject:
-                what = fmt::format(
-                    "{} on object {} of class {} of database {}",
-                    relation_lock_name(static_cast<RelationLockMode>(step.waiter->mode)), tag.low,
-                    tag.high, step.waiter->owner->database);
-                break;
-            case LockClass::kAdvisory:
-                what = fmt::format(
-                    "{} on advisory lock [{},{},{},{}]",
-                    relation_lock_name(static_cast<RelationLockMode>(step.waiter->mode)),
-                    advisory_database(tag.high), tag.low >> 32, tag.low & 0xFFFFFFFF,
-                    advisory_numbers(tag.high));
-                break;
-        }
+        const std::string what =
+            tag.lock_class == LockClass::kRow
+                ? fmt::format("ShareLock on transaction {}", step.blocker->transaction_id())
+                : describe_lock({tag, step.waiter->mode}, step.waiter->owner->database);
         detail += fmt::format("{}Process {} waits for {}; blocked by process {}.",
                               detail.empty() ? "" : "\n", step.waiter->owner->process_id(), what,
                               step.blocker->process_id());

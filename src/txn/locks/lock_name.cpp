@@ -3,7 +3,25 @@
 #include <algorithm>
 #include <bit>
 
+#include "txn/locks/advisory_tag.h"
+
 namespace aerolith {
+
+std::string describe_lock(const LockName& lock, Oid database) {
+    if (lock.lock_class == LockClass::kRow) {
+        const bool is_shared = lock.mode <= static_cast<std::uint8_t>(RowLockMode::kShare);
+        return fmt::format("{} on tuple of database {}", is_shared ? "ShareLock" : "ExclusiveLock",
+                           database);
+    }
+    const std::string_view mode = relation_lock_name(static_cast<RelationLockMode>(lock.mode));
+    if (lock.lock_class == LockClass::kRelation)
+        return fmt::format("{} on relation {} of database {}", mode, lock.low, database);
+    if (lock.lock_class == LockClass::kObject)
+        return fmt::format("{} on object {} of class {} of database {}", mode,
+                           lock.low & 0xFFFFFFFF, lock.high, lock.low >> 32);
+    return fmt::format("{} on advisory lock [{},{},{},{}]", mode, advisory_database(lock.high),
+                       lock.low >> 32, lock.low & 0xFFFFFFFF, advisory_numbers(lock.high));
+}
 
 std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner) {
     constexpr auto kForUpdate = static_cast<std::uint8_t>(RowLockMode::kUpdate);

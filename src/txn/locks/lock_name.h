@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string>
 #include <vector>
 
 #include "txn/locks/lock_owner.h"
@@ -26,6 +27,9 @@ struct LockName {
     }
     void fields(auto& archive) { archive(lock_class, high, low, mode); }
 };
+
+/// Returns the mode and the object as worded in messages, such as "ShareLock on relation 16384 of database 5".
+std::string describe_lock(const LockName& lock, Oid database);
 
 /// Returns the in-memory locks of the owner's transaction, grouped by acquisition, oldest first.
 /// REQUIRES: the owner's locks are not modified concurrently.

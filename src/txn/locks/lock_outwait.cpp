@@ -5,6 +5,7 @@
 #include "common/mutex_held.h"
 #include "txn/locks/lock_table.h"
 #include "txn/locks/lock_wait_event.h"
+#include "txn/locks/lock_wait_timer.h"
 
 namespace aerolith {
 
@@ -33,6 +34,7 @@ Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std
     const Deadline give_up =
         owner.lock_timeout.count() > 0 ? Deadline::after(owner.lock_timeout) : Deadline::never();
     const Waiting waiting(wait_event_of(tag.lock_class));
+    LockWaitTimer::Scope timed(owner, {tag, mode});
     const WaitResult result = wait(waiter.event, give_up, &cancel);
     if (result != WaitResult::kReady) {
         std::unique_lock lock(partition.mutex);
@@ -44,6 +46,7 @@ Result<LockOutcome> LockTable::outwait(LockOwner& owner, const LockTag& tag, std
         return Error(SqlState::kLockNotAvailable, "canceling statement due to lock timeout");
     }
     if (waiter.refused) return closed_error();
+    timed.set_acquired();
     return LockOutcome::kNotAvailable;
 }
 

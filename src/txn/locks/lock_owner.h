@@ -35,6 +35,7 @@ struct LockTagHash {
 /// Returns the error (55P03) of a lock wait that has exceeded lock_timeout.
 Error lock_timeout_error();
 
+class LockWaitTimer;
 struct LockName;
 struct LockWaiter;
 struct GatewaySession;
@@ -81,6 +82,8 @@ class LockOwner {
     Oid database = kInvalidOid;
     std::chrono::milliseconds lock_timeout{0};
     std::chrono::milliseconds deadlock_timeout{1000};
+    /// Null unless log_lock_waits is on. Owned by the session.
+    LockWaitTimer* wait_timer = nullptr;
 
   private:
     friend class LockTable;

@@ -6,6 +6,7 @@
 #include "common/mutex_held.h"
 #include "txn/locks/deadlock.h"
 #include "txn/locks/lock_wait_event.h"
+#include "txn/locks/lock_wait_timer.h"
 
 namespace aerolith {
 
@@ -256,6 +257,7 @@ void LockTable::release_claims(LockOwner& owner, const LockOwner::Held& batch) {
 Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
     const LockOwner& owner = *waiter.owner;
     const Waiting waiting(wait_event_of(waiter.tag.lock_class));
+    LockWaitTimer::Scope timed(owner, {waiter.tag, waiter.mode});
     const Deadline give_up = owner.lock_deadline();
     Deadline check =
         Deadline::after(waiter.deadlocked ? std::chrono::milliseconds(0) : owner.deadlock_timeout);
@@ -263,6 +265,7 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
         WaitResult result = wait(waiter.event, earlier(give_up, check), &cancel);
         if (result == WaitResult::kReady) {
             if (waiter.refused) return closed_error();
+            timed.set_acquired();
             return LockOutcome::kWaited;
         }
         std::optional<Error> failure;
@@ -284,6 +287,7 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
                 waiter)) {  // granted meanwhile; the next check of the token ends the statement
             wait_uninterrupted(waiter.event);
             if (waiter.refused) return closed_error();
+            timed.set_acquired();
             return LockOutcome::kWaited;
         }
         return std::move(*failure);
