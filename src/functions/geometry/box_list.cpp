@@ -85,8 +85,8 @@ Box move_box(const Box& box, Point by) {
 Box move_box_back(const Box& box, Point by) {
     return {subtract_points(box.high, by), subtract_points(box.low, by)};
 }
-Box stretch_box(const Box& box, Point by) {
-    return Box::of(multiply_points(box.high, by), multiply_points(box.low, by));
+Result<Box> stretch_box(const Box& box, Point by) {
+    return Box::of(TRY(multiply_points(box.high, by)), TRY(multiply_points(box.low, by)));
 }
 Result<Box> shrink_box(const Box& box, Point by) {
     return Box::of(TRY(divide_points(box.high, by)), TRY(divide_points(box.low, by)));

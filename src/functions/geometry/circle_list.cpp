@@ -52,24 +52,25 @@ bool do_circles_overlap(const Circle& a, const Circle& b) {
     return is_at_most(distance(a.center, b.center), a.radius + b.radius);
 }
 double distance_of_circles(const Circle& a, const Circle& b) {
-    return std::max(0.0, distance(a.center, b.center) - (a.radius + b.radius));
+    return std::max(distance(a.center, b.center) - (a.radius + b.radius), 0.0);
 }
 double circle_to_point(const Circle& circle, Point point) {
-    return std::max(0.0, distance(circle.center, point) - circle.radius);
+    return std::max(distance(circle.center, point) - circle.radius, 0.0);
 }
 double point_to_circle(Point point, const Circle& circle) {
     return circle_to_point(circle, point);
 }
 
 bool same_circle(const Circle& a, const Circle& b) {
-    return are_close(a.radius, b.radius) && are_close(a.center, b.center);
+    return (are_close(a.radius, b.radius) || are_identical(a.radius, b.radius)) &&
+           are_close(a.center, b.center);
 }
 // The other comparison operators compare areas.
 bool equal_circles(const Circle& a, const Circle& b) {
     return are_close(circle_area(a), circle_area(b));
 }
 bool unequal_circles(const Circle& a, const Circle& b) {
-    return !equal_circles(a, b);
+    return std::fabs(circle_area(a) - circle_area(b)) > kGeometryTolerance;
 }
 bool smaller_circle(const Circle& a, const Circle& b) {
     return is_less(circle_area(a), circle_area(b));
@@ -90,8 +91,8 @@ Circle move_circle(const Circle& circle, Point by) {
 Circle move_circle_back(const Circle& circle, Point by) {
     return {subtract_points(circle.center, by), circle.radius};
 }
-Circle stretch_circle(const Circle& circle, Point by) {
-    return {multiply_points(circle.center, by), circle.radius * distance(by, Point{})};
+Result<Circle> stretch_circle(const Circle& circle, Point by) {
+    return Circle{TRY(multiply_points(circle.center, by)), circle.radius * distance(by, Point{})};
 }
 Result<Circle> shrink_circle(const Circle& circle, Point by) {
     return Circle{TRY(divide_points(circle.center, by)), circle.radius / distance(by, Point{})};

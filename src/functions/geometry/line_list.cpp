@@ -22,7 +22,8 @@ struct Approach {
     double distance;
 
     void prefer(const Approach& other) {
-        if (other.distance < distance) *this = other;
+        if (other.distance < distance || (std::isnan(distance) && !std::isnan(other.distance)))
+            *this = other;
     }
 };
 
@@ -146,16 +147,15 @@ bool do_paths_cross(const Path& a, const Path& b) {
 // Each approach() returns the point of its first argument that is closest to the second.
 Approach approach(const Line& line, Point point) {
     const double slope = is_level_line(line) || is_upright_line(line) ? 0 : line.b / line.a;
-    const Line across =
-        is_level_line(line) ? Line{-1, 0, point.x} : Line{slope, -1, point.y - slope * point.x};
+    const Line across = is_level_line(line) ? Line{-1, 0, point.x} : Line::with_slope(point, slope);
     const std::optional<Point> foot = crossing(across, line);
     return foot ? Approach{*foot, distance(*foot, point)} : Approach{point, std::nan("")};
 }
 Approach approach(const LineSegment& segment, const Line& line) {
     if (const std::optional<Point> at = crossing(segment, line)) return {*at, 0};
-    Approach best{segment.to, approach(line, segment.to).distance};
-    best.prefer({segment.from, approach(line, segment.from).distance});
-    return best;
+    const double from = approach(line, segment.from).distance,
+                 to = approach(line, segment.to).distance;
+    return from < to ? Approach{segment.from, from} : Approach{segment.to, to};
 }
 Approach approach(const LineSegment& segment, Point point) {
     const Point closest = approach(segment, perpendicular(segment, point)).point;

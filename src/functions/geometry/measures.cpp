@@ -3,6 +3,17 @@
 #include <algorithm>
 
 namespace aerolith {
+namespace {
+
+Status check_coordinate_product(double a, double b) {
+    if (std::isinf(a * b) && !std::isinf(a) && !std::isinf(b))
+        return Error(SqlState::kNumericValueOutOfRange, "value out of range: overflow");
+    if (a * b == 0 && a != 0 && b != 0)
+        return Error(SqlState::kNumericValueOutOfRange, "value out of range: underflow");
+    return {};
+}
+
+}  // namespace
 
 double distance(Point a, Point b) {
     // Scaled by the longer side: std::hypot() differs from PostgreSQL in the last digit.
@@ -35,15 +46,14 @@ Line perpendicular(const LineSegment& segment, Point through) {
     const auto [from, to] = segment;
     if (are_close(from.x, to.x)) return {0, -1, through.y};
     if (are_close(from.y, to.y)) return {-1, 0, through.x};
-    const double slope = (from.x - to.x) / (to.y - from.y);
-    return {slope, -1, through.y - slope * through.x};
+    return Line::with_slope(through, (from.x - to.x) / (to.y - from.y));
 }
 
 // A vector projection would be simpler, but its result differs from PostgreSQL's in the last digits.
 double distance(const LineSegment& segment, Point point) {
     const std::optional<Point> foot = crossing(segment, perpendicular(segment, point));
     return foot ? distance(*foot, point)
-                : std::min(distance(segment.from, point), distance(segment.to, point));
+                : std::fmin(distance(segment.from, point), distance(segment.to, point));
 }
 
 Point middle(Point a, Point b) {
@@ -61,13 +71,17 @@ Point add_points(Point a, Point b) {
 Point subtract_points(Point a, Point b) {
     return {a.x - b.x, a.y - b.y};
 }
-Point multiply_points(Point a, Point b) {
-    return {a.x * b.x - a.y * b.y, a.x * b.y + a.y * b.x};
+Result<Point> multiply_points(Point a, Point b) {
+    for (const double left : {a.x, a.y})
+        for (const double right : {b.x, b.y}) TRY(check_coordinate_product(left, right));
+    return Point{a.x * b.x - a.y * b.y, a.x * b.y + a.y * b.x};
 }
 Result<Point> divide_points(Point a, Point b) {
+    for (const double part : {b.x, b.y}) TRY(check_coordinate_product(part, part));
     const double square = b.x * b.x + b.y * b.y;
     if (square == 0) return Error(SqlState::kDivisionByZero, "division by zero");
-    return Point{(a.x * b.x + a.y * b.y) / square, (a.y * b.x - a.x * b.y) / square};
+    const Point product = TRY(multiply_points(a, {b.x, -b.y}));
+    return Point{product.x / square, product.y / square};
 }
 
 Box box_around(const std::vector<Point>& points) {
@@ -80,16 +94,16 @@ Box box_around(const std::vector<Point>& points) {
 }
 
 bool is_within(Point point, const std::vector<Point>& border) {
-    bool inside = false;
+    int winding = 0;
     for (std::size_t i = 0, before = border.size() - 1; i < border.size(); before = i++) {
         const Point a = border[before], b = border[i];
         if (are_close(distance(LineSegment{a, b}, point), 0.0)) return true;
-        // Ray casting: a ray from an interior point crosses the boundary an odd number of times.
+        // The nonzero winding rule: an area that the boundary encircles twice is still inside.
         if ((a.y > point.y) != (b.y > point.y) &&
             point.x < (a.x - b.x) * (point.y - b.y) / (a.y - b.y) + b.x)
-            inside = !inside;
+            winding += a.y > point.y ? 1 : -1;
     }
-    return inside;
+    return winding != 0;
 }
 
 }  // namespace aerolith

@@ -28,8 +28,8 @@ Line perpendicular(const LineSegment& segment, Point through);
 
 Point add_points(Point a, Point b);
 Point subtract_points(Point a, Point b);
-/// Multiplies two points as complex numbers, which rotates and scales `a`.
-Point multiply_points(Point a, Point b);
+/// Multiplies two points as complex numbers, which rotates and scales `a`. Fails with 22003 on overflow or underflow.
+Result<Point> multiply_points(Point a, Point b);
 /// Divides two points as complex numbers. Fails with 22012 if `b` is the origin.
 Result<Point> divide_points(Point a, Point b);
 

@@ -58,9 +58,9 @@ Path move_path(const Path& path, Point by) {
 Path move_path_back(const Path& path, Point by) {
     return move_path(path, {-by.x, -by.y});
 }
-Path stretch_path(const Path& path, Point by) {
+Result<Path> stretch_path(const Path& path, Point by) {
     Path stretched = path;
-    for (Point& point : stretched.points) point = multiply_points(point, by);
+    for (Point& point : stretched.points) point = TRY(multiply_points(point, by));
     return stretched;
 }
 

@@ -82,6 +82,8 @@ Result<Line> make_line(Point a, Point b) {
     return Line::through(a, b);
 }
 bool same_line(const Line& a, const Line& b) {
+    if (std::isnan(a.a) || std::isnan(a.b) || std::isnan(a.c))
+        return are_identical(a.a, b.a) && are_identical(a.b, b.b) && are_identical(a.c, b.c);
     const double ratio = !are_close(b.a, 0.0)   ? a.a / b.a
                          : !are_close(b.b, 0.0) ? a.b / b.b
                          : !are_close(b.c, 0.0) ? a.c / b.c

@@ -80,7 +80,7 @@ double polygon_to_point(const Polygon& polygon, Point point) {
     return point_to_polygon(point, polygon);
 }
 double circle_to_polygon(const Circle& circle, const Polygon& polygon) {
-    return std::max(0.0, point_to_polygon(circle.center, polygon) - circle.radius);
+    return std::max(point_to_polygon(circle.center, polygon) - circle.radius, 0.0);
 }
 double polygon_to_circle(const Polygon& polygon, const Circle& circle) {
     return circle_to_polygon(circle, polygon);

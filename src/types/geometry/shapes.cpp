@@ -27,8 +27,13 @@ Box Box::of(Point a, Point b) {
 Line Line::through(Point from, Point to) {
     if (are_close(from.x, to.x)) return {-1, 0, from.x};
     if (are_close(from.y, to.y)) return {0, -1, from.y};
-    const double slope = (from.y - to.y) / (from.x - to.x);
-    const double c = from.y - slope * from.x;
+    return with_slope(from, (from.y - to.y) / (from.x - to.x));
+}
+
+Line Line::with_slope(Point point, double slope) {
+    if (std::isinf(slope)) return {-1, 0, point.x};
+    if (slope == 0) return {0, -1, point.y};
+    const double c = point.y - slope * point.x;
     return {slope, -1, c == 0 ? 0 : c};  // no -0
 }
 

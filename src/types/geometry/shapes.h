@@ -14,13 +14,19 @@ namespace aerolith {
 inline constexpr double kGeometryTolerance = 1e-6;
 
 inline bool are_close(double a, double b) {
-    return a == b || std::fabs(a - b) <= kGeometryTolerance || (std::isnan(a) && std::isnan(b));
+    return a == b || std::fabs(a - b) <= kGeometryTolerance;
+}
+/// Compares two numbers exactly, treating NaN as equal to itself.
+inline bool are_identical(double a, double b) {
+    return a == b || (std::isnan(a) && std::isnan(b));
 }
 
 struct Point {
     double x = 0, y = 0;
 };
 inline bool are_close(Point a, Point b) {
+    if (std::isnan(a.x) || std::isnan(a.y))
+        return are_identical(a.x, b.x) && are_identical(a.y, b.y);
     return are_close(a.x, b.x) && are_close(a.y, b.y);
 }
 
@@ -38,6 +44,8 @@ struct Box {
 struct Line {
     double a = 0, b = 0, c = 0;
     static Line through(Point from, Point to);
+    /// Returns the line through `point`. An infinite slope means vertical.
+    static Line with_slope(Point point, double slope);
 };
 struct Circle {
     Point center;
