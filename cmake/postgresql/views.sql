@@ -34,7 +34,7 @@ CREATE TABLE imported_views AS SELECT * FROM unnest('{
         pg_stat_user_tables, pg_stat_xact_all_tables, pg_stat_xact_sys_tables, pg_stat_xact_user_tables,
         pg_statio_all_indexes, pg_statio_all_sequences, pg_statio_all_tables, pg_statio_sys_indexes,
         pg_statio_sys_sequences, pg_statio_sys_tables, pg_statio_user_indexes, pg_statio_user_sequences,
-        pg_statio_user_tables,
+        pg_statio_user_tables, pg_stat_user_functions, pg_stat_xact_user_functions,
         _pg_foreign_data_wrappers, _pg_foreign_servers, _pg_foreign_table_columns, _pg_foreign_tables,
         _pg_user_mappings, column_options, foreign_data_wrapper_options, foreign_data_wrappers, foreign_server_options,
         foreign_servers, foreign_table_options, foreign_tables, user_mapping_options, user_mappings, pg_user_mappings,

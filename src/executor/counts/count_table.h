@@ -38,6 +38,10 @@ enum class Count : std::uint8_t {
     kTempFiles,
     kTempBytes,
     kActiveMicros,
+    // Per-function counters.
+    kCalls,
+    kTotalNanos,
+    kSelfNanos,  ///< excludes the time in other tracked functions
     kEnd
 };
 
@@ -56,7 +60,7 @@ struct Counts {
     std::array<std::int64_t, static_cast<std::size_t>(Count::kEnd)> values{};
 };
 
-/// Identifies a table or an index, or the database itself if `relation` is invalid.
+/// Identifies a table, an index or a function, or the database itself if `relation` is invalid.
 struct CountedObject {
     Oid database = kInvalidOid, relation = kInvalidOid;
     auto operator<=>(const CountedObject&) const = default;

@@ -56,6 +56,18 @@ void TransactionCounts::truncated(Oid table, std::int64_t known_rows) {
     effects_[{depth_, table}].follow_with({bit_of(Count::kGrowth), -known_rows});
 }
 
+void TransactionCounts::called(Oid function, std::int64_t total_nanos, std::int64_t self_nanos) {
+    Counts& counts = calls_[function];
+    counts.add(Count::kCalls, 1);
+    counts.add(Count::kTotalNanos, total_nanos);
+    counts.add(Count::kSelfNanos, self_nanos);
+}
+
+Counts TransactionCounts::calls(Oid function) const {
+    const auto found = calls_.find(function);
+    return found == calls_.end() ? Counts() : found->second;
+}
+
 void TransactionCounts::roll_back_to(std::size_t position) {
     depth_ = position + 1;
     effects_.erase(effects_.lower_bound({depth_, kInvalidOid}), effects_.end());
@@ -87,6 +99,11 @@ std::vector<CountReset> TransactionCounts::end(bool committed) {
         }
         node_.add(table, {{Count::kGrowth, effect.growth}, {Count::kChanged, effect.changed}});
     }
+    for (const auto& [function, counts] : calls_)
+        node_.add({database_, function}, {{Count::kCalls, counts[Count::kCalls]},
+                                          {Count::kTotalNanos, counts[Count::kTotalNanos]},
+                                          {Count::kSelfNanos, counts[Count::kSelfNanos]}});
+    calls_.clear();
     written_.clear();
     effects_.clear();
     depth_ = 0;

@@ -39,6 +39,11 @@ class TransactionCounts {
     /// Records a TRUNCATE. `known_rows` is the row count in the table's statistics.
     void truncated(Oid table, std::int64_t known_rows);
 
+    /// Records a successful call of a function. It counts even if the transaction is rolled back.
+    void called(Oid function, std::int64_t total_nanos, std::int64_t self_nanos);
+    /// Returns the counters that called() has recorded for `function` in this transaction.
+    Counts calls(Oid function) const;
+
     /// Opens a savepoint. roll_back_to() and release() identify savepoints by their zero-based position.
     void add_savepoint() { ++depth_; }
     void roll_back_to(std::size_t position);
@@ -62,6 +67,7 @@ class TransactionCounts {
     const Oid database_;
     std::size_t depth_ = 0;  // number of open savepoints
     boost::container::flat_map<Oid, Written> written_;
+    boost::container::flat_map<Oid, Counts> calls_;
     // Keyed by savepoint depth and table
     boost::container::flat_map<std::pair<std::size_t, Oid>, Effect> effects_;
 };

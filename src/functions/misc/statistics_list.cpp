@@ -1,5 +1,5 @@
 // PostgreSQL's statistics functions (pg_stat_get_*). Counters that have no equivalent here (blocks, dead rows, the
-// background writer) or are not tracked (function calls) are always 0.
+// background writer) are always 0.
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
 
@@ -87,9 +87,12 @@ constexpr FunctionSpec kStatistics[] = {
     statistic(2878, "pg_stat_get_live_tuples(oid) -> bigint",
               strict_catalog_kernel<"pg_stat_get_live_tuples">),
     statistic(2879, "pg_stat_get_dead_tuples(oid) -> bigint", vectorise<uncounted>),
-    statistic(2978, "pg_stat_get_function_calls(oid) -> bigint", vectorise<uncounted>),
-    statistic(2979, "pg_stat_get_function_total_time(oid) -> double precision", vectorise<no_time>),
-    statistic(2980, "pg_stat_get_function_self_time(oid) -> double precision", vectorise<no_time>),
+    statistic(2978, "pg_stat_get_function_calls(oid) -> bigint",
+              strict_catalog_kernel<"pg_stat_get_function_calls">),
+    statistic(2979, "pg_stat_get_function_total_time(oid) -> double precision",
+              strict_catalog_kernel<"pg_stat_get_function_total_time">),
+    statistic(2980, "pg_stat_get_function_self_time(oid) -> double precision",
+              strict_catalog_kernel<"pg_stat_get_function_self_time">),
     statistic(3037, "pg_stat_get_xact_numscans(oid) -> bigint", vectorise<uncounted>),
     statistic(3038, "pg_stat_get_xact_tuples_returned(oid) -> bigint", vectorise<uncounted>),
     statistic(3039, "pg_stat_get_xact_tuples_fetched(oid) -> bigint", vectorise<uncounted>),
@@ -102,11 +105,12 @@ constexpr FunctionSpec kStatistics[] = {
     statistic(3043, "pg_stat_get_xact_tuples_hot_updated(oid) -> bigint", vectorise<uncounted>),
     statistic(3044, "pg_stat_get_xact_blocks_fetched(oid) -> bigint", vectorise<uncounted>),
     statistic(3045, "pg_stat_get_xact_blocks_hit(oid) -> bigint", vectorise<uncounted>),
-    statistic(3046, "pg_stat_get_xact_function_calls(oid) -> bigint", vectorise<uncounted>),
+    statistic(3046, "pg_stat_get_xact_function_calls(oid) -> bigint",
+              strict_catalog_kernel<"pg_stat_get_xact_function_calls">),
     statistic(3047, "pg_stat_get_xact_function_total_time(oid) -> double precision",
-              vectorise<no_time>),
+              strict_catalog_kernel<"pg_stat_get_xact_function_total_time">),
     statistic(3048, "pg_stat_get_xact_function_self_time(oid) -> double precision",
-              vectorise<no_time>),
+              strict_catalog_kernel<"pg_stat_get_xact_function_self_time">),
     statistic(3054, "pg_stat_get_vacuum_count(oid) -> bigint",
               strict_catalog_kernel<"pg_stat_get_vacuum_count">),
     statistic(3055, "pg_stat_get_autovacuum_count(oid) -> bigint", vectorise<uncounted>),
@@ -141,7 +145,7 @@ constexpr FunctionSpec kStatistics[] = {
     statistic(3428, "pg_stat_get_db_checksum_last_failure(oid) -> timestamp with time zone",
               vectorise<never>),
     statistic(3788, "pg_stat_get_snapshot_timestamp() -> timestamp with time zone",
-              vectorise<never_at_all>),
+              strict_catalog_kernel<"pg_stat_get_snapshot_timestamp">),
     statistic(5053, "pg_stat_get_ins_since_vacuum(oid) -> bigint", vectorise<uncounted>),
     statistic(6185, "pg_stat_get_db_session_time(oid) -> double precision", vectorise<no_time>),
     statistic(6186, "pg_stat_get_db_active_time(oid) -> double precision",
@@ -155,6 +159,10 @@ constexpr FunctionSpec kStatistics[] = {
     statistic(6191, "pg_stat_get_db_sessions_killed(oid) -> bigint", vectorise<uncounted>),
     volatile_(internal(3776, "pg_stat_reset_single_table_counters(oid) -> void",
                        strict_catalog_kernel<"pg_stat_reset_single_table_counters">)),
+    volatile_(internal(3777, "pg_stat_reset_single_function_counters(oid) -> void",
+                       strict_catalog_kernel<"pg_stat_reset_single_function_counters">)),
+    volatile_(internal(6230, "pg_stat_have_stats(text, oid, oid) -> boolean",
+                       strict_catalog_kernel<"pg_stat_have_stats">)),
     volatile_(internal(2137, "pg_stat_force_next_flush() -> void",
                        catalog_kernel<"pg_stat_force_next_flush">)),
     volatile_(internal(

@@ -111,6 +111,10 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
     if (spec.name == "plpgsql.extra_warnings")
         hot_.extra_checks.warnings = *plpgsql::parse_extra_checks(spec.name, value);
     if (spec.name == "track_counts") hot_.counts_tables = value == "on";
+    if (spec.name == "track_functions") {
+        hot_.counts_plpgsql_calls = value != "none";
+        hot_.counts_sql_calls = value == "all";
+    }
     if (spec.name == "pg_stat_statements.track") {
         hot_.counts_statements = value != "none";
         hot_.counts_nested_statements = value == "all";

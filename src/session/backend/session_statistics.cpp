@@ -47,8 +47,21 @@ void SessionStatistics::count_error(const Diagnostic& error) {
         process_.node.counts.add({process_.database}, {{Count::kDeadlocks, 1}});
 }
 
+void SessionStatistics::end_call(const CallStart& start) {
+    const std::int64_t elapsed = system_clock().monotonic_nanos() - start.clock;
+    const std::int64_t self = elapsed - (all_self_nanos_ - start.all_self_nanos);
+    all_self_nanos_ += self;
+    // Recursive calls have already added their part of the elapsed time.
+    const std::int64_t recursive =
+        counts_.calls(start.function)[Count::kTotalNanos] - start.total_nanos;
+    counts_.called(start.function, elapsed - std::max<std::int64_t>(recursive, 0), self);
+}
+
 Counts SessionStatistics::seen(const CountedObject& object) {
-    if (!seen_) seen_ = process_.node.cluster_sessions.summed_counts(process_.cancel_token());
+    if (!seen_) {
+        seen_ = process_.node.cluster_sessions.summed_counts(process_.cancel_token());
+        seen_at_ = system_clock().wall_micros();
+    }
     const auto found = seen_->find(object);
     return found == seen_->end() ? Counts() : found->second;
 }

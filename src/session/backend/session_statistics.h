@@ -4,6 +4,7 @@
 
 #include "executor/counts/transaction_counts.h"
 #include "parser/parser.h"
+#include "runtime/clock.h"
 #include "session/backend/session_settings.h"
 
 namespace aerolith {
@@ -26,10 +27,33 @@ class SessionStatistics {
     void end_request(std::int64_t nanos);
     void count_error(const Diagnostic& error);
 
+    /// The clock and the counters at the start of a function call.
+    struct CallStart {
+        Oid function = kInvalidOid;  // invalid if the call is not tracked
+        std::int64_t clock = 0, total_nanos = 0, all_self_nanos = 0;
+    };
+    /// Starts timing a call, if track_functions covers the function's language.
+    CallStart begin_call(Oid function, bool is_plpgsql) const {
+        const HotSettings& hot = settings_.hot();
+        if (!(is_plpgsql ? hot.counts_plpgsql_calls : hot.counts_sql_calls)) return {};
+        return {function, system_clock().monotonic_nanos(),
+                counts_.calls(function)[Count::kTotalNanos], all_self_nanos_};
+    }
+    /// Records a successful call in pg_stat_user_functions.
+    /// REQUIRES: the call is tracked.
+    void end_call(const CallStart& start);
+
     /// Returns the counters of `object`, summed over all nodes. They are cached until the transaction ends, unless
     /// stats_fetch_consistency is none.
     Counts seen(const CountedObject& object);
+    /// Returns whether any node has counters for `object`, with the same caching as seen().
+    bool has_entry(const CountedObject& object) {
+        seen(object);
+        return seen_->contains(object);
+    }
     void clear_cached_counts() { seen_.reset(); }
+    /// Returns when the cached counters were read, in microseconds since the Unix epoch, or 0 if none are cached.
+    std::int64_t cached_at() const { return seen_ ? seen_at_ : 0; }
     /// Resets the counters of `relation` on all nodes. With kInvalidOid, resets those of the session's database and all
     /// its relations.
     void reset(Oid relation);
@@ -41,6 +65,8 @@ class SessionStatistics {
     TransactionCounts counts_{process_.node.counts, process_.database};
     std::int64_t active_nanos_ = 0;  // not yet added to the node's counters
     std::optional<CountsByObject> seen_;
+    std::int64_t seen_at_ = 0;
+    std::int64_t all_self_nanos_ = 0;  // of all tracked calls in this session
 };
 
 }  // namespace aerolith

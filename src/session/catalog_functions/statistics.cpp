@@ -33,6 +33,57 @@ Result<Value> written_in_transaction(Backend& session, const std::vector<Value>&
     return Value::int8(session.counts().written(oid_at(arguments, 0), count));
 }
 
+/// A counter reset keeps the function's entry, but a function that was never tracked or was dropped has none.
+bool has_function_entry(Backend& session, Oid function) {
+    return session.catalog().routines().find(function) &&
+           session.statistics().has_entry({session.database(), function});
+}
+
+Value call_counter(const Counts& counts, Count count) {
+    if (count == Count::kCalls) return Value::int8(counts[count]);
+    const std::int64_t micros = counts[count] / 1000;
+    return Value::of<double>({type_oid::kFloat8}, static_cast<double>(micros) / 1000);
+}
+
+template <Count count>
+Result<Value> function_counter(Backend& session, const std::vector<Value>& arguments) {
+    if (!has_function_entry(session, oid_at(arguments, 0))) return no_text();
+    return call_counter(of_relation(session, arguments), count);
+}
+
+template <Count count>
+Result<Value> function_counter_in_transaction(Backend& session,
+                                              const std::vector<Value>& arguments) {
+    const Counts counts = session.counts().calls(oid_at(arguments, 0));
+    return counts[Count::kCalls] == 0 ? no_text() : call_counter(counts, count);
+}
+
+/// Returns whether counters are kept for an object, given its kind, database and OID.
+Result<Value> has_statistics(Backend& session, const std::vector<Value>& arguments) {
+    const auto kind = arguments[0].as<std::string_view>();
+    const Oid database = oid_at(arguments, 1), object = oid_at(arguments, 2);
+    const Catalog& catalog = session.catalog();
+    if (kind == "database")
+        return Value::boolean(object == kInvalidOid && catalog.databases().count(database) > 0);
+    if (kind == "relation" || kind == "function") {
+        if (database != session.database())
+            return Value::boolean(session.statistics().has_entry({database, object}));
+        if (kind == "function") return Value::boolean(has_function_entry(session, object));
+        return Value::boolean(catalog.relation(object) || catalog.index(object).index);
+    }
+    if (kind == "replslot" || kind == "subscription") return Value::boolean(false);
+    for (const std::string_view shared : {"archiver", "bgwriter", "checkpointer", "slru", "wal"})
+        if (kind == shared) return Value::boolean(true);
+    return error(SqlState::kInvalidParameterValue, "invalid statistics kind: \"{}\"", kind);
+}
+
+Result<Value> statistics_snapshot_time(Backend& session, const std::vector<Value>&) {
+    const std::int64_t time = session.statistics().cached_at();
+    if (time == 0 || session.settings().value("stats_fetch_consistency") != "snapshot")
+        return Value::null({type_oid::kTimestamptz});
+    return Value::of<std::int64_t>({type_oid::kTimestamptz}, time - kUnixMicrosAt2000);
+}
+
 Result<Value> live_rows(Backend& session, const std::vector<Value>& arguments) {
     const TableStatisticsPtr known = session.catalog().statistics(oid_at(arguments, 0));
     const std::int64_t rows = (known ? static_cast<std::int64_t>(known->rows) : 0) +
@@ -68,6 +119,12 @@ Result<Value> reset_relation(Backend& session, const std::vector<Value>& argumen
     return nothing_to_do(session, arguments);
 }
 
+Result<Value> reset_function(Backend& session, const std::vector<Value>& arguments) {
+    if (session.catalog().routines().find(oid_at(arguments, 0)))
+        session.statistics().reset(oid_at(arguments, 0));
+    return nothing_to_do(session, arguments);
+}
+
 Result<Value> reset_statements(Backend& session, const std::vector<Value>& arguments) {
     session.parts().cluster_sessions.reset_statements(
         {oid_at(arguments, 0), oid_at(arguments, 1),
@@ -85,7 +142,7 @@ Result<Value> statements_info(Backend& session, const std::vector<Value>&) {
     return Value::of({type_oid::kRecord}, row.bytes());
 }
 
-constexpr CatalogFunction kStatistics[] = {
+constexpr CatalogFunction kStatisticsCalls[] = {
     {"pg_stat_statements_info", statements_info},
     {"pg_stat_get_numscans", counted<of_relation, Count::kScans>},
     {"pg_stat_get_tuples_returned", counted<of_relation, Count::kReturned>},
@@ -118,6 +175,15 @@ constexpr CatalogFunction kStatistics[] = {
     {"pg_stat_get_db_deadlocks", counted<of_database, Count::kDeadlocks>},
     {"pg_stat_get_db_active_time", active_time},
     {"pg_stat_get_db_stat_reset_time", last_time<of_database, Count::kLastReset>},
+    {"pg_stat_get_function_calls", function_counter<Count::kCalls>},
+    {"pg_stat_get_function_total_time", function_counter<Count::kTotalNanos>},
+    {"pg_stat_get_function_self_time", function_counter<Count::kSelfNanos>},
+    {"pg_stat_get_xact_function_calls", function_counter_in_transaction<Count::kCalls>},
+    {"pg_stat_get_xact_function_total_time", function_counter_in_transaction<Count::kTotalNanos>},
+    {"pg_stat_get_xact_function_self_time", function_counter_in_transaction<Count::kSelfNanos>},
+    {"pg_stat_reset_single_function_counters", reset_function},
+    {"pg_stat_have_stats", has_statistics},
+    {"pg_stat_get_snapshot_timestamp", statistics_snapshot_time},
     {"pg_stat_clear_snapshot", clear_snapshot},
     {"pg_stat_force_next_flush", nothing_to_do},
     {"pg_stat_reset", reset_database},
@@ -128,7 +194,7 @@ constexpr CatalogFunction kStatistics[] = {
 }  // namespace
 
 std::span<const CatalogFunction> statistics_calls() {
-    return kStatistics;
+    return kStatisticsCalls;
 }
 
 }  // namespace aerolith

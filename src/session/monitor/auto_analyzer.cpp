@@ -74,7 +74,8 @@ Status AutoAnalyzer::erase_dropped_counts() {
         if (shared->databases().contains(object.database)) {
             if (object.relation == kInvalidOid) continue;
             const CatalogPtr catalog = TRY(node_.catalog(object.database));
-            if (catalog->relation(object.relation) || catalog->index(object.relation).index)
+            if (catalog->relation(object.relation) || catalog->index(object.relation).index ||
+                catalog->routines().find(object.relation))
                 continue;
         }
         node_.counts.discard(object);

@@ -141,7 +141,9 @@ Status RoutineCalls::run(Program& program, const Routine& routine, Activation& f
     const ScopedValue depth(depth_, depth_ + 1);
     const ScopedValue may_end(may_end_transaction_, function.in_procedure);
     const plpgsql::CallFrame frame(function);
+    const auto start = session_.statistics().begin_call(routine.descriptor.oid, program.is_plpgsql);
     Result<plpgsql::Flow> flow = program.body->run(function);
+    if (start.function != kInvalidOid && flow.ok()) session_.statistics().end_call(start);
     if (!flow.ok()) {
         Error failure = flow.take_error();
         Diagnostic& diagnostic = failure.diagnostic();

@@ -226,9 +226,11 @@ Chunk RoutineCalls::fire_batched(const TriggerCall& call, const Chunk* before, c
         if (TRY(holds(call, before, after, row))) {
             const Caller caller(session_, routine->descriptor);
             const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
+            const auto start = session_.statistics().begin_call(routine->descriptor.oid, true);
             TRY(function.program.body->run(function));
             // Any result other than NEW needs the normal path.
             if (function.result_fields != result) return false;
+            if (start.function != kInvalidOid) session_.statistics().end_call(start);
         }
         for (std::size_t i = 0; i < rows.columns.size(); ++i)
             rows.columns[i].set_value(row, function.values[result->first + i]);
