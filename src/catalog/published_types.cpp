@@ -26,7 +26,8 @@ struct Known {
 bool same(const Known& left, const Known& right) {
     return left.name == right.name && left.base == right.base && left.fields == right.fields &&
            std::ranges::equal(left.labels, right.labels, [](const auto& a, const auto& b) {
-               return a.name == b.name && a.place == b.place;
+               return a.name == b.name && a.place == b.place &&
+                      a.is_uncommitted == b.is_uncommitted;
            });
 }
 
@@ -106,12 +107,12 @@ class Publisher {
         drafts.by_oid[oid] = draft->get();
     }
 
-    /// The draft has the renamed labels, but not the added ones, which may be used only after the commit.
+    /// Renamed labels can be used at once, but added ones only after the commit.
     void add_enum_draft(const TypeDescriptor& type, Known now, DraftTypes& drafts) {
         const Known& committed = known_.at(type.oid);
-        std::erase_if(now.labels, [&](const EnumLabelValue& label) {
-            return std::ranges::count(committed.labels, label.place, &EnumLabelValue::place) == 0;
-        });
+        for (EnumLabelValue& label : now.labels)
+            label.is_uncommitted =
+                std::ranges::count(committed.labels, label.place, &EnumLabelValue::place) == 0;
         if (same(committed, now)) return;
         auto& made = drafts_[type.oid];
         auto draft = std::ranges::find_if(made, [&](const auto& each) {

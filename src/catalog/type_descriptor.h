@@ -6,6 +6,9 @@
 
 namespace aerolith {
 
+/// The gap between the sort keys of adjacent enum labels, which leaves space to insert more.
+inline constexpr std::int64_t kLabelStep = std::int64_t{1} << 40;
+
 struct EnumLabel {
     Oid oid = kInvalidOid;  // pg_enum.oid
     std::string name;

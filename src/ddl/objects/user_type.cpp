@@ -25,8 +25,6 @@
 namespace aerolith {
 namespace {
 
-/// The gap between the sort keys of adjacent enum labels, which leaves space to insert more.
-constexpr std::int64_t kLabelStep = std::int64_t{1} << 40;
 constexpr std::size_t kLongestLabel = 63;
 
 Status check_label(std::string_view label) {

@@ -19,6 +19,7 @@ Status end_label(EvalContext&, std::span<const Vector> arguments, std::size_t co
     if (labels.empty())
         return error(SqlState::kObjectNotInPrerequisiteState, "enum {} contains no values",
                      type.sql_name);
+    TRY(check_enum_label_usable(type, last ? labels.back() : labels.front()));
     for (std::size_t row = 0; row < count; ++row)
         out.set(row, Datum::of((last ? labels.back() : labels.front()).place));
     return {};
@@ -38,8 +39,11 @@ Status label_range(EvalContext&, std::span<const Vector> arguments, std::size_t 
                     place >= arguments[0].at(row).as<std::int64_t>()) &&
                    (arguments[1].is_null(row) || place <= arguments[1].at(row).as<std::int64_t>());
         };
-        for (const EnumLabelValue& label : labels)
-            if (inside(label.place)) array.add(Datum::of(label.place));
+        for (const EnumLabelValue& label : labels) {
+            if (!inside(label.place)) continue;
+            TRY(check_enum_label_usable(type_info(type), label));
+            array.add(Datum::of(label.place));
+        }
         bytes.clear();
         array.finish(bytes);
         out.set(row, Datum::of<std::string_view>(bytes));

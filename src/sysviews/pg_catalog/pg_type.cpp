@@ -197,11 +197,17 @@ Status produce_pg_range(SystemViewContext& context, const VirtualTable::Emit& em
 Status produce_pg_enum(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_enum", emit);
     for (const auto& [oid, type] : context.session.catalog().types()) {
+        const auto position = [](const EnumLabel& label) {
+            return static_cast<float>(label.place) / static_cast<float>(kLabelStep);
+        };
+        // Labels that are too close for a float are renumbered, because pg_dump sorts by this column.
+        const bool is_renumbered =
+            std::ranges::adjacent_find(type->labels, {}, position) != type->labels.end();
         float order = 0;
         for (const EnumLabel& label : type->labels)
             TRY(row.set("oid", label.oid)
                     .set("enumtypid", oid)
-                    .set("enumsortorder", ++order)
+                    .set("enumsortorder", is_renumbered ? ++order : position(label))
                     .set("enumlabel", label.name)
                     .emit());
     }

@@ -38,8 +38,10 @@ struct EnumType final : UserDefinedType {
 
 Result<Datum> parse_enum(const TypeInfo& type, std::string_view text, std::int32_t,
                          const FormatSettings&, std::string&) {
-    if (const EnumLabelValue* label = static_cast<const EnumType&>(type).named(text))
+    if (const EnumLabelValue* label = static_cast<const EnumType&>(type).named(text)) {
+        TRY(check_enum_label_usable(type, *label));
         return Datum::of(label->place);
+    }
     return error(SqlState::kInvalidTextRepresentation, "invalid input value for enum {}: \"{}\"",
                  type.sql_name, text);
 }
@@ -103,6 +105,13 @@ std::unique_ptr<TypeInfo> make_enum_type(Oid oid, std::string name, Oid array,
         append_signed_key(value.as<std::int64_t>(), out);
     };
     return type;
+}
+
+Status check_enum_label_usable(const TypeInfo& type, const EnumLabelValue& label) {
+    if (!label.is_uncommitted) return {};
+    return error(SqlState::kUnsafeNewEnumValueUsage,
+                 "unsafe use of new value \"{}\" of enum type {}", label.name, type.sql_name)
+        .hint("New enum values must be committed before they can be used.");
 }
 
 std::vector<EnumLabelValue> enum_labels(const TypeInfo& type) {

@@ -26,11 +26,14 @@ inline constexpr Oid kAnyEnum = 3500;
 struct EnumLabelValue {
     std::string name;
     std::int64_t place = 0;
+    bool is_uncommitted = false;  ///< the current transaction added the label to a committed type
 };
 /// Creates an enum type whose array type is `array`. A value is stored as its label's `place` (kInt64).
 /// REQUIRES: `labels` is sorted by `place`.
 std::unique_ptr<TypeInfo> make_enum_type(Oid oid, std::string name, Oid array,
                                          std::vector<EnumLabelValue> labels);
+/// Fails with 55P04 if `label` is uncommitted.
+Status check_enum_label_usable(const TypeInfo& type, const EnumLabelValue& label);
 /// Returns an enum's labels in sort order, or an empty vector if `type` is not an enum.
 std::vector<EnumLabelValue> enum_labels(const TypeInfo& type);
 
