@@ -46,8 +46,6 @@ Result<Oid> range_subtype(const ast::Option& option, StatementContext& context) 
                 "You must specify an operator class for the range type or define a default "
                 "operator "
                 "class for the subtype.");
-    // The input function of a range would not check the domain's constraints.
-    if (type.kind == 'd') return not_supported("a range type over a domain");
     TRY(require_usage(type.oid, context));
     return type.oid;
 }
@@ -179,7 +177,16 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
         name = given.name;
         other_schema = TRY(creation_schema({{}, given.schema, given.name}, context));
     }
-    TypeDescriptor multirange = TRY(claim_range_type('m', other_schema, name, context));
+    Result<TypeDescriptor> claimed = claim_range_type('m', other_schema, name, context);
+    if (!claimed.ok() && claimed.error().state() == SqlState::kDuplicateObject &&
+        !options["multirange_type_name"])
+        return claimed.take_error()
+            .detail(
+                fmt::format("Failed while creating a multirange type for type \"{}\".", range.name))
+            .hint(
+                "You can manually specify a multirange type name using the "
+                "\"multirange_type_name\" attribute.");
+    TypeDescriptor multirange = TRY(std::move(claimed));
     definition.range = range.oid;
     definition.multirange = multirange.oid;
     range.range = multirange.range = definition;

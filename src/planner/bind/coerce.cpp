@@ -90,12 +90,13 @@ bool is_domain(Oid oid) {
     return info && info->kind == 'd';
 }
 
-/// Returns whether the type has elements or fields of a domain type. Input functions do not check their constraints.
+/// Returns whether the type has elements, fields or bounds of a domain type. Input functions do not check their constraints.
 bool holds_domains(Oid oid) {
     const TypeInfo* info = oid < kFirstCatalogType ? nullptr : find_type(oid);
     if (!info || info->kind == 'd') return false;
     auto is_checked = [](Oid part) { return is_domain(part) || holds_domains(part); };
     if (info->category == 'A') return is_checked(info->element);
+    if (const RangeTypeInfo* range = find_range_type(oid)) return is_checked(range->element);
     return info->kind == 'c' && std::ranges::any_of(row_type_fields(*info), [&](const auto& field) {
                return is_checked(field.type.oid);
            });
@@ -301,7 +302,7 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
     if (expr->kind == ExprKind::kRow && from == type_oid::kRecord && type_info(to.oid).kind == 'c')
         return coerce_row(std::move(expr), to, context);
     if (expr->kind == ExprKind::kArray && type_info(from).element == type_oid::kRecord &&
-        type_info(to.oid).element != kInvalidOid) {
+        type_info(to.oid).is_array()) {
         const Oid element = type_info(to.oid).element;
         for (ExprPtr& part : expr->children) {
             const Type wanted = part->type.oid == from ? to : Type{element};

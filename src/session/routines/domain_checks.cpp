@@ -3,6 +3,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/routines/routine_calls.h"
 #include "types/array/array.h"
+#include "types/range/multirange.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
 
@@ -25,7 +26,7 @@ Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
     return &known;
 }
 
-/// Checks the domain constraints of the elements or fields of array or row values.
+/// Checks the domain constraints of the elements, fields or bounds of arrays, rows or ranges.
 Status RoutineCalls::check_parts(const TypeInfo& type, const Vector& values, std::size_t count) {
     auto check = [&](Oid oid, bool is_null, Datum datum) -> Status {
         if (oid < kFirstCatalogType) return {};
@@ -43,6 +44,11 @@ Status RoutineCalls::check_parts(const TypeInfo& type, const Vector& values, std
             ArrayView::Cursor at = array.elements();
             while (at.next())
                 TRY(check(type.element, at.is_null(), at.is_null() ? Datum() : at.datum()));
+        } else if (find_range_type(type.oid)) {
+            const Multirange all = ranges_of(values.at(row).as<std::string_view>());
+            for (const Range& range : all.ranges)
+                for (const RangeBound& bound : {range.lower, range.upper})
+                    if (!bound.is_infinite) TRY(check(range.facts->element, false, bound.value));
         }
     }
     return {};
