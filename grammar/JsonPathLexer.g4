@@ -49,10 +49,10 @@ ROOT : '$' ;
 CURRENT : '@' ;
 
 VARIABLE : '$' PLAIN+ ;
-NUMBER : (WHOLE | FRACTION) 'e' [+\-]? [0-9]+ | FRACTION ;
-INTEGER : WHOLE ;
+NUMBER : (WHOLE | FRACTION) 'e' [+\-]? DIGITS | FRACTION ;
+INTEGER : WHOLE | '0x' [0-9a-f] ('_'? [0-9a-f])* | '0o' [0-7] ('_'? [0-7])* | '0b' [01] ('_'? [01])* ;
 BAD_NUMBER : (WHOLE | FRACTION) 'e' [+\-] ;
-NUMBER_JUNK : ((WHOLE | FRACTION) ('e' [+\-]? [0-9]+)?) PLAIN ;
+NUMBER_JUNK : ((WHOLE | FRACTION) ('e' [+\-]? DIGITS)?) PLAIN ;
 WORD : PLAIN+ ;
 
 SPACE : [ \t\n\r\f]+ ;
@@ -62,6 +62,7 @@ QUOTED_VARIABLE : '$"' ;
 ESCAPE : '\\' ;
 BAD : . ;
 
-fragment WHOLE : '0' | [1-9] [0-9]* ;
-fragment FRACTION : WHOLE '.' [0-9]* | '.' [0-9]+ ;
+fragment WHOLE : '0' | [1-9] ('_'? [0-9])* ;
+fragment DIGITS : [0-9] ('_'? [0-9])* ;
+fragment FRACTION : WHOLE '.' DIGITS? | '.' DIGITS ;
 fragment PLAIN : ~[?%$.[\]{}()|&!=<>@#,*:\-+/\\" \t\n\r\f] ;

@@ -253,8 +253,14 @@ std::uint32_t Builder::levels(Cursor at) {
 std::uint32_t Builder::level(Cursor at) {
     if (at.is(K_LAST)) return kLastLevel;
     std::string text = source(at.token());
+    std::string digits = text;
+    std::erase(digits, '_');
+    const int prefix = digits.size() > 2 ? digits[1] | 0x20 : 0;
+    const int base = prefix == 'x' ? 16 : prefix == 'o' ? 8 : prefix == 'b' ? 2 : 10;
+    if (base != 10) digits.erase(0, 2);
     std::int32_t number = 0;
-    if (std::from_chars(text.data(), text.data() + text.size(), number).ec != std::errc()) {
+    if (std::from_chars(digits.data(), digits.data() + digits.size(), number, base).ec !=
+        std::errc()) {
         throw ParseFailure{error(SqlState::kNumericValueOutOfRange,
                                  "value \"{}\" is out of range for type integer", text)};
     }
