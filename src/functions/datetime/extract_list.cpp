@@ -151,6 +151,13 @@ void write_numeric(const FieldValue& value, std::string& out) {
     encode_numeric(number, out);
 }
 double as_double(const FieldValue& value) {
+    // A Julian day has more digits than a double, so its whole part must be converted separately to stay exact.
+    if (value.scale > 6) {
+        const auto unit = static_cast<__int128>(power_of_ten(value.scale));
+        const __int128 days = value.unscaled / unit;
+        return static_cast<double>(days) +
+               static_cast<double>(value.unscaled % unit) / static_cast<double>(unit);
+    }
     return static_cast<double>(value.unscaled) / std::pow(10.0, value.scale);
 }
 

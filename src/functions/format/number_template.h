@@ -45,4 +45,7 @@ struct NumberTemplate {
 /// Parses a number template. Fails with 42601 if its patterns conflict.
 Result<NumberTemplate> parse_number_template(std::string_view text);
 
+/// Returns the upper-case Roman numeral of a number from 1 to 3999, and 15 number signs for any other number.
+std::string roman_numeral(std::int64_t value);
+
 }  // namespace aerolith

@@ -93,7 +93,7 @@ class TemplatePrinter {
                 return number(part, century(), 2);
             case kDayName:
                 TRY(calendar_only());
-                return name(part, kDays[weekday()], 9);
+                return name(part, kDays[weekday()], part.translated ? 0 : 9);
             case kDayShort:
                 TRY(calendar_only());
                 return text(cased(kDays[weekday()].substr(0, 3), part.letters));
@@ -241,7 +241,8 @@ class TemplatePrinter {
     Status month_name(const TemplatePart& part, bool is_short) {
         TRY(calendar_only());
         std::string_view full = kMonths[moment_.month - 1];
-        return is_short ? text(cased(full.substr(0, 3), part.letters)) : name(part, full, 9);
+        return is_short ? text(cased(full.substr(0, 3), part.letters))
+                        : name(part, full, part.translated ? 0 : 9);
     }
     Status roman(const TemplatePart& part) {
         if (moment_.month == 0 && moment_.year == 0) return {};

@@ -11,18 +11,6 @@
 namespace aerolith {
 namespace {
 
-std::string roman_numeral(std::int64_t value) {
-    if (value < 1 || value > 3999) return std::string(15, '#');
-    static constexpr std::pair<std::int64_t, std::string_view> kSteps[] = {
-        {1000, "M"}, {900, "CM"}, {500, "D"}, {400, "CD"}, {100, "C"}, {90, "XC"}, {50, "L"},
-        {40, "XL"},  {10, "X"},   {9, "IX"},  {5, "V"},    {4, "IV"},  {1, "I"}};
-    std::string text;
-    for (const auto& [step, letters] : kSteps) {
-        for (; value >= step; value -= step) text += letters;
-    }
-    return text;
-}
-
 /// Formats a number according to a template. `digits` has no sign and has `format.after` digits after the decimal
 /// point.
 class NumberPrinter {

@@ -5,7 +5,7 @@
 #include "functions/vectorise.h"
 #include "types/numeric/numeric_math.h"
 #include "types/text/utf8.h"
-#include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
@@ -107,13 +107,50 @@ class NumberReader {
     bool has_point_ = false;
 };
 
+/// Reads the Roman numeral at the start of `text`, which must have the standard form.
+Result<std::int64_t> read_roman_numeral(std::string_view text) {
+    constexpr std::string_view kLetters = "IVXLCDM";
+    constexpr std::int64_t kValues[] = {1, 5, 10, 50, 100, 500, 1000};
+    constexpr std::size_t kMaxLetters = 15;
+    std::string numeral;
+    std::int64_t sum = 0, previous = 0;
+    for (const char letter : trim_spaces(text).substr(0, kMaxLetters)) {
+        const std::size_t at = kLetters.find(static_cast<char>(letter & ~0x20));
+        if (at == kLetters.npos) break;
+        numeral += kLetters[at];
+        sum += kValues[at] - (previous < kValues[at] ? 2 * previous : 0);
+        previous = kValues[at];
+    }
+    if (numeral == roman_numeral(sum)) return sum;
+    return Error(SqlState::kInvalidTextRepresentation, "invalid Roman numeral");
+}
+
+Result<std::int64_t> read_roman_template(std::string_view text, const NumberTemplate& format) {
+    const auto is_roman = [](const NumberPart& part) {
+        return part.mark == NumberMark::kRomanUpper || part.mark == NumberMark::kRomanLower;
+    };
+    if (std::ranges::count_if(format.parts, is_roman) > 1)
+        return Error(SqlState::kSyntaxError, "cannot use \"RN\" twice");
+    if (format.has_zero || format.has_point || format.brackets || format.blank || format.sign ||
+        format.plus || format.minus || format.scaled)
+        return Error(SqlState::kSyntaxError, "\"RN\" is incompatible with other formats")
+            .detail(R"("RN" may only be used together with "FM".)");
+    const auto skipped = std::ranges::find_if(format.parts, is_roman) - format.parts.begin();
+    text.remove_prefix(character_offset(text, static_cast<std::size_t>(skipped)));
+    if (text.empty()) return invalid_text("numeric", " ");
+    return read_roman_numeral(text);
+}
+
 Result<bool> to_number(std::string_view text, std::string_view format_text, std::string& out) {
     if (format_text.empty()) return false;
     const NumberTemplate format =
         *TRY(cached_template<NumberTemplate>(format_text, parse_number_template));
-    if (format.roman || format.exponent)
-        return error(SqlState::kFeatureNotSupported, "\"{}\" not supported for input",
-                     format.roman ? "RN" : "EEEE");
+    if (format.exponent)
+        return Error(SqlState::kFeatureNotSupported, "\"EEEE\" not supported for input");
+    if (format.roman) {
+        encode_numeric(Numeric::of(TRY(read_roman_template(text, format))), out);
+        return true;
+    }
     NumberReader reader(format, text);
     Numeric value = TRY(parse_numeric(reader.read()));
     const int scale = reader.digits_behind();

@@ -333,6 +333,9 @@ Result<ParsedDateTime> DateTimeReader::finish() {
     result.has_date = has(kDateParts);
     result.has_time = has(kTimeParts);
     if (time_only_ ? !result.has_time : !result.has_date) return syntax_error();
+    // The zone's offset would depend on the date, so a partial date is an error.
+    if (time_only_ && !offset_ && !result.has_date && seen_ & kDateParts) return syntax_error();
+    if (daylight_ != 0 && !offset_) return syntax_error();
     // The offset of a zone with daylight saving time cannot be determined without a date.
     if (time_only_ && !result.has_date && zone_ && !zone_->is_fixed()) return syntax_error();
     if (time_only_) TRY(check_time());
