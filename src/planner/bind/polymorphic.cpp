@@ -88,6 +88,11 @@ bool resolve_enums(std::vector<Oid>& declared, Oid& result, std::span<const Oid>
     return true;
 }
 
+bool casts_implicitly(Oid from, Oid to) {
+    const CastSpec* cast = Registry::instance().find_cast(from, to);
+    return cast && cast->context == CastContext::kImplicit;
+}
+
 /// Resolves one family of pseudo-types (anyelement or anycompatible). `element` is the element type if it is already
 /// determined.
 bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid> actual,
@@ -111,13 +116,11 @@ bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid
         if (!is_settled) element = base_type({element}).oid;
         seen = base_type({seen}).oid;
         if (element == seen) continue;
-        if (const CastSpec* cast = Registry::instance().find_cast(element, seen);
-            !is_settled && cast && cast->context == CastContext::kImplicit) {
-            element = seen;
-        } else if (const CastSpec* back = Registry::instance().find_cast(seen, element);
-                   !back || back->context != CastContext::kImplicit) {
-            return false;
-        }
+        if (type_info(element).category != type_info(seen).category) return false;
+        // The earlier type wins if the casts go both ways, as between text and name.
+        if (casts_implicitly(seen, element)) continue;
+        if (is_settled || !casts_implicitly(element, seen)) return false;
+        element = seen;
     }
     if (!used) return true;
     if (element == kInvalidOid) {

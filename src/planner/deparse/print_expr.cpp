@@ -189,11 +189,18 @@ void Deparser::put_parameter(std::uint32_t index) {
 }
 
 /// (t.price).amount
+/// Skips the conversion of a domain to its base type, which field selection and subscripts imply.
+static const Expr& without_implicit_relabel(const Expr& expr) {
+    return expr.kind == ExprKind::kRelabel && is_implicit_cast(expr) ? *expr.children.front()
+                                                                     : expr;
+}
+
 void Deparser::put_field(const Expr& expr) {
-    const Expr& row = *expr.children.front();
-    out_ += '(';
+    const Expr& row = without_implicit_relabel(*expr.children.front());
+    const bool is_bare = row.kind == ExprKind::kSubscript || row.kind == expr.kind;
+    if (!is_bare) out_ += '(';
     put(row, true);
-    out_ += ")." + names_.quoted(expr.get<FieldRef>().name);
+    out_ += (is_bare ? "." : ").") + names_.quoted(expr.get<FieldRef>().name);
 }
 
 void Deparser::put_bool(const Expr& expr) {
@@ -302,7 +309,7 @@ void Deparser::put_subscript(const Expr& expr) {
     const bool is_fixed = operand.kind == ExprKind::kFunction &&
                           !operand.call().function->routine &&
                           operand.call().function->signature.name == "aerolith_fixed_array";
-    const Expr& array = is_fixed ? *operand.children.front() : operand;
+    const Expr& array = is_fixed ? *operand.children.front() : without_implicit_relabel(operand);
     bool bare = array.kind == ExprKind::kColumn;
     if (!bare) out_ += '(';
     put(array, true);

@@ -297,4 +297,10 @@ Volatility volatility_of(const Expr& expr);
 bool same_expr(const Expr& left, const Expr& right);
 bool same_window(const WindowSpecification& left, const WindowSpecification& right);
 
+/// Returns whether a function call passes an array to VARIADIC "any". Its kernel expects one argument per element.
+inline bool spreads_array(const Expr& call) {
+    return call.call().variadic_array &&
+           call.call().function->signature.variadic_element == type_oid::kAny;
+}
+
 }  // namespace aerolith

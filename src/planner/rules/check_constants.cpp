@@ -73,6 +73,7 @@ class ConstantCheck {
         TRY(check_children(expr));
         const FunctionSpec& spec = *expr.call().function->spec;
         if (spec.volatility != Volatility::kImmutable || expr.call().function->routine) return {};
+        if (spreads_array(expr)) return {};
         std::vector<Vector> arguments;
         for (const ExprPtr& child : expr.children) {
             if (!child->is_constant()) return {};

@@ -46,6 +46,7 @@ void fold_call(ExprPtr& expr, EvalContext& eval) {
         !std::ranges::all_of(expr->children,
                              [](const ExprPtr& child) { return child->is_constant(); }))
         return;
+    if (spreads_array(*expr)) return;
     Type type = expr->type;
     std::vector<Vector> arguments;
     for (const ExprPtr& child : expr->children)

@@ -16,6 +16,7 @@
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/embedded_expressions.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -59,7 +60,7 @@ std::string types_of(const std::vector<ExprPtr>& arguments) {
     return types;
 }
 
-/// Returns the built-in or extension type with the name of the called function, or null. `is_used` records the
+/// Returns the type with the name of the called function, or null. `is_used` records the
 /// dependency on it.
 const TypeInfo* type_named_like(BindContext& context, const ast::FunctionCall& call, bool is_used) {
     if (const TypeInfo* built_in = find_type_by_name(call.name.base())) return built_in;
@@ -71,7 +72,7 @@ const TypeInfo* type_named_like(BindContext& context, const ast::FunctionCall& c
     ast::TypeName written{};
     written.name = call.name;
     const Result<Type> type = context.names.bind_type_name(written, is_used);
-    return type.ok() && native_type_of(type_info(type->oid)) ? &type_info(type->oid) : nullptr;
+    return type.ok() ? &type_info(type->oid) : nullptr;
 }
 
 /// Binds field(row) as row.field, or type(value) as a cast, if no function of that name accepts the argument. Returns
@@ -86,10 +87,11 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
         std::ranges::count(fields, context.symbols.field_name(arguments.front()->type.oid, name),
                            &RowField::name) > 0)
         return select_field(context, std::move(arguments.front()), name, call.location);
-    if (type && type->kind == 'b' && fields.empty()) {
+    if (type && type->kind != 'c' && type->kind != 'p' && fields.empty()) {
         Result<ResolvedCall> as_function =
             resolve_call(context, call.name, arguments, false, call.location);
-        bool literal = arguments.front()->type.oid == type_oid::kUnknown;
+        const bool literal = type->kind == 'b' && !type->is_array() &&
+                             arguments.front()->type.oid == type_oid::kUnknown;
         if (literal ||
             (!as_function.ok() && context.coercer.can_coerce(arguments.front()->type.oid, type->oid,
                                                              CastContext::kExplicit))) {
@@ -121,7 +123,7 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
                           std::size_t known_routines) {
     arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
     bool any = resolved.scalar && resolved.scalar->signature.variadic_element == type_oid::kAny;
-    if (any && call.variadic && type_info(arguments.back()->type.oid).element == kInvalidOid) {
+    if (any && call.variadic && !type_info(base_type(arguments.back()->type).oid).is_array()) {
         return error(SqlState::kDatatypeMismatch, "VARIADIC argument must be an array")
             .at(arguments.back()->location);
     }

@@ -63,7 +63,10 @@ Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, co
                 ? TRY(context.coercer.coerce_to_common(std::move(element), type, "ARRAY"))
                 : TRY(context.coercer.coerce(std::move(element), {type}, CastContext::kExplicit));
     }
-    return make_expr(ExprKind::kArray, {array_type}, std::move(elements), array.location);
+    std::int32_t typmod = wanted == kInvalidOid ? elements.front()->type.typmod : -1;
+    for (const ExprPtr& each : elements)
+        if (each->type.typmod != typmod) typmod = -1;
+    return make_expr(ExprKind::kArray, {array_type, typmod}, std::move(elements), array.location);
 }
 
 Result<ExprPtr> json_subscripts(BindContext& context, ast::List<ast::IndirectionStep> steps,

@@ -117,7 +117,7 @@ Result<ExprPtr> bind_case(BindContext& context, const ast::CaseExpr& expr, const
     Oid type = TRY(context.coercer.common_type(order, "CASE"));
     std::int32_t typmod = results.front()->type.oid == type ? results.front()->type.typmod : -1;
     for (ExprPtr& result : results) {
-        if (!result->is_null_constant() && result->type != Type{type, typmod}) typmod = -1;
+        if (result->type != Type{type, typmod}) typmod = -1;
         result = TRY(context.coercer.coerce_to_common(std::move(result), type, "CASE"));
     }
     std::vector<ExprPtr> all;
@@ -145,7 +145,7 @@ Result<ExprPtr> bind_common(BindContext& context, ExprKind kind, ast::ExprList a
     Oid type = TRY(context.coercer.common_type(all, name));
     std::int32_t typmod = children.front()->type.typmod;
     for (ExprPtr& child : children) {
-        if (!child->is_null_constant() && child->type != Type{type, typmod}) typmod = -1;
+        if (child->type != Type{type, typmod}) typmod = -1;
         child = TRY(context.coercer.coerce_to_common(std::move(child), type, name));
     }
     return make_expr(kind, {type, typmod}, std::move(children), location);
@@ -171,7 +171,8 @@ Result<ExprPtr> bind_cast(BindContext& context, const ast::TypeCast& cast, const
     ExprPtr operand;
     if (const auto* array = cast.operand->try_as<ast::ArrayExpr>();
         array && type_info(to.oid).category == 'A') {
-        operand = TRY(bind_array(context, *array, scope, place, type_info(to.oid).element));
+        operand =
+            TRY(bind_array(context, *array, scope, place, type_info(base_type(to).oid).element));
         if (to.oid == type_oid::kOidVector || to.oid == type_oid::kInt2Vector) {
             const Oid elements = type_info(type_info(to.oid).element).array;
             std::vector<ExprPtr> vector;
@@ -187,6 +188,13 @@ Result<ExprPtr> bind_cast(BindContext& context, const ast::TypeCast& cast, const
                                            ? context.symbols.find_cast(operand->type.oid, to.oid)
                                            : std::nullopt;
     if (!by || by->function < kFirstUserOid) context.symbols.note_use({to.oid});
+    if (operand->type.oid == to.oid && operand->type.typmod >= 0 && to.typmod < 0) {
+        // The value stays the same, but a column that is derived from it must not inherit the modifier.
+        std::vector<ExprPtr> child;
+        child.push_back(std::move(operand));
+        operand = make_expr(ExprKind::kRelabel, to, std::move(child), cast.location);
+        operand->payload = true;
+    }
     return context.coercer.coerce(std::move(operand), to, CastContext::kExplicit, cast.location);
 }
 

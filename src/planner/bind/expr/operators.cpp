@@ -206,7 +206,10 @@ Result<ExprPtr> compare_with_list(BindContext& context, ExprPtr operand,
         for (const ExprPtr& item : constants) all.push_back(item.get());
         Result<Oid> common = context.coercer.common_type(all, "IN");
         Oid array_type = common.ok() && find_type(*common) ? type_info(*common).array : kInvalidOid;
-        if (array_type != kInvalidOid) {
+        const auto fits = [&](const Expr* each) {
+            return context.coercer.can_coerce(each->type.oid, *common, CastContext::kImplicit);
+        };
+        if (array_type != kInvalidOid && std::ranges::all_of(all, fits)) {
             for (ExprPtr& item : constants)
                 item = TRY(context.coercer.coerce_to_common(std::move(item), *common, "IN"));
             ExprPtr array =
