@@ -18,33 +18,45 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "session/catalog_functions/stored_text.h"
+#include "session/signature_text.h"
 #include "types/text/collation.h"
-#include "types/type_info.h"
+#include "types/type_parts.h"
 
 namespace aerolith {
 namespace {
 
 constexpr Oid kRegoperator = 2204, kRegcollation = 4191;
 
-/// Finds a built-in function. `types` holds the argument types, if `text` lists them in parentheses.
-Result<Oid> find_function(std::string_view text, const std::string& name,
-                          const std::optional<std::vector<Oid>>& types) {
-    if (const TypeFunction* known = find_type_function(name)) return known->oid;
+std::vector<Oid> argument_types_of(const TypeFunction& function) {
+    std::vector<Oid> types;
+    std::istringstream numbers{std::string(function.arguments)};
+    for (Oid type = kInvalidOid; numbers >> type;) types.push_back(type);
+    return types;
+}
+
+/// A built-in or user-defined function.
+struct NamedFunction {
+    Oid oid, schema;
+    std::vector<Oid> arguments;
+};
+
+std::vector<NamedFunction> built_in_functions_named(std::string_view name) {
+    std::vector<NamedFunction> found;
+    const auto add = [&](auto functions) {
+        for (const auto* function : functions) {
+            const Oid oid = function->spec->oid;
+            found.push_back(
+                {oid, find_built_in_function(oid)->schema(), function->signature.arguments});
+        }
+    };
     const Registry& registry = Registry::instance();
-    std::vector<Oid> found;
-    for (const ScalarFunction* function : registry.scalars(name))
-        found.push_back(function->spec->oid);
-    for (const AggregateFunction* function : registry.aggregates(name))
-        found.push_back(function->spec->oid);
-    for (const SetFunction* function : registry.sets(name)) found.push_back(function->spec->oid);
-    if (types)
-        std::erase_if(found,
-                      [&](Oid oid) { return function_signature_of(oid)->arguments != *types; });
-    if (found.empty())
-        return error(SqlState::kUndefinedFunction, "function \"{}\" does not exist", text);
-    if (found.size() > 1)
-        return error(SqlState::kAmbiguousFunction, "more than one function named \"{}\"", text);
-    return found.front();
+    add(registry.scalars(name));
+    add(registry.aggregates(name));
+    add(registry.sets(name));
+    add(registry.windows(name));
+    if (const TypeFunction* known = found.empty() ? find_type_function(name) : nullptr)
+        found.push_back({known->oid, kPgCatalogSchema, argument_types_of(*known)});
+    return found;
 }
 
 class SessionNames final : public ObjectNames {
@@ -58,9 +70,7 @@ class SessionNames final : public ObjectNames {
             case type_oid::kRegtype:
                 return find_type(object) ? shown_names(session_).type({object}) : std::string();
             case type_oid::kRegproc:
-                if (const RoutinePtr routine = session_.catalog().routines().find(object))
-                    return shown_names(session_).routine(routine->descriptor);
-                return function_name(object);
+                return unambiguous_function_name(object);
             case type_oid::kRegprocedure:
                 if (const RoutinePtr routine = session_.catalog().routines().find(object))
                     return shown_signature(session_, routine->descriptor);
@@ -98,13 +108,8 @@ class SessionNames final : public ObjectNames {
             case type_oid::kRegtype:
                 return find_type_named(name);
             case type_oid::kRegproc:
-            case type_oid::kRegprocedure: {
-                const std::optional<Oid> own = TRY(find_routine(name));
-                if (own) return *own;
-                const std::string last = TRY(split(name.substr(0, name.find('(')))).back();
-                if (name.find('(') == name.npos) return find_function(name, last, std::nullopt);
-                return find_function(name, last, TRY(types_in_brackets(name)));
-            }
+            case type_oid::kRegprocedure:
+                return find_function(name, type == type_oid::kRegprocedure);
             case type_oid::kRegrole: {
                 std::vector<std::string> parts = TRY(split(name, NameKind::kAlone));
                 if (const RoleDescriptor* role = session_.catalog().find_role(parts.back()))
@@ -125,7 +130,7 @@ class SessionNames final : public ObjectNames {
                                               session_.search_path());
             case type_oid::kRegoper:
             case kRegoperator:
-                return find_operator(name);
+                return find_operator(name, type == kRegoperator);
             case kRegcollation:
                 return find_collation_named(name);
             default:
@@ -135,41 +140,43 @@ class SessionNames final : public ObjectNames {
 
   private:
     Result<std::vector<std::string>> split(std::string_view text,
-                                           NameKind what = NameKind::kInSchema) {
+                                           NameKind what = NameKind::kInSchema,
+                                           bool may_lack_schema = false) {
         std::vector<std::string> parts = TRY(split_name(text, what, session_.database_name()));
         if (parts.size() < 2) return parts;
         std::string& schema = parts[parts.size() - 2];
         TRY(require_schema_usage(schema, session_));
+        if (!may_lack_schema && schema != "pg_temp" && !session_.catalog().find_schema(schema))
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", schema);
         if (schema == "pg_temp") schema = session_.temporary_schema_name();
         return parts;
     }
     std::string quoted(std::string_view name) const {
         return quoted_name(name, session_.format().quotes_all_names);
     }
-    /// Returns the argument types in text such as "f(integer, text)". NONE yields kInvalidOid.
-    Result<std::vector<Oid>> types_in_brackets(std::string_view text) {
-        const std::size_t open = text.find('(');
+    /// NONE yields kInvalidOid.
+    Result<std::vector<Oid>> argument_types(const SignatureText& signature) {
         std::vector<Oid> types;
-        std::string_view list = text.substr(open + 1, text.rfind(')') - open - 1);
-        while (!list.empty()) {
-            const std::size_t comma = std::min(list.find(','), list.size());
-            std::string_view type = list.substr(0, comma);
-            while (type.starts_with(' ')) type.remove_prefix(1);
-            types.push_back(type == "NONE" || type == "none" ? kInvalidOid
-                                                             : TRY(find_type_named(type)));
-            list.remove_prefix(std::min(list.size(), comma + 1));
-        }
+        for (const std::string_view type : signature.types)
+            types.push_back(equals_ignoring_case(type, "none") ? kInvalidOid
+                                                               : TRY(find_type_named(type)));
         return types;
     }
 
-    Result<Oid> find_operator(std::string_view text) {
-        const std::size_t open = text.find('(');
-        const std::vector<std::string> parts = TRY(split(text.substr(0, open)));
+    Result<Oid> find_operator(std::string_view text, bool has_types) {
+        SignatureText signature{text, {}};
+        if (has_types) signature = TRY(split_signature(text));
+        if (signature.types.size() == 1)
+            return Error(SqlState::kUndefinedParameter, "missing argument")
+                .hint("Use NONE to denote the missing argument of a unary operator.");
+        // PostgreSQL does not report a missing schema for regoperator.
+        const std::vector<std::string> parts =
+            TRY(split(signature.name, NameKind::kInSchema, has_types));
         const RoutineScope scope{session_.catalog(), session_.search_path()};
         std::vector<const OperatorSpec*> found =
             scope.operators(parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
-        if (open != std::string_view::npos) {
-            const std::vector<Oid> types = TRY(types_in_brackets(text));
+        if (has_types) {
+            const std::vector<Oid> types = TRY(argument_types(signature));
             std::erase_if(found, [&](const OperatorSpec* spec) {
                 return types != std::vector{spec->left, spec->right};
             });
@@ -206,58 +213,74 @@ class SessionNames final : public ObjectNames {
                      fmt::join(parts, "."));
     }
 
-    /// Finds a user-defined routine. Returns nullopt if none matches.
-    Result<std::optional<Oid>> find_routine(std::string_view text) {
-        const std::size_t open = text.find('(');
-        const std::vector<std::string> parts = TRY(split(text.substr(0, open)));
-        const RoutineScope scope{session_.catalog(), session_.search_path()};
-        std::vector<RoutinePtr> found = scope.named(
-            parts.size() > 1 ? std::string_view(parts[parts.size() - 2]) : std::string_view(),
-            parts.back());
-        if (open != std::string_view::npos) {
-            const std::vector<Oid> types = TRY(types_in_brackets(text));
-            std::erase_if(found, [&](const RoutinePtr& routine) {
-                return routine->descriptor.input_types() != types;
-            });
+    /// Returns the functions of `schema`. If it is empty, returns those in the search path that are not hidden.
+    std::vector<NamedFunction> functions_named(std::string_view schema, std::string_view name) {
+        const Catalog& catalog = session_.catalog();
+        const auto& search_path = session_.search_path();
+        std::vector<NamedFunction> all = built_in_functions_named(name), visible;
+        for (const RoutinePtr& routine : RoutineScope{catalog, search_path}.named(schema, name)) {
+            const FunctionDescriptor& function = routine->descriptor;
+            all.push_back({function.oid, function.schema, function.input_types()});
         }
-        if (found.empty()) return std::optional<Oid>();
+        std::vector<Oid> path;
+        if (const SchemaDescriptor* named = catalog.find_schema(schema)) path = {named->oid};
+        if (schema.empty()) {
+            if (std::ranges::count(search_path, kPgCatalogSchema) == 0) path = {kPgCatalogSchema};
+            path.insert(path.end(), search_path.begin(), search_path.end());
+        }
+        for (const Oid place : path)
+            for (const NamedFunction& function : all)
+                if (function.schema == place &&
+                    std::ranges::count(visible, function.arguments, &NamedFunction::arguments) == 0)
+                    visible.push_back(function);
+        return visible;
+    }
+
+    Result<Oid> find_function(std::string_view text, bool has_types) {
+        SignatureText signature{text, {}};
+        if (has_types) signature = TRY(split_signature(text));
+        const std::vector<Oid> types = TRY(argument_types(signature));
+        const std::vector<std::string> parts = TRY(split(signature.name));
+        std::vector<NamedFunction> found =
+            functions_named(parts.size() > 1 ? parts[parts.size() - 2] : "", parts.back());
+        if (has_types)
+            std::erase_if(found,
+                          [&](const NamedFunction& each) { return each.arguments != types; });
+        if (found.empty())
+            return error(SqlState::kUndefinedFunction, "function \"{}\" does not exist", text);
         if (found.size() > 1)
             return error(SqlState::kAmbiguousFunction, "more than one function named \"{}\"", text);
-        return std::optional(found[0]->descriptor.oid);
+        return found[0].oid;
+    }
+
+    /// Qualifies the name unless it alone identifies the function.
+    std::string unambiguous_function_name(Oid oid) {
+        const RoutinePtr routine = session_.catalog().routines().find(oid);
+        const std::string name = routine ? routine->descriptor.name : function_name(oid);
+        if (name.empty()) return {};
+        const std::vector<NamedFunction> visible = functions_named("", name);
+        const BuiltInFunction* built_in = find_built_in_function(oid);
+        const SchemaDescriptor* schema =
+            session_.catalog().schema(routine    ? routine->descriptor.schema
+                                      : built_in ? built_in->schema()
+                                                 : kPgCatalogSchema);
+        if (!schema || (visible.size() == 1 && visible[0].oid == oid)) return quoted(name);
+        return quoted(schema->name) + "." + quoted(name);
     }
 
     Result<Oid> find_type_named(std::string_view text) {
-        std::string_view name = text;
-        bool is_array = name.ends_with("[]");
-        if (is_array) name.remove_suffix(2);
-        if (name.starts_with("pg_catalog.")) name.remove_prefix(11);
-        name = name.substr(0, name.find('('));
-        std::string wanted;
-        for (char c : name) {
-            if (c != '"') wanted += static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
-        }
-        for (const TypeInfo* type : all_types()) {
-            if (type->name != wanted && type->sql_name != wanted && alias_of(wanted) != type->name)
-                continue;
-            return is_array ? type->array : type->oid;
-        }
-        const auto syntax = Parser().parse_type_name(text);
-        if (syntax.ok()) {
-            BindEnvironment environment = session_.bind_environment();
-            ParameterTypes parameters;
-            Result<Type> found = Binder(environment, parameters).bind_type_name(**syntax);
-            if (found.ok()) return found->oid;
-            if (found.error().state() == SqlState::kInsufficientPrivilege)
-                return found.take_error().at(-1);
-        }
-        return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", text);
-    }
-
-    static std::string_view alias_of(std::string_view name) {
-        if (name == "int") return "int4";
-        if (name == "decimal") return "numeric";
-        if (name == "float") return "float8";
-        return {};
+        // Most built-in names need no parser. Without quotes, these two are key words.
+        if (const TypeInfo* type = find_type_by_name(text); type && text != "char" && text != "any")
+            return type->oid;
+        const std::string invalid = fmt::format("invalid type name \"{}\"", text);
+        if (trim_spaces(text).empty()) return Error(SqlState::kSyntaxError, invalid);
+        auto syntax = Parser().parse_type_name(text);
+        if (!syntax.ok()) return syntax.take_error().context(invalid).at(-1);
+        BindEnvironment environment = session_.bind_environment();
+        ParameterTypes parameters;
+        Result<Type> found = Binder(environment, parameters).bind_type_name(**syntax);
+        if (!found.ok()) return found.take_error().at(-1);
+        return found->oid;
     }
 
     CatalogView& session_;
@@ -285,8 +308,7 @@ std::string function_signature(Oid oid) {
     Signature of_type;
     if (const TypeFunction* known = signature ? nullptr : find_type_function(oid)) {
         of_type.name = known->name;
-        std::istringstream numbers{std::string(known->arguments)};
-        for (Oid type = kInvalidOid; numbers >> type;) of_type.arguments.push_back(type);
+        of_type.arguments = argument_types_of(*known);
         signature = &of_type;
     }
     if (!signature) return {};

@@ -17,8 +17,9 @@ Result<Value> look_up(CatalogView& session, const std::vector<Value>& arguments)
         ObjectNames::of(session.format())->find(type, arguments[0].as<std::string_view>());
     if (found.ok()) return Value::of<std::int32_t>({type}, static_cast<std::int32_t>(*found));
     const SqlState why = found.error().state();
-    if (why == SqlState::kInvalidName || why == SqlState::kSyntaxError ||
-        why == SqlState::kFeatureNotSupported || why == SqlState::kInsufficientPrivilege)
+    if (why == SqlState::kInvalidName || why == SqlState::kInvalidTextRepresentation ||
+        why == SqlState::kSyntaxError || why == SqlState::kFeatureNotSupported ||
+        why == SqlState::kInsufficientPrivilege)
         return found.take_error();
     return Value::null({type});
 }
@@ -75,9 +76,12 @@ Result<Value> column_is_updatable(CatalogView& session, const std::vector<Value>
 Result<Value> replica_identity_index(CatalogView& session, const std::vector<Value>& arguments) {
     RelationPtr relation =
         session.catalog().relation(static_cast<Oid>(arguments[0].as<std::int32_t>()));
-    const IndexDescriptor* primary = relation ? relation->primary_key() : nullptr;
-    if (!primary) return Value::null({type_oid::kRegclass});
-    return Value::of<std::int32_t>({type_oid::kRegclass}, static_cast<std::int32_t>(primary->oid));
+    const IndexDescriptor* index = nullptr;
+    if (relation && relation->replica_identity == 0) index = relation->primary_key();
+    if (relation && relation->replica_identity == 'i')
+        index = session.catalog().index(relation->identity_index).index;
+    if (!index) return Value::null({type_oid::kRegclass});
+    return Value::of<std::int32_t>({type_oid::kRegclass}, static_cast<std::int32_t>(index->oid));
 }
 
 /// Finds a role by its exact name, without the identifier parsing of to_regrole().
