@@ -263,8 +263,7 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
         const SchemaDescriptor* schema =
             catalog.find_schema(written == "pg_temp" ? session_.temporary_schema_name() : written);
         if (!schema)
-            return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", written,
-                         parts.back());
+            return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", written);
         if (Oid found = in_schema(schema->oid, parts.back())) return found;
         return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", schema->name,
                      parts.back());
@@ -314,20 +313,18 @@ Result<std::string> SessionEval::setting(std::string_view name, bool missing_ok)
 
 Result<std::string> SessionEval::set_setting(std::string_view name, std::string_view value,
                                              bool is_local) {
-    const SettingSpec* spec = session_.settings().find_or_declare(name);
-    if (!spec)
-        return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
-                     name);
+    const SettingSpec* spec = TRY(session_.settings().get_or_declare(name));
     return_home();
     TRY(session_.settings().set(*spec, value, is_local));
     return session_.settings().show(*spec);
 }
 
 double SessionEval::random() {
-    return std::uniform_real_distribution<double>(0, 1)(generator_);
+    return generator_.next();
 }
 void SessionEval::seed_random(double seed) {
-    generator_.seed(std::bit_cast<std::uint64_t>(seed));
+    const auto whole = static_cast<std::int64_t>(seed * (0x1p52 - 1));
+    generator_ = RandomGenerator(static_cast<std::uint64_t>(whole));
 }
 
 Uuid SessionEval::random_uuid() {

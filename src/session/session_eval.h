@@ -6,6 +6,7 @@
 #include "catalog/descriptors.h"
 #include "functions/eval_context.h"
 #include "runtime/scheduler.h"
+#include "session/random_generator.h"
 #include "types/oid/object_names.h"
 
 namespace aerolith {
@@ -83,7 +84,7 @@ class SessionEval final : public EvalContext {
     /// SEQUENCE.
     Result<RelationPtr> locked_sequence(Oid oid);
     Backend& session_;
-    std::mt19937_64 generator_{std::random_device{}()};
+    RandomGenerator generator_{std::random_device{}()};
     std::unique_ptr<ObjectNames> names_;
     FiberExecutor* pool_ = nullptr;
     Oid last_sequence_ = kInvalidOid;  // for lastval()

@@ -131,6 +131,13 @@ bool is_custom_name(std::string_view name) {
 
 }  // namespace
 
+Result<const SettingSpec*> Settings::get_or_declare(std::string_view name) {
+    if (const SettingSpec* spec = find_or_declare(name)) return spec;
+    if (name.find('.') == name.npos || is_custom_name(name)) return no_such_setting(name);
+    return error(SqlState::kInvalidName, "invalid configuration parameter name \"{}\"", name)
+        .detail("Custom parameter names must be two or more simple identifiers separated by dots.");
+}
+
 const SettingSpec* Settings::find_or_declare(std::string_view name) {
     if (const SettingSpec* spec = find(name)) return spec;
     // Reject unknown aerolith.* names, because a misspelled one would silently have no effect.

@@ -86,6 +86,8 @@ class Settings {
     const SettingSpec* find(std::string_view name) const;
     /// Like find(), but creates a custom setting if `name` contains a dot and does not start with "aerolith.".
     const SettingSpec* find_or_declare(std::string_view name);
+    /// Like find_or_declare(), but fails with 42602 for a malformed custom name, and with 42704 for an unknown one.
+    Result<const SettingSpec*> get_or_declare(std::string_view name);
     const std::string& initial_value(const SettingSpec& spec) const;
 
     /// Checks the privilege and the value, and sets it. If `is_local`, the value lasts until the end of the

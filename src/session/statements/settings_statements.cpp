@@ -19,7 +19,8 @@ ResultField text_field(std::string_view name) {
 
 Result<const SettingSpec*> setting_named(std::string_view name, SessionSettings& settings,
                                          bool declare = false) {
-    const SettingSpec* spec = declare ? settings.find_or_declare(name) : settings.find(name);
+    if (declare) return settings.get_or_declare(name);
+    const SettingSpec* spec = settings.find(name);
     if (!spec)
         return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
                      name);
