@@ -12,6 +12,18 @@ CALL emit('keys.def', $$
     SELECT format('KEY(%s, "%s", %s, %L, "%s")', conindid, conname, conrelid, contype, array_to_string(conkey, ' '))
     FROM pg_constraint WHERE contype IN ('p', 'u') ORDER BY conindid $$);
 
+-- The rows of pg_get_catalog_foreign_keys(), as initializers.
+CALL emit('foreign_keys.def', $$
+    SELECT format('{"%s", "%s", "%s", "%s", "%s", "%s"},', fktable::oid, fkcols, pktable::oid, pkcols, is_array, is_opt)
+    FROM pg_get_catalog_foreign_keys() $$);
+
+-- The settings for which pg_settings_get_flags() returns a flag, as initializers. pg_settings omits those listed here.
+CALL emit('setting_flags.def', $$
+    SELECT format('{"%s", "%s"},', name, pg_settings_get_flags(name))
+    FROM (SELECT name FROM pg_settings UNION
+          SELECT unnest('{role, session_authorization, is_superuser, default_with_oids, seed}'::text[])) every
+    WHERE pg_settings_get_flags(name) <> '{}' ORDER BY name $$);
+
 -- OPERATOR(oid, name, left, right, result, function, commutator, negator, OperatorSpec::Kind)
 CALL emit('operators.def', $$
     SELECT format('OPERATOR(%s, "%s", %s, %s, %s, %s, %s, %s, %s)', oid, oprname, oprleft, oprright, oprresult,

@@ -56,6 +56,7 @@ struct Registry::Tables {
     std::vector<ScalarFunction> scalars;
     std::vector<AggregateFunction> aggregates;
     std::vector<SetFunction> sets;
+    std::vector<SetFunction> single_rows;  // see row_of_function()
     std::vector<WindowFunction> windows;
     std::vector<OperatorSpec> operators;
     std::vector<CastSpec> casts;
@@ -79,8 +80,10 @@ struct Registry::Tables {
             for (const AggregateSpec& spec : list)
                 aggregates.push_back({&spec, parse_signature(spec.signature)});
         for (auto list : families.sets)
-            for (const SetFunctionSpec& spec : list)
-                sets.push_back({&spec, parse_signature(spec.signature)});
+            for (const SetFunctionSpec& spec : list) {
+                const SetFunction function{&spec, parse_signature(spec.signature)};
+                (function.signature.returns_set ? sets : single_rows).push_back(function);
+            }
         for (const WindowSpec& spec : window_functions())
             windows.push_back({&spec, parse_signature(spec.signature)});
         for (const WindowFunction& function : windows)
@@ -154,6 +157,8 @@ const ScalarFunction* Registry::scalar(Oid oid) const {
 }
 
 const SetFunction* Registry::set(Oid oid) const {
+    for (const SetFunction& function : tables_->single_rows)
+        if (function.spec->oid == oid) return &function;
     for (const SetFunction& function : all_sets())
         if (function.spec->oid == oid) return &function;
     return nullptr;

@@ -8,7 +8,7 @@
 
 #include "runtime/clock.h"
 #include "server/log_format.h"
-#include "session/settings/setting_files.h"
+#include "session/settings/log_file.h"
 
 namespace aerolith {
 namespace {
@@ -71,9 +71,8 @@ void configure_log(const SettingFiles& settings, const std::string& data_directo
     target.is_json = settings.value("log_destination") == "jsonlog";
     target.prefix = settings.value("log_line_prefix");
     LogFile file;
-    if (settings.value("logging_collector") == "on") {
-        file.path = std::filesystem::path(data_directory) / settings.value("log_directory") /
-                    (target.is_json ? "aerolith.json" : "aerolith.log");
+    if (const std::string path = log_file_path(settings); !path.empty()) {
+        file.path = std::filesystem::path(data_directory) / path;
         const auto kilobytes = static_cast<std::size_t>(settings.integer("log_rotation_size"));
         file.max_bytes = kilobytes == 0 ? SIZE_MAX : kilobytes * 1024;
     }

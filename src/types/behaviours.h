@@ -23,6 +23,7 @@ void describe_oid(TypeInfo& type);
 void describe_oid_alias(TypeInfo& type);  // regclass, regtype and the other OID alias types
 void describe_xid(TypeInfo& type);
 void describe_xid8(TypeInfo& type);
+void describe_xid_snapshot(TypeInfo& type);  // pg_snapshot, txid_snapshot
 void describe_tid(TypeInfo& type);
 void describe_pg_lsn(TypeInfo& type);
 void describe_uuid(TypeInfo& type);

@@ -57,6 +57,8 @@ constexpr Behaviour kBehaviours[] = {
     {"xid", describe_xid},
     {"cid", describe_xid},
     {"xid8", describe_xid8},
+    {"pg_snapshot", describe_xid_snapshot},
+    {"txid_snapshot", describe_xid_snapshot},
     {"tid", describe_tid},
     {"pg_lsn", describe_pg_lsn},
     {"uuid", describe_uuid},

@@ -1,9 +1,7 @@
 // Miscellaneous functions that drivers and tools call: keywords, WAL positions, extensions and temporary files.
-#include <sstream>
 
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
-#include "functions/set/value_rows.h"
 #include "types/numeric/numeric.h"
 #include "types/text/text.h"
 #include "types/text/utf8.h"
@@ -112,71 +110,13 @@ class KeywordRows final : public SetSource {
     std::size_t given_ = 0;
 };
 
-/// Lists the temporary files once, when the function is called, because files appear and disappear during the scan.
-class TemporaryFileRows final : public SetSource {
-  public:
-    static Result<std::unique_ptr<SetSource>> open(EvalContext& context,
-                                                   std::span<const Value> arguments) {
-        const Value lines =
-            TRY(context.catalog_function("pg_ls_tmpdir", {arguments.begin(), arguments.end()}));
-        auto rows = std::make_unique<TemporaryFileRows>();
-        rows->lines_.str(std::string(lines.as<std::string_view>()));
-        return std::unique_ptr<SetSource>(std::move(rows));
-    }
-    Status next(EvalContext&, Chunk& out) override {
-        std::string name;
-        std::int64_t bytes = 0, time = 0;
-        for (out.size = 0; out.size < kVectorSize && lines_ >> name >> bytes >> time; ++out.size) {
-            out.columns[0].set_value(out.size, Value::text(name));
-            out.columns[1].set_value(out.size, Value::int8(bytes));
-            out.columns[2].set_value(out.size,
-                                     Value::of<std::int64_t>({type_oid::kTimestamptz}, time));
-        }
-        return {};
-    }
-
-  private:
-    std::istringstream lines_;
-};
-
-constexpr std::pair<std::string_view, Oid> kFileColumns[] = {
-    {"name", type_oid::kText}, {"size", type_oid::kInt8}, {"modification", type_oid::kTimestamptz}};
-
 constexpr std::pair<std::string_view, Oid> kKeywordColumns[] = {{"word", type_oid::kText},
                                                                 {"catcode", type_oid::kChar},
                                                                 {"barelabel", type_oid::kBool},
                                                                 {"catdesc", type_oid::kText},
                                                                 {"baredesc", type_oid::kText}};
 
-constexpr std::pair<std::string_view, Oid> kExtensionColumns[] = {
-    {"name", type_oid::kName}, {"default_version", type_oid::kText}, {"comment", type_oid::kText}};
-
-Result<std::unique_ptr<SetSource>> open_available_extensions(EvalContext& context,
-                                                             std::span<const Value>) {
-    PendingRows rows = TRY(query_rows(
-        context, "SELECT name, default_version, comment FROM pg_catalog.pg_available_extensions"));
-    return listed_rows(std::move(rows), {"name", "default_version", "comment"});
-}
-
 constexpr SetFunctionSpec kClientSets[] = {
-    {.oid = 3082,
-     .signature = "pg_available_extensions() -> setof record",
-     .summary = "Lists the extensions that CREATE EXTENSION can install.",
-     .columns = kExtensionColumns,
-     .volatility = Volatility::kStable,
-     .open = open_available_extensions},
-    {.oid = 5029,
-     .signature = "pg_ls_tmpdir() -> setof record",
-     .summary = "Lists the name, size and modification time of each temporary file on this node.",
-     .columns = kFileColumns,
-     .volatility = Volatility::kVolatile,
-     .open = TemporaryFileRows::open},
-    {.oid = 5030,
-     .signature = "pg_ls_tmpdir(oid) -> setof record",
-     .summary = "Lists the name, size and modification time of each temporary file on this node.",
-     .columns = kFileColumns,
-     .volatility = Volatility::kVolatile,
-     .open = TemporaryFileRows::open},
     {.oid = 1686,
      .signature = "pg_get_keywords() -> setof record",
      .summary = "Lists the SQL keywords and their categories.",

@@ -202,6 +202,8 @@ constexpr FunctionSpec kSupportFunctions[] = {
     internal(766, "int4inc(integer) -> integer", vectorise<plus_one<std::int32_t>>),
     internal(1219, "int8inc(bigint) -> bigint", vectorise<plus_one<std::int64_t>>),
     on_null(internal(1623, "similar_escape(text, text) -> text", similar_escape)),
+    internal(5096, "xid8cmp(xid8, xid8) -> integer", compare_typed),
+    internal(3251, "pg_lsn_cmp(pg_lsn, pg_lsn) -> integer", compare_typed),
     internal(5071, "xid(xid8) -> xid", vectorise<xid_of_xid8>),
     internal(5022, "pg_lsn_pli(pg_lsn, numeric) -> pg_lsn", vectorise<lsn_plus>),
     internal(5023, "numeric_pl_pg_lsn(numeric, pg_lsn) -> pg_lsn", vectorise<plus_lsn>),

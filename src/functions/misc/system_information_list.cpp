@@ -59,7 +59,36 @@ Result<std::unique_ptr<SetSource>> open_tablespace_databases(EvalContext& contex
     return listed_rows(std::move(rows));
 }
 
+constexpr std::pair<std::string_view, Oid> kCatalogKeyColumns[] = {
+    {"fktable", type_oid::kRegclass}, {"fkcols", type_oid::kTextArray},
+    {"pktable", type_oid::kRegclass}, {"pkcols", type_oid::kTextArray},
+    {"is_array", type_oid::kBool},    {"is_opt", type_oid::kBool}};
+
+Result<std::unique_ptr<SetSource>> open_catalog_foreign_keys(EvalContext& context,
+                                                             std::span<const Value>) {
+    static constexpr std::string_view kKeys[][std::size(kCatalogKeyColumns)] = {
+#include "postgresql/foreign_keys.def"
+    };
+    PendingRows rows;
+    for (const auto& key : kKeys) {
+        std::vector<Value>& row = rows.emplace_back();
+        for (const std::string_view text : key) {
+            const TypeInfo& type = type_info(kCatalogKeyColumns[row.size()].second);
+            std::string bytes;
+            const Datum scalar = TRY(type.parse(text, -1, context.format(), bytes));
+            row.push_back(
+                Value::from({type.oid}, type.physical,
+                            type.is_array() ? Datum::of<std::string_view>(bytes) : scalar));
+        }
+    }
+    return listed_rows(std::move(rows));
+}
+
 constexpr FunctionSpec kSystemInformationFunctions[] = {
+    stable(function(6240, "pg_settings_get_flags(text) -> text[]",
+                    strict_catalog_kernel<"pg_settings_get_flags">,
+                    "Flags of a setting, or NULL if the setting does not exist.",
+                    {"SELECT pg_settings_get_flags('work_mem')", "{EXPLAIN}"})),
     volatile_(function(274, "timeofday() -> text", vectorise<time_of_day>,
                        "Current date and time, like clock_timestamp(), as text.",
                        {"SELECT timeofday() ~ ':[0-9]{2}[.][0-9]{6} [0-9]{4} '", "t"})),
@@ -143,6 +172,12 @@ constexpr std::pair<std::string_view, Oid> kObjectIdColumns[] = {
     {"classid", type_oid::kOid}, {"objid", type_oid::kOid}, {"objsubid", type_oid::kInt4}};
 
 constexpr SetFunctionSpec kSystemInformationSets[] = {
+    {.oid = 6159,
+     .signature = "pg_get_catalog_foreign_keys() -> setof record",
+     .summary = "Lists the references between the system tables.",
+     .columns = kCatalogKeyColumns,
+     .volatility = Volatility::kStable,
+     .open = open_catalog_foreign_keys},
     {.oid = 3035,
      .signature = "pg_listening_channels() -> setof text",
      .summary = "Lists the channels on which the session listens.",

@@ -1,10 +1,7 @@
-#include <sys/stat.h>
-
 #include "catalog/tablespaces.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/membership.h"
 #include "executor/rows/table_format.h"
-#include "runtime/disk.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/statements/transaction_statements.h"
@@ -55,6 +52,17 @@ Result<Value> relation_size(CatalogView& session, const std::vector<Value>& argu
         if (type->kind == 'c' && type->relation == oid) return Value::int8(0);
     const bool is_computed = VirtualTables::find(oid) || session.catalog().listed_index(oid).index;
     return is_computed ? Value::int8(0) : Value::null({type_oid::kInt8});
+}
+
+/// A relation has only the main fork.
+Result<Value> relation_fork_size(CatalogView& session, const std::vector<Value>& arguments) {
+    Value size = TRY((relation_size<true, false>(session, arguments)));
+    const std::string_view fork =
+        arguments.size() > 1 ? arguments[1].as<std::string_view>() : "main";
+    if (size.is_null() || fork == "main") return size;
+    if (fork == "fsm" || fork == "vm" || fork == "init") return Value::int8(0);
+    return Error(SqlState::kInvalidParameterValue, "invalid fork name")
+        .hint(R"(Valid fork names are "main", "fsm", "vm", and "init".)");
 }
 
 Result<const DatabaseDescriptor*> database_named_by(const Value& argument, const Catalog& catalog) {
@@ -207,21 +215,6 @@ Result<Value> connection_address(Backend& session, const std::vector<Value>&) {
     TRY(type_info(kInet.oid).parse(text.substr(0, text.find('%')), -1, session.format(), bytes));
     return Value::of<std::string_view>(kInet, bytes);
 }
-/// Returns one line per file: name, size in bytes and modification time. Without an argument, uses the default
-/// tablespace.
-Result<Value> temporary_files(Backend& session, const std::vector<Value>& arguments) {
-    const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
-    if (tablespace != kDefaultTablespace && tablespace != kGlobalTablespace)
-        return error(SqlState::kUndefinedObject, "tablespace with OID {} does not exist",
-                     tablespace);
-    const std::string folder = session.data_directory() + "/tmp/";
-    std::string lines;
-    for (const std::string& name : TRY(system_disk().list(folder)))
-        if (struct stat file; stat((folder + name).c_str(), &file) == 0)
-            lines += fmt::format("{} {} {}\n", name, file.st_size,
-                                 file.st_mtime * 1'000'000 - kUnixMicrosAt2000);
-    return Value::text(lines);
-}
 /// Returns 0 if the session has no temporary schema yet.
 Result<Value> my_temp_schema(CatalogView& session, const std::vector<Value>&) {
     const SchemaDescriptor* schema = session.catalog().find_schema(session.temporary_schema_name());
@@ -230,6 +223,19 @@ Result<Value> my_temp_schema(CatalogView& session, const std::vector<Value>&) {
 }
 Result<Value> is_false(CatalogView&, const std::vector<Value>&) {
     return Value::boolean(false);
+}
+Result<Value> setting_flags(Backend& session, const std::vector<Value>& arguments) {
+    static constexpr std::pair<std::string_view, std::string_view> kFlags[] = {
+#include "postgresql/setting_flags.def"
+    };
+    const SettingSpec* spec = session.settings().find(arguments[0].as<std::string_view>());
+    if (!spec) return Value::null({type_oid::kTextArray});
+    std::string_view flags = find_setting(spec->name) ? "{}" : "{NO_SHOW_ALL,NOT_IN_SAMPLE}";
+    for (const auto& [name, listed] : kFlags)
+        if (name == spec->name) flags = listed;
+    std::string bytes;
+    TRY(type_info(type_oid::kTextArray).parse(flags, -1, session.format(), bytes));
+    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
 }
 Result<Value> reload_configuration(Backend& session, const std::vector<Value>&) {
     // Reload synchronously, so that the next statement sees the new values.
@@ -271,7 +277,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_extension_config_dump", extension_config_dump},
     {"pg_export_snapshot", export_snapshot},
     {"pg_current_wal_lsn", log_position},
-    {"pg_relation_size", relation_size<true, false>},
+    {"pg_relation_size", relation_fork_size},
     {"pg_table_size", relation_size<true, false>},
     {"pg_total_relation_size", relation_size<true, true>},
     {"pg_indexes_size", relation_size<false, true>},
@@ -286,6 +292,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_conf_load_time", load_time},
     {"pg_is_in_recovery", is_false},
     {"pg_jit_available", is_false},
+    {"pg_settings_get_flags", setting_flags},
     {"pg_reload_conf", reload_configuration},
     {"pg_rotate_logfile", rotate_log},
     {"pg_my_temp_schema", my_temp_schema},
@@ -301,7 +308,6 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"inet_server_addr", connection_address<&SessionOptions::server_address>},
     {"inet_server_port", connection_port<&SessionOptions::server_port>},
     {"system_user", system_user},
-    {"pg_ls_tmpdir", temporary_files},
 };
 
 }  // namespace

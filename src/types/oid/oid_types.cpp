@@ -49,8 +49,20 @@ Result<Datum> parse_registered(std::string_view text, std::int32_t, const Format
     return Datum::of(static_cast<std::int32_t>(TRY(parse_unsigned(text, "oid"))));
 }
 
+/// Parses a transaction ID, which can also be octal (010) or hexadecimal (0x10). Negative input wraps around.
+template <class T>
 Result<Datum> parse_xid(std::string_view text, std::int32_t, const FormatSettings&, std::string&) {
-    return Datum::of(static_cast<std::int32_t>(TRY(parse_unsigned(text, "xid"))));
+    constexpr std::string_view kName = sizeof(T) == 4 ? "xid" : "xid8";
+    const std::string digits(trim_spaces(text));
+    char* end = nullptr;
+    errno = 0;
+    const auto value = static_cast<std::int64_t>(std::strtoull(digits.c_str(), &end, 0));
+    if (digits.empty() || *end != 0) return invalid_text(kName, text);
+    if (errno == ERANGE ||
+        (sizeof(T) == 4 && (value < INT32_MIN || value > std::int64_t{UINT32_MAX})))
+        return error(SqlState::kNumericValueOutOfRange, "value \"{}\" is out of range for type {}",
+                     text, kName);
+    return Datum::of(static_cast<T>(value));
 }
 
 void print_oid(Datum value, const FormatSettings&, std::string& out) {
@@ -93,15 +105,6 @@ std::uint64_t hash_oid(Datum value) {
 struct Unsigned64 {
     static std::uint64_t of(Datum value) {
         return static_cast<std::uint64_t>(value.as<std::int64_t>());
-    }
-    static Result<Datum> parse(std::string_view text, std::int32_t, const FormatSettings&,
-                               std::string&) {
-        std::string_view digits = trim_spaces(text);
-        std::uint64_t value = 0;
-        auto [end, failure] = std::from_chars(digits.data(), digits.data() + digits.size(), value);
-        if (failure != std::errc() || end != digits.data() + digits.size())
-            return invalid_text("xid8", text);
-        return Datum::of(static_cast<std::int64_t>(value));
     }
     static void print(Datum value, const FormatSettings&, std::string& out) {
         print_integer(of(value), out);
@@ -224,12 +227,12 @@ void describe_oid_alias(TypeInfo& type) {
 
 void describe_xid(TypeInfo& type) {
     describe_oid(type);
-    type.parse = parse_xid;
+    type.parse = parse_xid<std::int32_t>;
 }
 
 void describe_xid8(TypeInfo& type) {
     type.physical = Physical::kInt64;
-    type.parse = Unsigned64::parse;
+    type.parse = parse_xid<std::int64_t>;
     type.print = Unsigned64::print;
     type.receive = Unsigned64::receive;
     type.send = Unsigned64::send;

@@ -1,5 +1,6 @@
 #include "planner/bind/context/row_types.h"
 
+#include "functions/registry.h"
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/resolve.h"
 #include "types/text/collation.h"
@@ -38,6 +39,10 @@ std::vector<RowField> RowTypes::fields_of_row(const Expr& record) const {
             fields.push_back(
                 {std::string(name),
                  set_column_type(type, record.call().function->signature, record.children)});
+    } else if (record.kind == ExprKind::kFunction && record.type.oid == type_oid::kRecord) {
+        if (const SetFunction* row = Registry::instance().set(record.call().function->spec->oid))
+            for (const auto& [name, type] : row->spec->columns)
+                fields.push_back({std::string(name), {type}});
     } else if (record.kind == ExprKind::kSetFunction) {
         const auto* function = record.get<const SetFunction*>();
         for (const auto& [name, type] : function->spec->columns)

@@ -90,37 +90,6 @@ Result<LogicalPtr> bind_sample(BindContext& context, const ast::RelationRef& ref
     return filter;
 }
 
-/// Maps a call of one of these functions to the equivalent view. PostgreSQL builds the views on the functions, which
-/// some tools call directly; here the views are primary.
-std::optional<ast::RelationRef> equivalent_view(const ast::TableRef& ref) {
-    constexpr std::pair<std::string_view, std::string_view> kViews[] = {
-        {"pg_show_all_settings", "pg_settings"},
-        {"pg_show_all_file_settings", "pg_file_settings"},
-        {"pg_hba_file_rules", "pg_hba_file_rules"},
-        {"pg_lock_status", "pg_locks"},
-        {"pg_cursor", "pg_cursors"},
-        {"pg_prepared_statement", "pg_prepared_statements"},
-        {"pg_timezone_names", "pg_timezone_names"},
-        {"pg_timezone_abbrevs", "pg_timezone_abbrevs"}};
-    const auto* from = ref.try_as<ast::FunctionRef>();
-    if (!from || from->functions.size() != 1 || from->with_ordinality || !from->columns.empty())
-        return {};
-    const auto* call = from->functions[0].call->try_as<ast::FunctionCall>();
-    if (!call || !call->arguments.empty() ||
-        (call->name.qualified() && call->name.parts[0] != "pg_catalog"))
-        return {};
-    for (const auto& [function, name] : kViews) {
-        if (function != call->name.base()) continue;
-        ast::RelationRef view;
-        view.name = {.schema = "pg_catalog", .name = name, .location = ref.location};
-        view.alias = ref.alias;
-        view.location = ref.location;
-        if (view.alias.name.empty()) view.alias.name = function;
-        return view;
-    }
-    return {};
-}
-
 }  // namespace
 
 Result<LogicalPtr> bind_from(BindContext& context, ast::List<const ast::TableRef*> from,
@@ -136,8 +105,6 @@ Result<LogicalPtr> bind_from(BindContext& context, ast::List<const ast::TableRef
 
 Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref, Scope& scope) {
     TRY(check_stack_depth());
-    if (const auto view = equivalent_view(ref); view && !context.recorder.is_on())
-        return bind_table_ref(context, *view, scope);
     LogicalPtr plan;
     switch (ref.kind) {
         case ast::TableRefKind::kRelation:

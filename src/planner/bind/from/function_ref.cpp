@@ -28,6 +28,7 @@ const Routine* routine_of(const SetFunctionItem& item) {
 /// Returns the set-returning form of `function`, which yields separate columns, or null if there is none.
 const SetFunction* as_rows(const ScalarFunction& function) {
     if (function.routine) return &function.routine->set;
+    if (const SetFunction* row = Registry::instance().set(function.spec->oid)) return row;
     for (const SetFunction* rows : Registry::instance().sets(function.signature.name))
         if (rows->spec->takes_definitions) return rows;
     return nullptr;

@@ -1,0 +1,166 @@
+// The transition and final functions of PostgreSQL's sum, avg and variance that keep their state in an SQL type. The
+// built-in aggregates do not use them, but user-defined aggregates do.
+#include <array>
+#include <cmath>
+
+#include "functions/families.h"
+#include "functions/spec.h"
+#include "functions/vectorise.h"
+#include "types/array/array.h"
+#include "types/numeric/numeric_math.h"
+
+namespace aerolith {
+namespace {
+
+/// The count, the sum, and the sum of the squared deviations from the mean.
+using FloatMoments = std::array<double, 3>;
+using CountAndSum = std::array<std::int64_t, 2>;
+
+template <class State>
+Result<State> load_transition_state(std::string_view bytes) {
+    const ArrayView array(bytes);
+    State state{};
+    std::size_t loaded = 0;
+    if (array.dimension_count() == 1 && array.size() == state.size())
+        for (ArrayView::Cursor at = array.elements(); at.next() && !at.is_null();)
+            state[loaded++] = at.datum().as<typename State::value_type>();
+    if (loaded == state.size()) return state;
+    return error(SqlState::kInvalidParameterValue, "expected {}-element {} array", state.size(),
+                 array.element_info().name);
+}
+
+template <class State>
+Status store_transition_state(const State& state, std::string& out) {
+    ArrayBuilder array(std::is_same_v<State, FloatMoments> ? type_oid::kFloat8 : type_oid::kInt8);
+    for (const auto number : state) array.add(Datum::of(number));
+    array.finish(out);
+    return {};
+}
+
+Error moments_overflow() {
+    return Error(SqlState::kNumericValueOutOfRange, "value out of range: overflow");
+}
+
+/// Uses the update formula of Youngs and Cramer (1971), which avoids cancellation.
+template <class T>
+Status accumulate_moments(std::string_view bytes, T value, std::string& out) {
+    const auto [count, sum, squares] = TRY(load_transition_state<FloatMoments>(bytes));
+    FloatMoments next{count + 1, sum + value, squares};
+    const double deviation = value * next[0] - next[1];
+    if (count > 0) next[2] += deviation * deviation / (next[0] * count);
+    if (count > 0 ? std::isinf(next[1]) || std::isinf(next[2]) : !std::isfinite(value)) {
+        if (count > 0 && !std::isinf(sum) && !std::isinf(value)) return moments_overflow();
+        next[2] = std::nan("");
+    }
+    return store_transition_state(next, out);
+}
+
+Status combine_moments(std::string_view left, std::string_view right, std::string& out) {
+    const FloatMoments a = TRY(load_transition_state<FloatMoments>(left));
+    const FloatMoments b = TRY(load_transition_state<FloatMoments>(right));
+    if (a[0] == 0 || b[0] == 0) return store_transition_state(a[0] == 0 ? b : a, out);
+    const double count = a[0] + b[0], gap = a[1] / a[0] - b[1] / b[0];
+    const FloatMoments both{count, a[1] + b[1], a[2] + b[2] + a[0] * b[0] * gap * gap / count};
+    for (std::size_t at = 1; at < both.size(); ++at)
+        if (std::isinf(both[at]) && !std::isinf(a[at]) && !std::isinf(b[at]))
+            return moments_overflow();
+    return store_transition_state(both, out);
+}
+
+Result<std::optional<double>> mean_of_moments(std::string_view bytes) {
+    const FloatMoments state = TRY(load_transition_state<FloatMoments>(bytes));
+    return state[0] == 0 ? std::nullopt : std::optional(state[1] / state[0]);
+}
+
+template <bool is_sample, bool is_root>
+Result<std::optional<double>> spread_of_moments(std::string_view bytes) {
+    const FloatMoments state = TRY(load_transition_state<FloatMoments>(bytes));
+    if (is_sample ? state[0] <= 1 : state[0] == 0) return std::optional<double>();
+    const double variance = state[2] / (is_sample ? state[0] - 1 : state[0]);
+    return std::optional(is_root ? std::sqrt(variance) : variance);
+}
+
+/// Wraps around on overflow, as PostgreSQL's transition functions do.
+std::int64_t wrapping_sum(std::int64_t a, std::int64_t b) {
+    return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
+}
+
+template <class T>
+Status accumulate_count_and_sum(std::string_view bytes, T value, std::string& out) {
+    const CountAndSum state = TRY(load_transition_state<CountAndSum>(bytes));
+    return store_transition_state(
+        CountAndSum{wrapping_sum(state[0], 1), wrapping_sum(state[1], value)}, out);
+}
+
+Result<bool> mean_of_count_and_sum(std::string_view bytes, std::string& out) {
+    const CountAndSum state = TRY(load_transition_state<CountAndSum>(bytes));
+    if (state[0] == 0) return false;
+    encode_numeric(TRY(divide_numerics(Numeric::of(state[1]), Numeric::of(state[0]))), out);
+    return true;
+}
+
+/// The result is NULL only if both arguments are.
+template <class T>
+Status add_to_running_sum(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                          Vector& out) {
+    const Vector &sums = arguments[0], &values = arguments[1];
+    for (std::size_t row = 0; row < count; ++row) {
+        if (sums.is_null(row) && values.is_null(row)) {
+            out.set_null(row);
+            continue;
+        }
+        const std::int64_t sum = sums.is_null(row) ? 0 : sums.at(row).as<std::int64_t>();
+        out.set(row,
+                Datum::of(wrapping_sum(sum, values.is_null(row) ? 0 : values.at(row).as<T>())));
+    }
+    return {};
+}
+
+Status count_any_value(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                       Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    for (std::size_t row = 0; row < count; ++row) {
+        if (out.is_null(row)) continue;
+        const auto counted = arguments[0].at(row).as<std::int64_t>();
+        if (counted == INT64_MAX)
+            return Error(SqlState::kNumericValueOutOfRange, "bigint out of range");
+        out.set(row, Datum::of<std::int64_t>(counted + 1));
+    }
+    return {};
+}
+
+constexpr FunctionSpec kTransitionFunctions[] = {
+    internal(208, "float4_accum(double precision[], real) -> double precision[]",
+             vectorise<accumulate_moments<float>>),
+    internal(222, "float8_accum(double precision[], float8) -> double precision[]",
+             vectorise<accumulate_moments<double>>),
+    internal(276, "float8_combine(double precision[], double precision[]) -> double precision[]",
+             vectorise<combine_moments>),
+    internal(1830, "float8_avg(double precision[]) -> float8", vectorise<mean_of_moments>),
+    internal(1831, "float8_var_samp(double precision[]) -> float8",
+             vectorise<spread_of_moments<true, false>>),
+    internal(1832, "float8_stddev_samp(double precision[]) -> float8",
+             vectorise<spread_of_moments<true, true>>),
+    internal(2512, "float8_var_pop(double precision[]) -> float8",
+             vectorise<spread_of_moments<false, false>>),
+    internal(2513, "float8_stddev_pop(double precision[]) -> float8",
+             vectorise<spread_of_moments<false, true>>),
+    internal(1962, "int2_avg_accum(bigint[], smallint) -> bigint[]",
+             vectorise<accumulate_count_and_sum<std::int16_t>>),
+    internal(1963, "int4_avg_accum(bigint[], integer) -> bigint[]",
+             vectorise<accumulate_count_and_sum<std::int32_t>>),
+    internal(1964, "int8_avg(bigint[]) -> numeric", vectorise<mean_of_count_and_sum>),
+    on_null(
+        internal(1840, "int2_sum(bigint, smallint) -> bigint", add_to_running_sum<std::int16_t>)),
+    on_null(
+        internal(1841, "int4_sum(bigint, integer) -> bigint", add_to_running_sum<std::int32_t>)),
+    internal(2804, "int8inc_any(bigint, \"any\") -> bigint", count_any_value),
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> transition_functions() {
+    return kTransitionFunctions;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,104 @@
+// The input, output and send functions of the built-in types, such as int4in(), int4out() and int4send().
+#include <deque>
+
+#include "functions/families.h"
+#include "functions/type_functions.h"
+#include "functions/vectorise.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+Status binary_form(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                   Vector& out) {
+    const bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    const TypeInfo& type = type_info(arguments[0].type().oid);
+    if (!type.send)
+        return error(SqlState::kUndefinedFunction,
+                     "no binary output function available for type {}", type.sql_name);
+    std::string bytes;
+    for (std::size_t row = 0; row < count; ++row) {
+        if (has_nulls && out.is_null(row)) continue;
+        bytes.clear();
+        type.send(arguments[0].at(row), bytes);
+        out.set(row, Datum::of<std::string_view>(bytes));
+    }
+    return {};
+}
+
+Status call_type_output(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                        Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    const TypeInfo& type = type_info(arguments[0].type().oid);
+    for (std::size_t row = 0; row < count; ++row) {
+        if (out.is_null(row)) continue;
+        if (!type.print)
+            return error(SqlState::kFeatureNotSupported, "cannot display a value of type {}",
+                         type.name);
+        std::string text;
+        type.print(arguments[0].at(row), context.format(), text);
+        out.set(row, Datum::of<std::string_view>(text));
+    }
+    return {};
+}
+
+Status call_type_input(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                       Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    const TypeInfo& type = type_info(out.type().oid);
+    for (std::size_t row = 0; row < count; ++row) {
+        if (out.is_null(row)) continue;
+        std::string bytes;
+        const Datum scalar = TRY(
+            type.parse(arguments[0].at(row).as<std::string_view>(), -1, context.format(), bytes));
+        out.set(row,
+                type.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : scalar);
+    }
+    return {};
+}
+
+/// Returns null for a function that cannot be called from SQL.
+ScalarKernel type_io_kernel(const TypeFunction& function, const TypeInfo& argument,
+                            const TypeInfo& result) {
+    if (function.name.ends_with("send")) return binary_form;
+    if (function.name.ends_with("out") && !function.name.ends_with("typmodout") &&
+        argument.name != "internal")
+        return call_type_output;
+    const TypeIo* io = find_type_io(result.oid);
+    return io && io->input == function.oid && result.parse && result.kind == 'b' ? call_type_input
+                                                                                 : nullptr;
+}
+
+/// Builds a FunctionSpec for the functions in type_functions() that take one argument.
+struct TypeIoFunctions {
+    TypeIoFunctions() {
+        for (const TypeFunction& function : type_functions()) {
+            if (function.arguments.empty() ||
+                function.arguments.find(' ') != std::string_view::npos)
+                continue;
+            const TypeInfo* argument =
+                find_type(static_cast<Oid>(std::stoul(std::string(function.arguments))));
+            const TypeInfo* result = find_type(function.result);
+            const ScalarKernel kernel =
+                argument && result ? type_io_kernel(function, *argument, *result) : nullptr;
+            if (!kernel) continue;
+            signatures.push_back(
+                fmt::format("{}({}) -> {}", function.name, argument->sql_name, result->sql_name));
+            specs.push_back({.oid = function.oid,
+                             .signature = signatures.back(),
+                             .volatility = function.volatility,
+                             .kernel = kernel});
+        }
+    }
+    std::deque<std::string> signatures;
+    std::vector<FunctionSpec> specs;
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> type_io_functions() {
+    static const auto* functions = new TypeIoFunctions;
+    return functions->specs;
+}
+
+}  // namespace aerolith
