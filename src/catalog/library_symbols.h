@@ -7,17 +7,29 @@
 
 namespace aerolith {
 
-/// A function of a PostgreSQL library that users declare again with other result columns, by CREATE FUNCTION ...
-/// LANGUAGE c (PostgreSQL manual, F.43.1.3). Its arguments are of type text, and it returns a set of any row type.
+/// A function of a PostgreSQL library that users declare again by CREATE FUNCTION ... LANGUAGE c: with other result
+/// columns (PostgreSQL manual, F.43.1.3), or as IMMUTABLE for use in an index.
 struct LibrarySymbol {
     std::string_view library, symbol;
-    std::size_t arguments;
     std::string_view declaration;  ///< of the NativeFunction
+
+    /// Returns whether `function` is strict and has the declared types. Any row type can stand for `record`.
+    bool fits(const FunctionDescriptor& function) const {
+        const NativeDeclaration declared(declaration);
+        std::vector<Oid> inputs;
+        for (const auto& each : declared.parameters)
+            inputs.push_back(built_in_type_named(each.type));
+        const Oid result =
+            type_info(function.result).kind == 'c' ? type_oid::kRecord : function.result;
+        return function.strict && function.returns_set == declared.returns_set &&
+               function.input_types() == inputs && result == built_in_type_named(declared.result);
+    }
 };
 
 inline constexpr LibrarySymbol kLibrarySymbols[] = {
-    {"$libdir/tablefunc", "crosstab", 1, "crosstab(text) -> setof record"},
-    {"$libdir/tablefunc", "crosstab_hash", 2, "crosstab(text, text) -> setof record"},
+    {"$libdir/tablefunc", "crosstab", "crosstab(text) -> setof record"},
+    {"$libdir/tablefunc", "crosstab_hash", "crosstab(text, text) -> setof record"},
+    {"$libdir/unaccent", "unaccent_dict", "unaccent(regdictionary, text) -> text"},
 };
 
 /// Returns the symbol that implements `function`, or null.

@@ -149,9 +149,7 @@ class RoutineMaker {
             if (known.symbol != as->text2 ||
                 (known.library != as->text && known.library != fmt::format("$libdir/{}", as->text)))
                 continue;
-            if (!function_.strict || !function_.returns_set ||
-                function_.input_types() != std::vector<Oid>(known.arguments, type_oid::kText) ||
-                (function_.result != type_oid::kRecord && type_info(function_.result).kind != 'c'))
+            if (!known.fits(function_))
                 return error(SqlState::kInvalidFunctionDefinition,
                              "a function for \"{}\" must be strict and match {}", known.symbol,
                              known.declaration);
