@@ -7,6 +7,7 @@
 #include "ddl/access/built_in_objects.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/role_privileges.h"
+#include "ddl/extensions/omitted_functions.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/large_object.h"
@@ -90,9 +91,22 @@ class Grant {
                     return on_built_in({*found});
                 if (!is_schema_object(statement_.object_type))
                     return not_supported("privileges on this kind of object", object.location);
-                return on_object(TRY(get_object(statement_.object_type, object, context_)));
+                auto found = get_object(statement_.object_type, object, context_);
+                return found.ok() ? on_object(*found) : on_missing(object, found.take_error());
             }
         }
+    }
+
+    Status on_missing(const ast::ObjectReference& object, Error failure) {
+        const std::string_view extension = extension_that_omits(object, context_);
+        if (extension.empty() || (failure.state() != SqlState::kUndefinedFunction &&
+                                  failure.state() != SqlState::kUndefinedObject))
+            return failure;
+        context_.notice(
+            Severity::kNotice,
+            fmt::format("function {} of extension \"{}\" does not exist in this server, skipping",
+                        written_name(object.name), extension));
+        return {};
     }
 
     Status on_future_objects() {
