@@ -3,12 +3,34 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/extensions/extension.h"
+#include "ddl/extensions/membership.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "planner/bind/binder.h"
 
 namespace aerolith {
+namespace {
+
+Error system_schema_denied(std::string_view schema, std::string_view name) {
+    return error(SqlState::kInsufficientPrivilege, "permission denied to create \"{}.{}\"", schema,
+                 name)
+        .detail("System catalog modifications are currently disallowed.");
+}
+
+/// Returns whether the script of an extension in pg_catalog is running.
+bool installs_in_catalog(StatementContext& context) {
+    const ExtensionScript* script = context.extension_script();
+    const ExtensionDescriptor* extension = script ? find_extension(script->extension, context) : nullptr;
+    return extension && extension->schema == kPgCatalogSchema;
+}
+
+}  // namespace
 
 Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& context) {
+    if ((name.schema.empty() || name.schema == "pg_catalog") && installs_in_catalog(context)) {
+        TRY(require_create(kPgCatalogSchema, context));
+        return kPgCatalogSchema;
+    }
     if (name.schema == "pg_temp" || name.schema == context.temporary_schema_name())
         return context.temporary_schema();
     if (!name.schema.empty()) {
@@ -18,9 +40,7 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
                 .at(name.location);
         if (schema->oid == kPgCatalogSchema || schema->oid == kInformationSchema ||
             schema->oid == kAerolithSchema) {
-            return error(SqlState::kInsufficientPrivilege, "permission denied to create \"{}.{}\"",
-                         name.schema, name.name)
-                .detail("System catalog modifications are currently disallowed.");
+            return system_schema_denied(name.schema, name.name);
         }
         TRY(require_create(schema->oid, context));
         if (schema->name.starts_with(kTemporarySchema))
@@ -60,7 +80,11 @@ Result<RelationPtr> find_relation(const ast::RelationName& name, StatementContex
 
 Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence persistence,
                             StatementContext& context) {
-    if (persistence != ast::Persistence::kTemporary) return creation_schema(name, context);
+    if (persistence != ast::Persistence::kTemporary) {
+        const Oid schema = TRY(creation_schema(name, context));
+        if (schema == kPgCatalogSchema) return system_schema_denied("pg_catalog", name.name);
+        return schema;
+    }
     if (!name.schema.empty() && name.schema != "pg_temp" &&
         name.schema != context.temporary_schema_name()) {
         return Error(SqlState::kInvalidTableDefinition,

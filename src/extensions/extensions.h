@@ -22,6 +22,8 @@ struct BuiltInExtension {
     /// A schema that the extension creates for all its objects. The extension itself then belongs to pg_catalog, unless
     /// CREATE EXTENSION names another schema, and is not relocatable.
     std::string_view own_schema = {};
+    std::string_view fixed_schema =
+        {};  ///< the only schema in which the extension can be installed
 };
 
 /// Returns the extensions of list.def, which live as long as the process.

@@ -2,6 +2,7 @@
 #include "ddl/extensions/install.h"
 
 #include <boost/algorithm/string/replace.hpp>
+#include <cstring>
 
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -41,9 +42,25 @@ std::string without_echo_lines(std::string script) {
     return script;
 }
 
-Result<std::string> chosen_version(const ExtensionPackage& package, std::string_view version) {
+/// Returns whether `version` is an earlier release of `current` with the same major number.
+bool is_earlier_release(const std::string& version, const std::string& current) {
+    return version.find_first_not_of("0123456789.") == version.npos &&
+           version.starts_with(current.substr(0, current.find('.') + 1)) &&
+           strverscmp(version.c_str(), current.c_str()) < 0;
+}
+
+Result<std::string> chosen_version(const ExtensionPackage& package, std::string_view version,
+                                   StatementContext& context) {
+    const std::string& current = package.control.default_version;
+    if (package.built_in && is_earlier_release(std::string(version), current)) {
+        context.notice(
+            Severity::kWarning,
+            fmt::format("using version \"{}\" of extension \"{}\" instead of version \"{}\"",
+                        current, package.name, version));
+        return current;
+    }
     if (!version.empty()) return std::string(version);
-    if (!package.control.default_version.empty()) return package.control.default_version;
+    if (!current.empty()) return current;
     return Error(SqlState::kInvalidParameterValue, "version to install must be specified");
 }
 
@@ -54,7 +71,7 @@ class ExtensionInstaller {
 
     Status create(std::string_view name, std::string_view wanted_version) {
         const ExtensionPackage package = TRY(find_package(name, context_.data_directory()));
-        const std::string version = TRY(chosen_version(package, wanted_version));
+        const std::string version = TRY(chosen_version(package, wanted_version, context_));
         const std::vector<std::string> path = package.path("", version);
         if (path.empty())
             return error(
@@ -144,6 +161,11 @@ class ExtensionInstaller {
                 name = schema->name;
         if (name.empty())
             return Error(SqlState::kInvalidSchemaName, "no schema has been selected to create in");
+        if (name == "pg_catalog") {
+            // The members take part in every role's name resolution, so it is not enough that they are trusted.
+            TRY(require_create(kPgCatalogSchema, context_));
+            return kPgCatalogSchema;
+        }
         if (name.starts_with("pg_") || name == "information_schema" || name == "aerolith")
             return not_supported("an extension in a system schema");
         if (!control.schema.empty() && !context_.catalog().find_schema(name))
@@ -252,7 +274,7 @@ Status update_extension(std::string_view name, std::string_view version,
     if (name != kPlpgsqlName || !has_plpgsql(context))
         extension = TRY(owned_extension(name, context));
     const ExtensionPackage package = TRY(find_package(name, context.data_directory()));
-    const std::string target = TRY(chosen_version(package, version));
+    const std::string target = TRY(chosen_version(package, version, context));
     if (target == extension.version) {
         context.notice(
             Severity::kNotice,

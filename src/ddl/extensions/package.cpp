@@ -178,8 +178,9 @@ Result<ExtensionPackage> find_package(std::string_view name, const std::string& 
         package.built_in = &each;
         package.control = {.default_version = std::string(each.version),
                            .comment = std::string(each.comment),
+                           .schema = std::string(each.fixed_schema),
                            .required = each.required,
-                           .relocatable = each.own_schema.empty(),
+                           .relocatable = each.own_schema.empty() && each.fixed_schema.empty(),
                            .trusted = each.trusted};
     }
     if (!package.control.default_version.empty()) {

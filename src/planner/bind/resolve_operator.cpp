@@ -70,7 +70,7 @@ std::string operator_text(const ast::ObjectName& name) {
 std::vector<const OperatorSpec*> RoutineScope::operators(std::string_view schema,
                                                          std::string_view name) const {
     const std::span<const OperatorSpec* const> built_in = Registry::instance().operators(name);
-    if (schema == "pg_catalog" || (schema.empty() && catalog.operators().empty()))
+    if ((schema.empty() || schema == "pg_catalog") && catalog.operators().empty())
         return {built_in.begin(), built_in.end()};
     std::vector<const OperatorSpec*> all;
     auto add = [&](const OperatorSpec* spec) {
