@@ -32,6 +32,7 @@ const CallByName& calls() {
                             cluster_calls(),
                             digest_calls(),
                             failure_calls(),
+                            file_change_calls(),
                             statistics_calls(),
                             restored_statistics_calls(),
                             large_object_calls(),

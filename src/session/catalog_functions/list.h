@@ -65,6 +65,7 @@ std::span<const CatalogFunction> index_property_functions();
 std::span<const CatalogFunction> cluster_calls();
 std::span<const CatalogFunction> digest_calls();
 std::span<const CatalogFunction> failure_calls();
+std::span<const CatalogFunction> file_change_calls();
 std::span<const CatalogFunction> statistics_calls();
 std::span<const CatalogFunction> restored_statistics_calls();
 std::span<const CatalogFunction> large_object_calls();

@@ -1,4 +1,4 @@
-// Extensions that only enable additional index definitions.
+// The bloom extension (PostgreSQL manual, F.7). It has no objects, and only enables CREATE INDEX ... USING bloom.
 #include "extensions/support/definitions.h"
 
 namespace aerolith {
@@ -6,10 +6,6 @@ namespace aerolith {
 BuiltInExtension bloom_extension() {
     return {
         .name = "bloom", .version = "1.0", .comment = extension_comment::bloom, .trusted = false};
-}
-
-BuiltInExtension btree_gist_extension() {
-    return {"btree_gist", "1.7", extension_comment::btree_gist};
 }
 
 }  // namespace aerolith
