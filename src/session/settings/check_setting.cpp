@@ -34,6 +34,15 @@ Status check_relation_kinds(const SettingSpec& spec, std::string_view value) {
     return {};
 }
 
+/// Accepts the locales that format values as the C locale does. American English differs only in its currency symbol.
+Status check_format_locale(const SettingSpec& spec, std::string_view value) {
+    const std::string_view name = value.substr(0, value.find('.'));
+    if (name.empty() || name == "C" || name == "POSIX" ||
+        (name == "en_US" && spec.name != "lc_monetary"))
+        return {};
+    return not_supported(fmt::format("{} = '{}'", spec.name, value));
+}
+
 }  // namespace
 
 Status check_setting(const SettingSpec& spec, std::string_view value) {
@@ -48,6 +57,8 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
             .hint("Set log_destination to either stderr (plain text) or jsonlog.");
     if (spec.name == "plpgsql.extra_errors" || spec.name == "plpgsql.extra_warnings")
         TRY(plpgsql::parse_extra_checks(spec.name, value));
+    if (spec.name == "lc_monetary" || spec.name == "lc_numeric" || spec.name == "lc_time")
+        return check_format_locale(spec, value);
     if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
