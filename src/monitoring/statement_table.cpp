@@ -1,5 +1,6 @@
 #include "monitoring/statement_table.h"
 
+#include "common/clip_text.h"
 #include "runtime/clock.h"
 
 namespace aerolith {
@@ -8,6 +9,14 @@ bool StatementRecord::Key::matches(const Key& pattern) const {
     return (pattern.role == kInvalidOid || pattern.role == role) &&
            (pattern.database == kInvalidOid || pattern.database == database) &&
            (pattern.fingerprint == 0 || pattern.fingerprint == fingerprint);
+}
+
+void StatementRecord::Durations::add(std::int64_t nanos) {
+    ++count;
+    total_nanos += nanos;
+    min_nanos = std::min(min_nanos, nanos);
+    max_nanos = std::max(max_nanos, nanos);
+    squared_nanos += static_cast<double>(nanos) * static_cast<double>(nanos);
 }
 
 /// Evicts a tenth of the entries at once, to amortize the cost over statements that run only once.
@@ -32,16 +41,15 @@ void StatementTable::add(Oid role, Oid database, const StatementShape& shape, st
             make_room(stripe.entries, capacity);
             ++evictions_;
         }
-        found = stripe.entries.emplace(key, Entry{{key, shape.normalize(text)}}).first;
+        found = stripe.entries.emplace(key, Entry{{key}}).first;
     }
     ++found->second.usage;
     StatementRecord& record = found->second.record;
-    ++record.calls;
+    if (record.executions.count == 0)
+        record.text =
+            std::string(clip_text(run.prefix, StatementShape::kShownBytes)) + shape.normalize(text);
     record.rows += run.rows;
-    record.total_nanos += run.nanos;
-    record.min_nanos = std::min(record.min_nanos, run.nanos);
-    record.max_nanos = std::max(record.max_nanos, run.nanos);
-    record.squared_nanos += static_cast<double>(run.nanos) * static_cast<double>(run.nanos);
+    (run.is_planning ? record.plans : record.executions).add(run.nanos);
 }
 
 void StatementTable::reset(const StatementRecord::Key& pattern) {

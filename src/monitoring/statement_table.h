@@ -29,18 +29,29 @@ struct StatementRecord {
         }
     };
 
+    /// A summary of the durations of one phase of the statement.
+    struct Durations {
+        std::int64_t count = 0, total_nanos = 0, min_nanos = INT64_MAX, max_nanos = 0;
+        double squared_nanos = 0;  ///< sum of the squared durations
+
+        void add(std::int64_t nanos);
+        template <class Archive>
+        void fields(Archive& archive) {
+            auto squared = std::bit_cast<std::uint64_t>(squared_nanos);
+            archive(count, total_nanos, min_nanos, max_nanos, squared);
+            squared_nanos = std::bit_cast<double>(squared);
+        }
+    };
+
     Key key;
     /// The statement with its constants replaced by $n; see StatementShape::normalize().
     std::string text;
-    std::int64_t calls = 0, rows = 0;
-    std::int64_t total_nanos = 0, min_nanos = INT64_MAX, max_nanos = 0;
-    double squared_nanos = 0;  ///< sum of the squared durations
+    std::int64_t rows = 0;
+    Durations executions, plans;
 
     template <class Archive>
     void fields(Archive& archive) {
-        auto squared = std::bit_cast<std::uint64_t>(squared_nanos);
-        archive(key, text, calls, rows, total_nanos, min_nanos, max_nanos, squared);
-        squared_nanos = std::bit_cast<double>(squared);
+        archive(key, text, rows, executions, plans);
     }
 };
 
@@ -51,6 +62,9 @@ class StatementTable {
     struct Run {
         std::int64_t nanos = 0, rows = 0;
         bool is_nested = false;
+        bool is_planning = false;  ///< the statement was planned, not executed
+        std::string_view prefix =
+            {};  ///< shown before the statement's text, such as "PREPARE name AS "
     };
 
     void set_capacity(std::size_t statements) { stripe_capacity_ = statements / kStripes; }

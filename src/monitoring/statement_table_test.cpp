@@ -17,7 +17,7 @@ TEST_CASE("a full table of statements keeps what is used much, and takes what is
     const auto calls_of = [&](std::uint64_t fingerprint) {
         const auto found = std::ranges::find(records, StatementRecord::Key{10, 5, fingerprint},
                                              &StatementRecord::key);
-        return found == records.end() ? 0 : found->calls;
+        return found == records.end() ? 0 : found->executions.count;
     };
     CHECK(calls_of(1) == 9'998);
     CHECK(calls_of(9'999) == 1);

@@ -1,20 +1,24 @@
 // The pg_stat_statements view, version 1.10 (PostgreSQL 15 manual, F.32), aggregated from the per-node rows of
-// aerolith.statements. The planning, block, WAL and JIT columns are always 0.
+// aerolith.statements. The block, WAL and JIT columns are always 0.
 #include "extensions/support/definitions.h"
 #include "functions/misc/catalog_kernel.h"
 
 namespace aerolith {
 
 BuiltInExtension pg_stat_statements_extension() {
+    // The arguments are the count column, and the suffixes of the source and the result columns.
+    constexpr std::string_view kPhase = R"(
+sum({0})::bigint AS {0}, sum(total_{1}) AS total_{2},
+coalesce(min(min_{1}) FILTER (WHERE {0} > 0), 0) AS min_{2}, max(max_{1}) AS max_{2},
+sum(total_{1}) / greatest(sum({0}), 1)::float8 AS mean_{2},
+CASE WHEN min(min_{1}) = max(max_{1}) THEN 0 ELSE
+sqrt(greatest(0, sum(squared_{1}) / sum({0})::float8 - (sum(total_{1}) / sum({0})::float8) ^ 2::float8))
+END AS stddev_{2})";
+    const std::string planning = fmt::format(kPhase, "plans", "plan_time", "plan_time");
+    const std::string execution = fmt::format(kPhase, "calls", "time", "exec_time");
     constexpr std::string_view kAllNodes = R"(
 SELECT userid, dbid, toplevel, min(queryid) AS queryid, CASE WHEN {} THEN min(query) END AS query,
-0::bigint AS plans, 0::float8 AS total_plan_time, 0::float8 AS min_plan_time,
-0::float8 AS max_plan_time, 0::float8 AS mean_plan_time, 0::float8 AS stddev_plan_time,
-sum(calls)::bigint AS calls, sum(total_time) AS total_exec_time, min(min_time) AS min_exec_time,
-max(max_time) AS max_exec_time, sum(total_time) / sum(calls)::float8 AS mean_exec_time,
-CASE WHEN min(min_time) = max(max_time) THEN 0 ELSE
-sqrt(greatest(0, sum(squared_time) / sum(calls)::float8 - (sum(total_time) / sum(calls)::float8) ^ 2::float8))
-END AS stddev_exec_time, sum(rows)::bigint AS rows,
+{}, {}, sum(rows)::bigint AS rows,
 0::bigint AS shared_blks_hit, 0::bigint AS shared_blks_read, 0::bigint AS shared_blks_dirtied,
 0::bigint AS shared_blks_written, 0::bigint AS local_blks_hit, 0::bigint AS local_blks_read,
 0::bigint AS local_blks_dirtied, 0::bigint AS local_blks_written, 0::bigint AS temp_blks_read,
@@ -36,15 +40,15 @@ FROM aerolith.statements GROUP BY userid, dbid, statement, toplevel)";
          strict_catalog_kernel<"pg_stat_statements_info">,
          {},
          NativeFunction::kVolatile}};
-    extension.script =
-        fmt::format(R"(
+    extension.script = fmt::format(R"(
         CREATE VIEW pg_stat_statements AS {};
         CREATE FUNCTION pg_stat_statements(showtext boolean) RETURNS SETOF pg_stat_statements STRICT
             BEGIN ATOMIC {}; END;
         CREATE VIEW pg_stat_statements_info AS SELECT * FROM pg_stat_statements_info();
         GRANT SELECT ON pg_stat_statements, pg_stat_statements_info TO PUBLIC;
         REVOKE ALL ON FUNCTION pg_stat_statements_reset(oid, oid, bigint) FROM PUBLIC;)",
-                    fmt::format(kAllNodes, "true"), fmt::format(kAllNodes, "showtext"));
+                                   fmt::format(kAllNodes, "true", planning, execution),
+                                   fmt::format(kAllNodes, "showtext", planning, execution));
     return extension;
 }
 

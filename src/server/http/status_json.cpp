@@ -58,24 +58,29 @@ void write_statements(Instance::Parts& node, CancelToken& cancel, JsonWriter& js
     std::map<std::uint64_t, StatementRecord> by_fingerprint;
     for (auto& [number, records] : node.cluster_sessions.all_statements(cancel)) {
         for (StatementRecord& record : records) {
+            if (record.executions.count == 0) continue;
             StatementRecord& sum = by_fingerprint[record.key.fingerprint];
             sum.text = std::move(record.text);
-            sum.calls += record.calls;
-            sum.total_nanos += record.total_nanos;
-            sum.max_nanos = std::max(sum.max_nanos, record.max_nanos);
+            sum.executions.count += record.executions.count;
+            sum.executions.total_nanos += record.executions.total_nanos;
+            sum.executions.max_nanos =
+                std::max(sum.executions.max_nanos, record.executions.max_nanos);
         }
     }
     std::vector<const StatementRecord*> sums;
     sums.reserve(by_fingerprint.size());
     for (const auto& [fingerprint, sum] : by_fingerprint) sums.push_back(&sum);
-    std::ranges::sort(sums, std::greater(), &StatementRecord::total_nanos);
+    std::ranges::sort(sums, std::greater(),
+                      [](const StatementRecord* sum) { return sum->executions.total_nanos; });
     sums.resize(std::min(sums.size(), kShown));
     json.open('[', "statements");
     for (const StatementRecord* sum : sums) {
         json.open('{')
             .member("query", clip_text(sum->text, kShownBytes))
-            .member("calls", sum->calls);
-        json.member("total_nanos", sum->total_nanos).member("max_nanos", sum->max_nanos).close('}');
+            .member("calls", sum->executions.count);
+        json.member("total_nanos", sum->executions.total_nanos)
+            .member("max_nanos", sum->executions.max_nanos)
+            .close('}');
     }
     json.close(']');
 }

@@ -119,6 +119,7 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
         hot_.counts_statements = value != "none";
         hot_.counts_nested_statements = value == "all";
     }
+    if (spec.name == "pg_stat_statements.track_planning") hot_.counts_planning = value == "on";
     if (spec.name == "log_statement") hot_.logs_statements = value != "none";
     if (spec.name == "log_duration") hot_.logs_durations = value == "on";
     if (spec.name == "log_min_duration_statement") hot_.logged_statement_ms = std::stoll(value);

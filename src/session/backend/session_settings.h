@@ -34,6 +34,7 @@ struct HotSettings {
     bool strings_have_escapes = false;
     bool counts_tables = true, counts_statements = true, counts_nested_statements = false;
     bool counts_plpgsql_calls = false, counts_sql_calls = false;  // track_functions
+    bool counts_planning = false;
     // Whether log_statement is other than `none`, and whether log_duration is on.
     bool logs_statements = false, logs_durations = false;
     std::int64_t logged_statement_ms = -1, logged_plan_ms = -1;

@@ -27,8 +27,12 @@ void SessionStatistics::begin_statement(const StatementShape& shape) {
 void SessionStatistics::end_statement(const RawStatement& raw, std::string_view sql,
                                       StatementTable::Run run) {
     if (!settings_.hot().counts_statements || raw.shape.fingerprint == 0) return;
-    if (!is_query_kind(raw.kind) && raw.kind != ast::StatementKind::kExecute &&
-        !settings_.boolean("pg_stat_statements.track_utility"))
+    if (run.is_nested && !settings_.hot().counts_nested_statements) return;
+    // EXECUTE is counted as a call of the prepared statement.
+    using enum ast::StatementKind;
+    if (!is_query_kind(raw.kind) &&
+        (raw.kind == kExecute || raw.kind == kPrepare || raw.kind == kDeallocate ||
+         !settings_.boolean("pg_stat_statements.track_utility")))
         return;
     const std::string_view text =
         sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length));

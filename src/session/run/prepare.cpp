@@ -10,6 +10,7 @@
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/choose_partitions.h"
 #include "planner/logical/parameters.h"
+#include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -145,6 +146,17 @@ bool has_immutable_routine(const BoundStatement& bound) {
     });
 }
 
+/// Records in pg_stat_statements that the planning which started at `begin` has succeeded.
+void count_planning(const Prepared& prepared, std::int64_t begin, Backend& backend) {
+    if (!prepared.raw || prepared.text.empty() || prepared.denial ||
+        !prepared.known_values.empty() || !prepared.generated.tables.empty())
+        return;
+    backend.statistics().end_statement(*prepared.raw, prepared.text,
+                                       {.nanos = system_clock().monotonic_nanos() - begin,
+                                        .is_nested = backend.routines().is_running(),
+                                        .is_planning = true});
+}
+
 }  // namespace
 
 Result<PreparedPtr> make_prepared(const RawStatement& raw, std::string_view sql,
@@ -192,6 +204,8 @@ PreparedPtr plan_for_values(Prepared& prepared, const std::vector<Value>& values
 
 Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* literals) {
     const SessionEval::Away away = backend.away();
+    const bool is_counted = backend.settings().hot().counts_planning;
+    const std::int64_t begin = is_counted ? system_clock().monotonic_nanos() : 0;
     prepared.is_reusable = false;
     BindEnvironment environment = backend.bind_environment();
     if (prepared.parse_again_at) TRY(parse_again(prepared, environment.parser));
@@ -256,6 +270,7 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     prepared.search_path = backend.search_path();
     prepared.role = backend.current_role();
     prepared.row_security = backend.settings().hot().row_security;
+    if (is_counted) count_planning(prepared, begin, backend);
     return {};
 }
 

@@ -11,6 +11,8 @@
 #include "parser/ast/transaction.h"
 #include "planner/bind/views/simple_view.h"
 #include "runtime/stack_depth.h"
+#include "session/monitor/measuring_client.h"
+#include "session/routines/routine_calls.h"
 #include "session/run/local_reads.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
@@ -110,7 +112,14 @@ Result<std::string> execute_execute(const ast::Statement& syntax, std::string_vi
     portal.parameters = TRY(arguments_of(statement, *prepared, session));
     if (!prepared->is_query) return run_utility(*prepared->raw, text, client, session);
     portal.statement = prepared;
-    TRY(run_query(portal, true, client, session));
+    MeasuringClient answer(client);
+    TRY(run_query(portal, true, answer, session));
+    StatementTable::Run run = answer.run();
+    run.is_nested = session.routines().is_running();
+    const std::string_view declaration = prepared->declaration;
+    if (declaration.ends_with(prepared->text))
+        run.prefix = declaration.substr(0, declaration.size() - prepared->text.size());
+    session.statistics().end_statement(*prepared->raw, prepared->text, run);
     return std::string();
 }
 

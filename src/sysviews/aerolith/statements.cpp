@@ -5,11 +5,27 @@
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
+namespace {
+
+/// The names of the columns that show one StatementRecord::Durations.
+struct DurationColumns {
+    std::string_view total, min, max, squared;
+};
+
+void set_durations(RowBuilder& row, const DurationColumns& columns,
+                   const StatementRecord::Durations& durations) {
+    const auto millis = [](std::int64_t nanos) { return static_cast<double>(nanos) / 1e6; };
+    row.set(columns.total, millis(durations.total_nanos));
+    row.set(columns.min, millis(durations.count > 0 ? durations.min_nanos : 0));
+    row.set(columns.max, millis(durations.max_nanos));
+    row.set(columns.squared, durations.squared_nanos / 1e12);
+}
+
+}  // namespace
 
 Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "statements", emit);
     const StatisticsPrivileges rights(context.session);
-    const auto millis = [](std::int64_t nanos) { return static_cast<double>(nanos) / 1e6; };
     // These numbers distinguish statements whose queryid is hidden, without revealing anything about them.
     std::map<std::uint64_t, std::size_t> numbers;
     for (const auto& [node, records] :
@@ -23,10 +39,13 @@ Status produce_statements(SystemViewContext& context, const VirtualTable::Emit& 
             else
                 row.set("query", StatisticsPrivileges::kHidden);
             row.set("toplevel", !is_nested);
-            row.set("calls", record.calls).set("rows", record.rows);
-            row.set("total_time", millis(record.total_nanos));
-            row.set("min_time", millis(record.min_nanos)).set("max_time", millis(record.max_nanos));
-            TRY(row.set("squared_time", record.squared_nanos / 1e12).emit());
+            row.set("calls", record.executions.count).set("plans", record.plans.count);
+            set_durations(row, {"total_time", "min_time", "max_time", "squared_time"},
+                          record.executions);
+            set_durations(
+                row, {"total_plan_time", "min_plan_time", "max_plan_time", "squared_plan_time"},
+                record.plans);
+            TRY(row.set("rows", record.rows).emit());
         }
     }
     return {};
