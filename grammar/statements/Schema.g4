@@ -12,3 +12,5 @@ createExtension
     ;
 alterSchema : K_SCHEMA word (K_RENAME K_TO word | K_OWNER K_TO roleSpec) ;
 alterLargeObject : K_LARGE K_OBJECT signedNumber K_OWNER K_TO roleSpec ;
+createLanguage : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? K_LANGUAGE colId (K_HANDLER anyTokens)? ;
+alterLanguage : K_PROCEDURAL? K_LANGUAGE colId (K_OWNER K_TO roleSpec | K_RENAME K_TO word) ;

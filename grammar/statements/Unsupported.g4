@@ -2,11 +2,11 @@ parser grammar Unsupported;
 
 unsupportedStatement : K_LOAD anyTokens ;
 unsupportedCreate
-    : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? (unsupportedObject | K_TRANSFORM | K_ACCESS K_METHOD) anyTokens
+    : (K_OR K_REPLACE)? (unsupportedObject | K_TRANSFORM | K_ACCESS K_METHOD) anyTokens
     ;
-unsupportedAlter : (unsupportedObject | K_PROCEDURAL K_LANGUAGE) anyTokens ;
+unsupportedAlter : unsupportedObject anyTokens ;
 unsupportedDrop : (K_TRANSFORM | K_SUBSCRIPTION) anyTokens ;
-unsupportedObject : K_LANGUAGE | K_SUBSCRIPTION | K_TEXT K_SEARCH (K_PARSER | K_TEMPLATE) ;
+unsupportedObject : K_SUBSCRIPTION | K_TEXT K_SEARCH (K_PARSER | K_TEMPLATE) ;
 
 // Matches up to the end of the statement. A semicolon inside parentheses or BEGIN ATOMIC ... END does not end it.
 anyTokens : (~(LP | RP | SEMI | K_ATOMIC | BAD) | LP anyTokens (SEMI anyTokens)* RP | K_ATOMIC atomicBody)* ;

@@ -1,3 +1,4 @@
+#include "catalog/built_in_access.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
@@ -53,6 +54,12 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
         object.owner = owner;
         TRY(LargeObjectStore(context).put(object));
         return std::string("ALTER LARGE OBJECT");
+    }
+    if (statement.object_type == ast::ObjectType::kLanguage) {
+        if (!find_language(name))
+            return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", name);
+        if (wanted != kBootstrapRole) return not_supported("changing the owner of a language");
+        return std::string("ALTER LANGUAGE");
     }
     if (!is_schema_object(statement.object_type))
         return not_supported("changing the owner of this kind of object");

@@ -291,8 +291,6 @@ const ast::Statement* unsupported(BuildContext& b, std::string_view verb, Cursor
         switch (b.type(token)) {
             case sql::K_OR:
             case sql::K_REPLACE:
-            case sql::K_TRUSTED:
-            case sql::K_PROCEDURAL:
             case sql::K_DEFAULT:
             case sql::K_CONSTRAINT:
             case sql::K_INTO:
