@@ -70,9 +70,23 @@ Result<bool> current_setting_if_set(EvalContext& context, std::string_view name,
     out += TRY(std::move(value));
     return true;
 }
-Status set_config(EvalContext& context, std::string_view name, std::string_view value,
-                  bool is_local, std::string& out) {
-    out += TRY(context.set_setting(name, value, is_local));
+/// A NULL value resets the setting, and a NULL third argument means false.
+Status set_config(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                  Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        if (arguments[0].is_null(row))
+            return Error(SqlState::kNullValueNotAllowed, "SET requires parameter name");
+        const bool is_local = !arguments[2].is_null(row) && arguments[2].at(row).as<bool>();
+        if (arguments[1].is_null(row)) {
+            const std::vector<Value> values{arguments[0].value(row), Value::boolean(is_local)};
+            out.set_value(row, TRY(context.catalog_function("reset_config", values)));
+            continue;
+        }
+        const std::string shown =
+            TRY(context.set_setting(arguments[0].at(row).as<std::string_view>(),
+                                    arguments[1].at(row).as<std::string_view>(), is_local));
+        out.set(row, Datum::of<std::string_view>(shown));
+    }
     return {};
 }
 
@@ -239,10 +253,11 @@ constexpr FunctionSpec kSessionFunctions[] = {
         3294, "current_setting(text, boolean) -> text", vectorise<current_setting_if_set>,
         "Current value of a setting, or null if it does not exist and the second argument is true.",
         {})),
-    in_turn(function(2078, "set_config(text, text, boolean) -> text", vectorise<set_config>,
-                     "Changes a setting for the session, or only for the transaction if the third "
-                     "argument is true.",
-                     {})),
+    in_turn(on_null(
+        function(2078, "set_config(text, text, boolean) -> text", set_config,
+                 "Changes a setting for the session, or only for the transaction if the third "
+                 "argument is true.",
+                 {}))),
     stable(function(1079, "regclass(text) -> regclass", vectorise<relation_of>,
                     "Looks up a relation by name and returns its OID.", {})),
     in_turn(internal(kNextIdentityFunction, "aerolith_next_identity(internal) -> bigint",

@@ -273,6 +273,21 @@ Result<Value> extension_config_dump(Backend& session, const std::vector<Value>& 
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
+/// Implements set_config(name, NULL, is_local).
+Result<Value> reset_config(Backend& session, const std::vector<Value>& arguments) {
+    Settings& settings = session.settings();
+    const auto name = arguments[0].as<std::string_view>();
+    const SettingSpec* spec = settings.find_or_declare(name);
+    if (!spec)
+        return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"",
+                     name);
+    const bool is_local = arguments[1].as<bool>();
+    const std::string shown =
+        TRY(session.eval().set_setting(name, settings.initial_value(*spec), is_local));
+    if (!is_local) TRY(settings.reset(*spec));
+    return Value::text(shown);
+}
+
 constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_extension_config_dump", extension_config_dump},
     {"pg_export_snapshot", export_snapshot},
@@ -294,6 +309,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_jit_available", is_false},
     {"pg_settings_get_flags", setting_flags},
     {"pg_reload_conf", reload_configuration},
+    {"reset_config", reset_config},
     {"pg_rotate_logfile", rotate_log},
     {"pg_my_temp_schema", my_temp_schema},
     {"txid_current", transaction_number},
