@@ -59,6 +59,7 @@ ast::List<ast::Option> option_list(BuildContext& b, Cursor c) {
     while (!c.is(sql::RP)) {
         c.skip();
         options.push_back(option_item(b, c.enter()));
+        if (options.back().name == "analyse") options.back().name = "analyze";
     }
     return b.list(options);
 }
