@@ -7,6 +7,7 @@
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/query/sort_items.h"
 #include "planner/bind/resolve.h"
+#include "planner/deparse/node_simplicity.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -146,10 +147,14 @@ Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& ca
         ExprPtr expr = TRY(context.coercer.resolve_unknown(
             TRY(bind_expr(context, *item.expr, scope, ExprPlace::kOther))));
         TRY(reject_set_calls_in({&expr, 1}, "aggregate"));
-        // An argument may have been relabelled: varchar as text.
+        // An argument may have been cast implicitly, such as varchar or name to text.
         const auto argument = std::ranges::find_if(arguments, [&](const ExprPtr& given) {
-            return same_expr(*given, *expr) ||
-                   (given->kind == ExprKind::kRelabel && same_expr(*given->children[0], *expr));
+            const Expr* inner = given.get();
+            while (!same_expr(*inner, *expr)) {
+                if (inner->kind != ExprKind::kRelabel && !is_implicit_cast(*inner)) return false;
+                inner = inner->children[0].get();
+            }
+            return true;
         });
         if (call.distinct && argument != arguments.end()) expr = (*argument)->clone();
         if (call.distinct && argument == arguments.end()) {
