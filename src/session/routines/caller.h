@@ -10,10 +10,7 @@ namespace aerolith {
 class RoutineCalls::Caller {
   public:
     Caller(Backend& session, const FunctionDescriptor& function)
-        : session_(session),
-          role_(session.current_role()),
-          depth_(session.settings().savepoint_depth()),
-          is_definer_(function.security_definer) {
+        : Caller(session, function.security_definer) {
         if (function.security_definer) session_.become(function.owner);
         for (const std::string& setting : function.settings) {
             const std::size_t equals = setting.find('=');
@@ -37,6 +34,13 @@ class RoutineCalls::Caller {
     Caller& operator=(const Caller&) = delete;
 
   private:
+    /// With this delegation, the destructor also runs if the statement is cancelled while the settings are applied.
+    Caller(Backend& session, bool is_definer)
+        : session_(session),
+          role_(session.current_role()),
+          depth_(session.settings().savepoint_depth()),
+          is_definer_(is_definer) {}
+
     Backend& session_;
     const Oid role_;
     const std::size_t depth_;
