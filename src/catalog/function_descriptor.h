@@ -28,8 +28,8 @@ struct AggregateMethod {
     std::int32_t space = 0;              // pg_aggregate.aggtransspace
 };
 
-/// The options of CREATE AGGREGATE. Execution uses only `plain`. The moving-aggregate functions, the combine function
-/// and the sort operator would give the same result, and are kept only for pg_dump.
+/// The options of CREATE AGGREGATE. The combine function and the sort operator would give the same result as `plain`,
+/// and are kept only for pg_dump.
 struct AggregateDefinition {
     AggregateMethod plain, moving;
     Oid combine = kInvalidOid;

@@ -12,6 +12,7 @@ struct UserAggregate::State {
     bool is_initial = true;
     bool is_null = true;
     Datum datum;
+    std::uint64_t rows = 0;
     // Buffer for a variable-length state. It at least doubles when it grows.
     char* room = nullptr;
     std::size_t room_size = 0;
@@ -53,22 +54,25 @@ const AggregateSpec UserAggregate::kSpec = [] {
 }();
 
 std::shared_ptr<const UserAggregate> UserAggregate::of(const AggregateFunction& function,
-                                                       const Expr& call,
-                                                       const ExecContext& context) {
+                                                       const Expr& call, const ExecContext& context,
+                                                       bool prefers_moving) {
     if (function.spec->oid < kFirstUserOid) return nullptr;
     auto made = std::make_shared<UserAggregate>();
     made->catalog_ = context.session.catalog;
-    made->resolved_ = made->resolve(function.spec->oid, call, context.eval);
+    made->resolved_ = made->resolve(function.spec->oid, call, prefers_moving, context.eval);
     return made;
 }
 
-Status UserAggregate::resolve(Oid aggregate, const Expr& call, EvalContext& eval) {
+Status UserAggregate::resolve(Oid aggregate, const Expr& call, bool prefers_moving,
+                              EvalContext& eval) {
     auto missing = [](Oid oid) {
         return error(SqlState::kUndefinedFunction, "function with OID {} does not exist", oid);
     };
     const RoutinePtr routine = catalog_->routines().find(aggregate);
     if (!routine) return missing(aggregate);
-    const AggregateMethod& method = routine->descriptor.aggregate->plain;
+    const AggregateDefinition& definition = *routine->descriptor.aggregate;
+    if (prefers_moving) inverse_ = catalog_->function(definition.moving.inverse);
+    const AggregateMethod& method = inverse_ ? definition.moving : definition.plain;
     transition_ = catalog_->function(method.transition);
     if (!transition_) return missing(method.transition);
     final_ = catalog_->function(method.final);
@@ -83,6 +87,7 @@ Status UserAggregate::resolve(Oid aggregate, const Expr& call, EvalContext& eval
     const std::span<const Oid> final_types(types.data(), method.final_extra ? types.size() : 1);
     if (is_polymorphic(state.oid) ||
         result_for_arguments(transition_->signature, types, *catalog_) != state.oid ||
+        (inverse_ && result_for_arguments(inverse_->signature, types, *catalog_) != state.oid) ||
         (final_ &&
          result_for_arguments(final_->signature, final_types, *catalog_) != call.type.oid))
         return error(
@@ -120,24 +125,49 @@ Status UserAggregate::add_row(State& state, std::span<const Vector> arguments, s
                               EvalContext& eval, Arena& arena) const {
     if (!resolved_.ok()) return resolved_.error().clone();
     TRY(eval.check_interrupts());
+    if (skips(arguments, row)) return {};
+    ++state.rows;
     const Value before = value_of(state);
-    if (transition_->spec->nulls == Nulls::kReturnNull) {
-        if (std::ranges::any_of(arguments, [&](const Vector& each) { return each.is_null(row); }))
-            return {};
-        if (before.is_null()) {
-            // The first non-null input becomes the state. The type is checked because the function may have been made
-            // strict after the aggregate was created.
-            if (state.is_initial && !arguments.empty() &&
-                is_binary_coercible(arguments[0].type().oid, before.type().oid, *catalog_))
-                state.set(arguments[0], row, arena);
-            return {};
-        }
+    if (transition_->spec->nulls == Nulls::kReturnNull && before.is_null()) {
+        // The first non-null input becomes the state. The type is checked because the function may have been made
+        // strict after the aggregate was created.
+        if (state.is_initial && !arguments.empty() &&
+            is_binary_coercible(arguments[0].type().oid, before.type().oid, *catalog_))
+            state.set(arguments[0], row, arena);
+        return {};
     }
+    TRY(step(*transition_, state, before, arguments, row, eval, arena));
+    if (inverse_ && state.is_null)
+        return Error(SqlState::kNullValueNotAllowed,
+                     "moving-aggregate transition function must not return null");
+    return {};
+}
+
+Result<bool> UserAggregate::remove_row(std::byte* bytes, std::span<const Vector> arguments,
+                                       std::size_t row, EvalContext& eval, Arena& arena) const {
+    State& state = *reinterpret_cast<State*>(bytes);
+    TRY(eval.check_interrupts());
+    if (skips(arguments, row)) return true;
+    // Without rows the state must be the initial one, which the inverse function cannot return if it is NULL.
+    if (state.rows <= 1) return false;
+    --state.rows;
+    TRY(step(*inverse_, state, value_of(state), arguments, row, eval, arena));
+    return !state.is_null;
+}
+
+bool UserAggregate::skips(std::span<const Vector> arguments, std::size_t row) const {
+    return transition_->spec->nulls == Nulls::kReturnNull &&
+           std::ranges::any_of(arguments, [&](const Vector& each) { return each.is_null(row); });
+}
+
+Status UserAggregate::step(const ScalarFunction& function, State& state, const Value& before,
+                           std::span<const Vector> arguments, std::size_t row, EvalContext& eval,
+                           Arena& arena) const {
     std::vector<Vector> values{Vector::constant(before)};
     for (const Vector& argument : arguments)
         values.push_back(Vector::constant(argument.value(row)));
     Vector after(before.type(), 1);
-    TRY(call_function(*transition_, eval, values, 1, after));
+    TRY(call_function(function, eval, values, 1, after));
     state.set(after, 0, arena);
     return {};
 }

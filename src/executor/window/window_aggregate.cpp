@@ -48,7 +48,7 @@ class WindowAggregateRun final : public WindowCallRun {
         const bool is_one_range = frame[1] == RowRange{};
         const bool grown = row > 0 && is_one_range && current_[1] == RowRange{} &&
                            frame[0].begin == current_[0].begin && frame[0].end >= current_[0].end;
-        if (grown) {
+        if (grown || (step_.own && row > 0 && TRY(retreat_to(frame)))) {
             TRY(add({current_[0].end, frame[0].end}, state_, arena_));
         } else {
             arena_.clear();
@@ -80,6 +80,27 @@ class WindowAggregateRun final : public WindowCallRun {
         else
             spec_.initialise(state);
         return state;
+    }
+
+    /// Removes the rows before `frame` from the state of a user-defined aggregate. Returns false if that is not possible.
+    Result<bool> retreat_to(const Frame& frame) {
+        const RowRange from = current_[0], to = frame[0];
+        if (!step_.own->can_remove() || frame[1] != RowRange{} || current_[1] != RowRange{} ||
+            to.begin < from.begin || to.begin >= from.end || to.end < from.end)
+            return false;
+        std::vector<Vector> arguments;
+        for (std::size_t row = from.begin; row < to.begin; ++row) {
+            const std::size_t at = TRY(rows_.seek(row));
+            const std::vector<Vector>& columns = rows_.rows().columns;
+            if (step_.filter != SIZE_MAX &&
+                (columns[step_.filter].is_null(at) || !columns[step_.filter].at(at).as<bool>()))
+                continue;
+            arguments.clear();
+            for (std::size_t argument : step_.arguments) arguments.push_back(columns[argument]);
+            if (!TRY(step_.own->remove_row(state_, arguments, at, context_.eval, arena_)))
+                return false;
+        }
+        return true;
     }
 
     Status split_at_end(RowRange frame) {

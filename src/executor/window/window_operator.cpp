@@ -29,7 +29,10 @@ class WindowOperator final : public Operator {
             step.call = &expr->get<WindowCall>();
             step.result = expr->type;
             if (step.call->aggregate)
-                step.own = UserAggregate::of(*step.call->aggregate, *expr, context);
+                step.own = UserAggregate::of(
+                    *step.call->aggregate, *expr, context,
+                    node.window.start.kind != WindowFrameBound::Kind::kUnboundedPreceding &&
+                        volatility_of(*expr) != Volatility::kVolatile);
             for (const ExprPtr& argument : expr->children)
                 step.arguments.push_back(add_computed(*argument));
             if (step.call->filter) step.filter = add_computed(*step.call->filter);
