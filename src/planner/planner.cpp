@@ -3,6 +3,7 @@
 #include "common/stack_depth.h"
 #include "planner/cost/estimate.h"
 #include "planner/physical/builder.h"
+#include "planner/physical/cursor_rewind.h"
 #include "planner/physical/parallel.h"
 #include "planner/rules/check_constants.h"
 #include "planner/rules/row_at_a_time.h"
@@ -46,6 +47,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());
     Status constants = check_constants(*plan, eval);
     const bool in_turn = needs_row_at_a_time(*plan);
+    const bool can_rerun = is_for_cursor && is_repeatable(*plan);
     Estimator estimator(eval);
     estimator.learn(*plan);
     PlanMethods methods = plan_methods(eval);
@@ -54,6 +56,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
                              .build_plan(*plan, is_for_cursor ? cursor_fraction(eval) : 1);
     // Join reordering can permute the output columns, so restore the order that the query specified.
     if (!wanted.empty()) built.root = project_columns(std::move(built.root), wanted);
+    if (is_for_cursor && built.read_only) built.rewind = cursor_rewind(*built.root, can_rerun);
     if (built.read_only) add_parallelism(built.root, parallel_settings(eval));
     built.in_turn = in_turn;
     built.has_risky_estimate |= estimator.has_ignored_skew();

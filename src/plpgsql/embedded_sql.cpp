@@ -329,8 +329,8 @@ Result<std::string> EmbeddedSql::open(Activation& function, std::string name,
         return Error(SqlState::kInvalidCursorDefinition, "cannot open this statement as a cursor");
     Names names(*this, function);
     prepared->variables = &names;
-    Result<std::string> opened =
-        function.sql.open(prepared, function.values, std::move(name), scroll, is_positioned);
+    Result<std::string> opened = function.sql.open(prepared, function.values, std::move(name),
+                                                   scroll, is_positioned, function.tables);
     prepared->variables = nullptr;
     return opened;
 }

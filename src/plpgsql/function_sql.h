@@ -121,7 +121,7 @@ class FunctionSql {
     /// is empty. `is_positioned` makes the cursor usable in WHERE CURRENT OF. Fails with 42P03 if the name is in use.
     virtual Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables,
                                      std::string name, std::optional<bool> scroll,
-                                     bool is_positioned) = 0;
+                                     bool is_positioned, const RowsByNumber& transition_tables) = 0;
     /// Keeps the cursor of a FOR loop readable after the procedure commits or rolls back.
     virtual void keep_beyond_transaction(const std::string& cursor) = 0;
     virtual Result<Chunk> fetch(const std::string& cursor, std::uint64_t rows) = 0;

@@ -50,4 +50,20 @@ Status CursorRows::send(std::uint64_t first, int step, std::uint64_t count,
     return {};
 }
 
+Result<Chunk> CursorRows::next(std::uint64_t max_rows) {
+    Chunk rows;
+    if (position_ >= size()) {
+        position_ = size() + 1;
+        return rows;
+    }
+    const std::uint64_t in_page = TRY(pages_->page_with(position_))->end - position_;
+    TRY(send(position_ + 1, 1, std::min<std::uint64_t>({max_rows, in_page, kVectorSize}),
+             [&](Chunk& part) {
+                 rows = std::move(part);
+                 return Status();
+             }));
+    position_ += rows.size;
+    return rows;
+}
+
 }  // namespace aerolith

@@ -21,6 +21,8 @@ class CursorRows {
     std::uint64_t size() const { return spool_ ? spool_->rows() : 0; }
     std::uint64_t position() const { return position_; }
     void move_to(std::uint64_t position) { position_ = position; }
+    /// Returns up to `max_rows` rows after position() and moves past them. Returns an empty chunk at the end.
+    Result<Chunk> next(std::uint64_t max_rows);
     /// Passes `count` rows to `send` in chunks: rows `first`, `first + step`, and so on. Rows are numbered from 1. Does
     /// not change position().
     Status send(std::uint64_t first, int step, std::uint64_t count,

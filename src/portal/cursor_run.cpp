@@ -92,9 +92,14 @@ Status CursorRun::resume() {
     return {};
 }
 
-Result<Chunk> CursorRun::fetch(std::uint64_t max_rows) {
+Status CursorRun::check_runnable() const {
     if (failed_ || is_running_)
         return error(SqlState::kObjectNotInPrerequisiteState, "portal \"{}\" cannot be run", name_);
+    return {};
+}
+
+Result<Chunk> CursorRun::fetch(std::uint64_t max_rows) {
+    TRY(check_runnable());
     if (rest_at_ >= rest_.size) {
         if (shared_->finished) return Chunk{};
         shared_->chunk = Chunk();

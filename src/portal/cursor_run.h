@@ -28,6 +28,13 @@ class CursorRun {
     /// Returns up to `max_rows` rows, or an empty chunk at the end. Fails with 55000 if the plan has failed earlier or
     /// if the plan itself calls fetch(), and with 53000 if the node runs too many cursors.
     Result<Chunk> fetch(std::uint64_t max_rows);
+    /// Fails with 55000 if the plan has failed or is running.
+    Status check_runnable() const;
+    /// Returns `status`, and makes later fetches fail if it is an error. For callers that lose fetched rows on errors.
+    Status fail_on_error(Status status) {
+        failed_ |= !status.ok();
+        return status;
+    }
     /// Returns true while a fetch() is in progress. Only code called by the plan itself can observe that.
     bool is_running() const { return is_running_; }
 

@@ -37,4 +37,30 @@ Chunk& Portal::pass(Chunk& chunk) {
     return chunk;
 }
 
+Result<Chunk> Portal::fetch(std::uint64_t max_rows) {
+    Chunk chunk;
+    if (run) {
+        chunk = TRY(run->fetch(max_rows));
+        if (scrollable && !rerun && chunk.size > 0) TRY(run->fail_on_error(rows->add(chunk)));
+    } else if (rows) {
+        chunk = TRY(rows->next(max_rows));
+    }
+    const bool was_at_end = std::exchange(is_at_end, chunk.size == 0);
+    position += is_at_end && !was_at_end ? 1 : chunk.size;
+    return std::move(pass(chunk));
+}
+
+Status Portal::materialize() {
+    if (!run) return {};
+    TRY(run->check_runnable());
+    if (const auto make_run = std::exchange(rerun, nullptr); make_run && position > 0)
+        run = make_run();
+    TRY(run->fail_on_error(rows->read_all(*run)));
+    run.reset();
+    if (!scrollable) return {};
+    position = std::min(position, rows->size() + 1);
+    rows->move_to(position);
+    return {};
+}
+
 }  // namespace aerolith

@@ -41,7 +41,9 @@ struct Prepared {
     std::vector<ResultField> fields;
     bool returns_rows = false;
     bool is_for_cursor = false;
+    bool reads_transition_table = false;
     std::string declaration;      // text of its PREPARE or DECLARE, if any
+    std::string query_string;     // the Query message that contained `declaration`, if any
     std::vector<Oid> positioned;  // tables that WHERE CURRENT OF can modify, for a cursor
     ast::StatementKind kind = ast::StatementKind::kSelect;
     PhysicalPlanPtr plan;                       // the generic plan
@@ -88,8 +90,14 @@ struct Portal {
     PreparedPtr statement;
     std::vector<Value> parameters;
     std::vector<ValueFormat> formats;
-    std::unique_ptr<CursorRun> run;    // for cursors and suspended portals
-    std::unique_ptr<CursorRows> rows;  // materialized result of a SCROLL cursor or a held cursor
+    std::unique_ptr<CursorRun> run;  // for cursors and suspended portals
+    std::unique_ptr<CursorRows>
+        rows;  // the rows fetched so far, or without `run` the materialized result
+    /// Creates another run at the cursor's snapshot. Set for CursorRewind::kRerun.
+    std::function<std::unique_ptr<CursorRun>()> rerun;
+    /// The cursor's position: 0 before the first row, and the number of rows plus 1 after the last.
+    std::uint64_t position = 0;
+    bool is_at_end = false;
     bool no_scroll = false;
     bool held = false;  // WITH HOLD, and its transaction has committed
     bool started = false;
@@ -110,6 +118,11 @@ struct Portal {
     /// not on a row.
     std::optional<std::vector<Value>> places;
 
+    /// Moves forward and returns up to `max_rows` rows, or an empty chunk at the end.
+    Result<Chunk> fetch(std::uint64_t max_rows);
+    /// Runs the plan to its end and keeps the position. Stores all rows of a scrollable cursor in `rows`, and otherwise
+    /// those not yet fetched. REQUIRES: `rows` is set.
+    Status materialize();
     /// Records the locations of the last row of `chunk` in `places`, removes the hidden location columns and returns
     /// `chunk`. Must be called for every chunk that the plan produces.
     Chunk& pass(Chunk& chunk);

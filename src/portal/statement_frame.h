@@ -10,6 +10,7 @@
 
 namespace aerolith {
 
+struct PlanReport;
 struct RawStatement;
 
 /// The variable names and values of the function that runs a statement.
@@ -28,9 +29,13 @@ struct StatementFrame {
     Embedding embedding;  ///< the routine variables that a utility statement's query sees
     const RawStatement* utility = nullptr;  ///< the running utility statement
     std::string_view utility_text;
+    std::string_view
+        query_string;  ///< the Query message that contains the utility statement, if any
     /// The snapshot for the STABLE functions that the statement calls. nullopt if no plan is running; they then take
     /// their own.
     std::optional<Snapshot> snapshot;
+    /// Set by EXPLAIN ANALYZE of a utility statement, to receive the measurements of its plan.
+    PlanReport* report = nullptr;
 };
 
 }  // namespace aerolith

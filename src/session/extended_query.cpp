@@ -298,7 +298,7 @@ Result<bool> SessionImpl::run_any_portal(Portal& portal, std::uint64_t max_rows,
         TRY(client.complete(query_tag(prepared.kind, 0)));
         return false;
     }
-    if (portal.run || (max_rows > 0 && prepared.returns_rows))
+    if (portal.run || portal.rows || (max_rows > 0 && prepared.returns_rows))
         return run_portal(portal, max_rows, client, backend_);
     TRY(run_query(portal, false, client, backend_));
     return false;

@@ -76,6 +76,7 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
     TRY(cancel_token().check());
     if (transaction_.state() != TransactionState::kFailed) TRY(transaction_.ensure());
     if (!is_query_kind(raw.kind)) {
+        const ScopedValue whole(backend_.frame().query_string, sql);
         std::string tag = TRY(run_utility(
             raw,
             sql.substr(static_cast<std::size_t>(raw.begin), static_cast<std::size_t>(raw.length)),

@@ -86,9 +86,9 @@ class CteScanOperator final : public Operator {
             PushTarget& target;
         } output(node_.output, target);
         const auto source = context_.statement.ctes.find(node_.cte);
-        // A cursor can outlive its trigger, so it does not get the trigger's rows.
+        // Utility statements, such as DECLARE, do not get the rows of their trigger.
         if (source == context_.statement.ctes.end())
-            return not_supported("a cursor over a transition table");
+            return not_supported("a transition table in this statement");
         if (node_.is_only_reader) return source->second->stream(output, context_.eval);
         const RowSpool* rows = TRY(source->second->all());
         TRY(rows->read(output, context_.eval));

@@ -56,12 +56,16 @@ struct BoundStatement {
     std::vector<ObjectAccess> objects;
     bool is_executable = true;  // false if it was bound for BindPurpose::kDescribe
     bool is_for_cursor = false;
+    bool reads_transition_table = false;
     std::vector<Oid> parameters;
     /// For a cursor's query: the tables that WHERE CURRENT OF can modify. After `fields`, the plan outputs one extra
-    /// column per table, containing the ctid of the current row.
+    /// column per table, containing the ctid of the current row. A table that is read with its children is
+    /// followed by kInvalidOid, for a column with the row's tableoid.
     std::vector<Oid> positioned;
     std::vector<RoutinePtr> routines;  // keeps alive the routines that the plan points to
-    ExprPtr as_of;  // statement-wide AS OF SYSTEM TIME; null if none
+    ExprPtr as_of;                     // statement-wide AS OF SYSTEM TIME; null if none
+    /// The kind of rule, such as "DO ALSO", that made this something other than one data-modifying statement.
+    std::string_view rewritten_by;
     ColumnId next_column = 0;  // first unused column id
 };
 

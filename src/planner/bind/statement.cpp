@@ -46,6 +46,7 @@ void add_uses(BindContext& context, BoundStatement& bound) {
     bound.is_executable = context.uses.is_executable();
     bound.routines = context.uses.routines();
     bound.as_of = std::move(context.top.as_of);
+    bound.reads_transition_table = context.reads_transition_table;
     bound.next_column = context.next_column();
 }
 

@@ -60,6 +60,13 @@ struct PhysicalSubquery {
 /// The estimated cost of planning a simple statement, in microseconds.
 inline constexpr double kPlanningCost = 50;
 
+/// Specifies how a cursor gets the rows that it has passed, when it first moves backward.
+enum class CursorRewind : std::uint8_t {
+    kNone,    ///< The cursor only moves forward.
+    kRerun,   ///< The plan runs again at the same snapshot, so reading forward stores nothing.
+    kStored,  ///< The rows are stored as they are fetched.
+};
+
 /// A planned statement, kept by the plan cache.
 struct PhysicalPlan {
     PhysicalPtr root;
@@ -71,6 +78,7 @@ struct PhysicalPlan {
     bool depends_on_setting = false;
     std::uint32_t correlation_count = 0;  // the number of correlation parameters in the whole plan
     bool read_only = true;
+CursorRewind rewind = CursorRewind::kNone;  // for a cursor with neither SCROLL nor NO SCROLL
     bool in_turn = false;     // rows are processed one at a time; see needs_row_at_a_time()
     std::vector<Oid> tables;  // the tables that the plan uses
     /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and

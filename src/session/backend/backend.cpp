@@ -13,6 +13,7 @@
 #include "session/catalog_functions/signals.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
+#include "session/run/measured_plan.h"
 #include "session/run/script.h"
 #include "session/run/statement_run.h"
 #include "storage/segments/segment_store.h"
@@ -121,10 +122,14 @@ Result<Oid> Backend::temporary_schema() {
 }
 
 Result<std::uint64_t> Backend::run_plan(const PhysicalPlanPtr& plan, PushTarget& target) {
+    PlanStatistics statistics;
     StatementRun run(plan, *this);
     ExecContext& context = run.open_at(transaction().advance_command());
     context.statement.variables = frame_.embedding.values;
+    PlanReport* const report = frame_.report;
+    if (report) context.worker.statistics = &statistics;
     TRY(run.run(target));
+    if (report) report->plan = measured_plan(*plan, report->verbose, &statistics);
     return context.statement.rows_affected;
 }
 

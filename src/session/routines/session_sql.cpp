@@ -103,7 +103,7 @@ Result<std::string> SessionSql::run_utility_statement(Prepared& prepared, Variab
 
 Result<std::string> SessionSql::open(PreparedPtr prepared, std::vector<Value> variables,
                                      std::string name, std::optional<bool> scroll,
-                                     bool is_positioned) {
+                                     bool is_positioned, const RowsByNumber& transition_tables) {
     TRY(check_not_speculative());
     if (name.empty()) name = session_.portals().new_name();
     if (session_.portals().contains(name))
@@ -118,7 +118,7 @@ Result<std::string> SessionSql::open(PreparedPtr prepared, std::vector<Value> va
     portal->no_scroll = scroll && !*scroll;
     portal->creation_time = session_.eval().clock_time();
     if (portal->statement->is_query)
-        TRY(open_cursor(*portal, session_));
+        TRY(open_cursor(*portal, session_, &transition_tables));
     else
         TRY(materialize_utility_rows(*portal));
     session_.portals().add(std::move(portal));
@@ -140,23 +140,7 @@ void SessionSql::keep_beyond_transaction(const std::string& cursor) {
 Result<Chunk> SessionSql::fetch(const std::string& cursor, std::uint64_t rows) {
     TRY(check_not_speculative());
     const PortalPtr portal = TRY(session_.portals().find(cursor));  // it may be closed meanwhile
-    if (portal->run) {
-        Chunk next = TRY(fetch_rows(*portal->run, rows, session_));
-        return std::move(portal->pass(next));
-    }
-    // The cursor was materialized when its transaction ended.
-    CursorRows& kept = *portal->rows;
-    const std::uint64_t first = kept.position() + 1;
-    rows = std::min(rows, kept.size() - std::min(kept.position(), kept.size()));
-    Chunk all;
-    TRY(kept.send(first, 1, std::min<std::uint64_t>(rows, kVectorSize), [&](Chunk& chunk) {
-        if (all.size > 0) return Status();  // of the next page: another time
-        all = chunk;
-        portal->pass(all);
-        kept.move_to(kept.position() + chunk.size);
-        return Status();
-    }));
-    return all;
+    return fetch_rows(*portal, rows, session_);
 }
 
 Status SessionSql::close(const std::string& cursor) {

@@ -31,7 +31,8 @@ class SessionSql final : public FunctionSql {
                                               const std::vector<Value>& variables,
                                               Client& client) override;
     Result<std::string> open(PreparedPtr prepared, std::vector<Value> variables, std::string name,
-                             std::optional<bool> scroll, bool is_positioned) override;
+                             std::optional<bool> scroll, bool is_positioned,
+                             const RowsByNumber& transition_tables) override;
     void keep_beyond_transaction(const std::string& cursor) override;
     Result<Chunk> fetch(const std::string& cursor, std::uint64_t rows) override;
     Status close(const std::string& cursor) override;

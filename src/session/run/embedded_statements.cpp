@@ -112,6 +112,7 @@ Result<std::string> run_embedded_utility(Prepared& prepared, Embedding from, Cli
     const auto* create = statement.try_as<ast::CreateTableAsStatement>();
     const bool reads_variables = statement.kind == ast::StatementKind::kCall ||
                                  statement.kind == ast::StatementKind::kExplain ||
+                                 statement.kind == ast::StatementKind::kDeclareCursor ||
                                  (create && !create->materialized_view) ||
                                  statement.kind == ast::StatementKind::kSelect;
     if (statement.kind == ast::StatementKind::kTransaction)

@@ -15,4 +15,10 @@ inline double milliseconds(std::int64_t nanoseconds) {
     return static_cast<double>(nanoseconds) / 1e6;
 }
 
+/// The measured plan of the query inside a utility statement, such as CREATE TABLE AS.
+struct PlanReport {
+    bool verbose = false;
+    std::optional<ExplainedNode> plan = {};  ///< nullopt if the query did not run
+};
+
 }  // namespace aerolith

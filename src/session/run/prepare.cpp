@@ -23,7 +23,9 @@ const ast::Statement* query_inside(const ast::Statement& statement, bool may_hav
     if (const auto* declare = statement.try_as<ast::DeclareCursorStatement>())
         inner = declare->query;
     else if (const auto* explain = statement.try_as<ast::ExplainStatement>())
-        inner = explain->statement;
+        inner = is_query_kind(explain->statement->kind)
+                    ? explain->statement
+                    : query_inside(*explain->statement, may_have_parameters);
     else if (const auto* create = statement.try_as<ast::CreateTableAsStatement>())
         inner = may_have_parameters && !create->materialized_view ? create->query : nullptr;
     return inner && is_query_kind(inner->kind) ? inner : nullptr;
@@ -237,6 +239,7 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     prepared.parameters = bound.parameters;
     prepared.fields = bound.fields;
     prepared.positioned = bound.positioned;
+    prepared.reads_transition_table = bound.reads_transition_table;
     prepared.returns_rows = bound.returns_rows;
     prepared.tables = bound.tables;
     prepared.accesses = std::move(bound.accesses);

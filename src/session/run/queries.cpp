@@ -83,6 +83,33 @@ Status check_cursor_count(Portals& open) {
         .hint("Close the cursors that are no longer needed.");
 }
 
+std::unique_ptr<CursorRun> make_cursor_run(const Portal& portal,
+                                           const std::shared_ptr<StatementRun>& run,
+                                           const Snapshot& snapshot, Backend& backend) {
+    return std::make_unique<CursorRun>(
+        backend.process().executor, backend.process().use, portal.name, backend.frame(), snapshot,
+        [run, &backend, statement = portal.statement](PushTarget& target) -> Status {
+            if (!changes_rows(*statement)) return run->run(target);
+            // The changes are made as the role that fetches, which may not be the one that opened.
+            TRY(check_privileges(statement->accesses, statement->objects, backend));
+            return run_before_sending(*run, target, backend);
+        });
+}
+
+/// Makes the cursor scrollable if it was declared so, or if its plan allows it.
+void prepare_rewind(Portal& portal, const PhysicalPlanPtr& plan, const Snapshot& snapshot,
+                    Backend& backend) {
+    portal.scrollable |= portal.is_cursor && plan->rewind != CursorRewind::kNone;
+    if (!portal.scrollable) return;
+    portal.rows = backend.new_cursor_rows();
+    if (plan->rewind != CursorRewind::kRerun || !portal.statement->routines.empty()) return;
+    portal.rerun = [&portal, &backend, plan, snapshot] {
+        const auto run = std::make_shared<StatementRun>(plan, backend);
+        run->open_at(snapshot).statement.parameters = portal.parameters;
+        return make_cursor_run(portal, run, snapshot, backend);
+    };
+}
+
 }  // namespace
 
 bool changes_rows(const Prepared& prepared) {
@@ -121,38 +148,37 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
     return client.complete(query_tag(prepared.kind, rows));
 }
 
-Status open_cursor(Portal& portal, Backend& backend) {
+Status open_cursor(Portal& portal, Backend& backend,
+                   const std::map<std::uint32_t, CteSource*>* transition_tables) {
     TRY(check_cursor_count(backend.portals()));
     Prepared& prepared = *portal.statement;
     if (portal.is_positioned && !std::exchange(prepared.is_for_cursor, true))
         prepared.catalog_number = prepared.catalog_version = 0;  // forces replanning
     const auto run = std::make_shared<StatementRun>(TRY(StatementRun::begin(prepared, backend)));
-    const Snapshot snapshot = TRY(run->open(portal.parameters))->snapshot;
+    ExecContext& context = *TRY(run->open(portal.parameters));
+    const Snapshot snapshot = context.snapshot;
     backend.transaction().pin(snapshot);
-    portal.run = std::make_unique<CursorRun>(
-        backend.process().executor, backend.process().use, portal.name, backend.frame(), snapshot,
-        [run, &backend, statement = portal.statement](PushTarget& target) -> Status {
-            if (!changes_rows(*statement)) return run->run(target);
-            // The changes are made as the role that fetches, which may not be the one that opened.
-            TRY(check_privileges(statement->accesses, statement->objects, backend));
-            return run_before_sending(*run, target, backend);
-        });
-    return {};
+    portal.run = make_cursor_run(portal, run, snapshot, backend);
+    if (!portal.no_scroll) prepare_rewind(portal, run->plan(), snapshot, backend);
+    if (!prepared.reads_transition_table || !transition_tables) return {};
+    context.statement.ctes = *transition_tables;
+    portal.rows = backend.new_cursor_rows();
+    const SessionEval::Away away = backend.away();
+    return portal.materialize();
 }
 
-Result<Chunk> fetch_rows(CursorRun& run, std::uint64_t max_rows, Backend& backend) {
+Result<Chunk> fetch_rows(Portal& portal, std::uint64_t max_rows, Backend& backend) {
     const SessionEval::Away away = backend.away();
-    return run.fetch(max_rows);
+    return portal.fetch(max_rows);
 }
 
 Result<bool> run_portal(Portal& portal, std::uint64_t max_rows, Client& client, Backend& backend) {
     Prepared& prepared = *portal.statement;
-    if (!portal.run) TRY(open_cursor(portal, backend));
+    if (!portal.run && !portal.rows) TRY(open_cursor(portal, backend));
     std::uint64_t sent = 0;
     while (max_rows == 0 || sent < max_rows) {
         Chunk rows =
-            TRY(fetch_rows(*portal.run, max_rows == 0 ? kVectorSize : max_rows - sent, backend));
-        portal.pass(rows);
+            TRY(fetch_rows(portal, max_rows == 0 ? kVectorSize : max_rows - sent, backend));
         if (rows.size == 0) {
             portal.done = true;
             TRY(client.complete(query_tag(prepared.kind, sent)));
@@ -175,8 +201,7 @@ Status hold_cursors(Backend& backend) {
         if (next == backend.portals().all().end()) return {};
         const PortalPtr portal = next->second;
         if (!portal->rows) portal->rows = backend.new_cursor_rows();
-        if (portal->run) TRY(portal->rows->read_all(*portal->run));
-        portal->run.reset();
+        TRY(portal->materialize());
         portal->held = true;
     }
 }

@@ -5,6 +5,7 @@
 namespace aerolith {
 
 class Backend;
+class CteSource;
 
 /// Runs a query to completion, streams its rows to the client and sends the command tag. If `describes`, sends
 /// RowDescription first.
@@ -14,9 +15,11 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
 Result<bool> run_portal(Portal& portal, std::uint64_t max_rows, Client& client, Backend& backend);
 
 /// Opens the portal's plan as a cursor at this statement's snapshot, which stays pinned. The plan runs when rows are
-/// fetched.
-Status open_cursor(Portal& portal, Backend& backend);
-Result<Chunk> fetch_rows(CursorRun& run, std::uint64_t max_rows, Backend& backend);
+/// fetched, or at once if it reads `transition_tables`, which the cursor can outlive.
+Status open_cursor(Portal& portal, Backend& backend,
+                   const std::map<std::uint32_t, CteSource*>* transition_tables = nullptr);
+/// Returns the next rows of an open portal, or an empty chunk at the end.
+Result<Chunk> fetch_rows(Portal& portal, std::uint64_t max_rows, Backend& backend);
 /// Materializes the remaining rows of all WITH HOLD cursors. Call it before the transaction ends.
 Status hold_cursors(Backend& backend);
 

@@ -2,6 +2,7 @@
 
 #include "common/scoped_value.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/command_tag.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/prepare.h"
@@ -134,8 +135,10 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
     UtilityHandler handler = find_utility(statement.kind);
     if (!handler) return not_supported(command_words(statement.kind));
     if (backend.transaction().read_only()) {
+        const std::string tag = event_tag(statement);
         return error(SqlState::kReadOnlySqlTransaction,
-                     "cannot execute {} in a read-only transaction", command_words(statement.kind));
+                     "cannot execute {} in a read-only transaction",
+                     !tag.empty() ? tag : command_words(statement.kind));
     }
     backend.transaction_state().has_queried = true;
     backend.transaction_state().committed_steps.clear();

@@ -1,4 +1,6 @@
 #include "ddl/tables/storage_clauses.h"
+#include "parser/ast/create_table.h"
+#include "parser/ast/cursor.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "planner/physical/explain_format.h"
@@ -7,6 +9,7 @@
 #include "session/run/measured_plan.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
+#include "session/run/utility.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -158,35 +161,25 @@ class DiscardTarget final : public RowSink {
     const FormatSettings& format_;
 };
 
-}  // namespace
+using PlanLines = std::vector<std::string>;
 
-Oid explained_type(const ast::Statement& statement) {
-    constexpr Oid kXml = 142;
-    const Result<ExplainRequest> request = read_request(statement.as<ast::ExplainStatement>());
-    const ExplainFormat format = request.ok() ? request->output.format : ExplainFormat::kText;
-    return format == ExplainFormat::kJson  ? type_oid::kJson
-           : format == ExplainFormat::kXml ? kXml
-                                           : type_oid::kText;
+RawStatement nested_statement(const ast::Statement& inner, Backend& session) {
+    return {{session.frame().utility->statement, &inner}, inner.kind};
 }
 
-Result<std::string> execute_explain(const ast::Statement& syntax, std::string_view,
-                                    Backend& session, Client& client) {
-    const auto& statement = syntax.as<ast::ExplainStatement>();
-    ExplainRequest request = TRY(read_request(statement));
+Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest request,
+                                Backend& session) {
     std::vector<Value> parameters(session.frame().parameters.begin(),
                                   session.frame().parameters.end());
     Embedding from = session.frame().embedding;
     const std::int64_t bytes_before = statement_bytes(session);
     PreparedPtr prepared;
-    if (const auto* execute = statement.statement->try_as<ast::ExecuteStatement>()) {
+    if (const auto* execute = query.try_as<ast::ExecuteStatement>()) {
         prepared = TRY(session.prepared_statements().find(execute->name));
         parameters = TRY(arguments_of(*execute, *prepared, session));
         from = {};  // a prepared statement cannot see a function's variables
     } else {
-        RawStatement raw;
-        raw.statement =
-            std::shared_ptr<const ast::Statement>(std::shared_ptr<void>(), statement.statement);
-        raw.kind = statement.statement->kind;
+        const RawStatement raw = nested_statement(query, session);
         prepared = TRY(from.names ? make_embedded(raw, "", *from.names, {}, session)
                                   : make_prepared(raw, "", types_of(parameters),
                                                   request.generic_plan, session));
@@ -221,17 +214,70 @@ Result<std::string> execute_explain(const ast::Statement& syntax, std::string_vi
         request.output.planning_time = milliseconds(started - planned);
         if (request.analyze) request.output.execution_time = milliseconds(ended - started);
     }
+    return format_plan(measured_plan(request.generic_plan ? *prepared->plan : *run.plan(),
+                                     request.verbose, request.analyze ? &statistics : nullptr),
+                       request.output);
+}
+
+/// Runs CREATE TABLE AS or CREATE MATERIALIZED VIEW. Returns no lines if its query did not run.
+Result<PlanLines> analyze_creation(const ast::CreateTableAsStatement& create,
+                                   ExplainRequest request, Backend& session, Client& client) {
+    PlanReport report{request.verbose};
+    StatementFrame frame = session.frame();
+    frame.report = &report;
+    // A materialized view's query outlives the variables, so it cannot use them.
+    if (create.materialized_view) frame.embedding = {};
+    const ScopedValue inner(session.frame(), frame);
+    std::optional<StatementIo> io;
+    if (request.buffers) io.emplace();
+    const std::int64_t started = system_clock().monotonic_nanos();
+    TRY(run_utility(nested_statement(create, session), frame.utility_text, client, session));
+    if (!report.plan) return PlanLines();
+    if (io) request.output.buffers = buffers_of(io->counts);
+    if (request.settings) request.output.settings = planner_settings(session);
+    if (request.summary.value_or(true))
+        request.output.execution_time = milliseconds(system_clock().monotonic_nanos() - started);
+    return format_plan(*report.plan, request.output);
+}
+
+Result<PlanLines> explain_any(const ast::Statement& statement, ExplainRequest request,
+                              Backend& session, Client& client) {
+    if (const auto* declare = statement.try_as<ast::DeclareCursorStatement>())
+        return explain_query(*declare->query, request, session);
+    const auto* create = statement.try_as<ast::CreateTableAsStatement>();
+    if (!create) return explain_query(statement, request, session);
+    if (request.analyze) {
+        PlanLines lines = TRY(analyze_creation(*create, request, session, client));
+        if (create->into->with_data) return lines;
+        request.analyze = false;
+    }
+    return explain_query(*create->query, request, session);
+}
+
+}  // namespace
+
+Oid explained_type(const ast::Statement& statement) {
+    constexpr Oid kXml = 142;
+    const Result<ExplainRequest> request = read_request(statement.as<ast::ExplainStatement>());
+    const ExplainFormat format = request.ok() ? request->output.format : ExplainFormat::kText;
+    return format == ExplainFormat::kJson  ? type_oid::kJson
+           : format == ExplainFormat::kXml ? kXml
+                                           : type_oid::kText;
+}
+
+Result<std::string> execute_explain(const ast::Statement& syntax, std::string_view,
+                                    Backend& session, Client& client) {
+    const auto& statement = syntax.as<ast::ExplainStatement>();
+    ExplainRequest request = TRY(read_request(statement));
     const std::vector<std::string> lines =
-        format_plan(measured_plan(request.generic_plan ? *prepared->plan : *run.plan(),
-                                  request.verbose, request.analyze ? &statistics : nullptr),
-                    request.output);
+        TRY(explain_any(*statement.statement, request, session, client));
     Session::StatementDescription description;
     describe_session_statement(syntax, session, description);
     TRY(client.describe_rows(description.fields, {}));
     Chunk rows;
     rows.columns.emplace_back(Type{explained_type(syntax)}, std::max(lines.size(), std::size_t{1}));
     for (const std::string& line : lines) rows.columns[0].set_value(rows.size++, Value::text(line));
-    TRY(client.send_rows(rows, {}));
+    if (rows.size > 0) TRY(client.send_rows(rows, {}));
     return std::string("EXPLAIN");
 }
 

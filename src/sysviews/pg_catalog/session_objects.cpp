@@ -7,6 +7,7 @@ namespace aerolith {
 namespace {
 
 const std::string& shown_text(const Prepared& prepared) {
+    if (!prepared.query_string.empty()) return prepared.query_string;
     return prepared.declaration.empty() ? prepared.text : prepared.declaration;
 }
 

@@ -12,6 +12,7 @@
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/partition_choice.h"
+#include "planner/bind/query/current_of.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/stored/partition_conditions.h"
@@ -81,13 +82,14 @@ bool reads_volatile(const LogicalOp& change) {
     return found;
 }
 
-Status check_supported(const ast::Statement& statement, const LogicalModify& change) {
-    const ast::Expr* where = change.kind == LogicalKind::kUpdate
+bool has_current_of(const ast::Statement& statement) {
+    const ast::Expr* where = statement.kind == ast::StatementKind::kUpdate
                                  ? statement.as<ast::UpdateStatement>().where
                                  : statement.as<ast::DeleteStatement>().where;
-    constexpr const char* kHint = "Use ONLY to modify just the rows of the parent table.";
-    if (where && where->kind == ast::ExprKind::kCurrentOf)
-        return not_supported("WHERE CURRENT OF on a table with children").hint(kHint);
+    return where && where->kind == ast::ExprKind::kCurrentOf;
+}
+
+Status check_supported(const LogicalModify& change) {
     if (reads_volatile(change))
         return not_supported(
                    "a volatile or locking subquery in UPDATE or DELETE of a table with children")
@@ -294,7 +296,7 @@ Result<BoundStatement> InheritanceBinder::bind_change(const ast::Statement& stat
     if (children.empty()) return bound;
     SharedSubqueries subqueries(context_);
     subqueries.share(first);
-    TRY(check_supported(statement, first));
+    TRY(check_supported(first));
     context_.rules->keep_actions();
     const RelationPtr root = root_of(first);
     std::shared_ptr<const Route> route;
@@ -315,6 +317,7 @@ Result<BoundStatement> InheritanceBinder::bind_change(const ast::Statement& stat
         BoundStatement part = TRY(bind_for_target(statement));
         LogicalModify& change = add(part);
         TRY(move_change(change, child));
+        if (has_current_of(statement)) retarget_current_of(change, child->oid);
         change.route = route;
         keep_triggers(change, [](const TriggerDescriptor& trigger) { return trigger.each_row; });
     }

@@ -55,6 +55,7 @@ class BindContext {
     /// Permits calls of internal functions. Set only while binding server-generated SQL that contains no user-supplied
     /// text.
     bool names_internal_functions = false;
+    bool reads_transition_table = false;
     // Applies the rewrite rules of the data-modifying statement being bound
     RuleBinder* rules = nullptr;
 

@@ -122,6 +122,7 @@ Result<LogicalPtr> scan_transition_table(BindContext& context, const Variables::
                                          const ast::RelationRef& ref, std::string_view alias,
                                          Scope& scope) {
     auto scan = std::make_unique<LogicalCteScan>();
+    context.reads_transition_table = true;
     scan->cte = rows.number;
     scan->alias = alias;
     auto collated = std::make_unique<LogicalProject>();

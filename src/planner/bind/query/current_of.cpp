@@ -21,14 +21,18 @@ void add_ctid_targets(BindContext& context, const ast::SelectStatement& select,
         const bool counts = level.scope.locking.empty()
                                 ? level.scope.tables.size() == 1
                                 : !locks_on(table.alias, level.scope).empty();
-        if (!counts || !table.scan || !table.system) continue;
+        if (!counts || (!table.scan && !table.family) || !table.system) continue;
         const auto unnoted = context.uses.pause_column_tracking();
-        Result<ExprPtr> place = bind_system_column(context, table, system_column(kCtidColumn), -1);
-        if (!place.ok()) continue;
-        level.targets.insert(
-            level.targets.begin() + static_cast<std::ptrdiff_t>(level.visible_targets++),
-            ProjectItem{context.new_output("ctid", {type_oid::kTid}), std::move(*place)});
-        context.top.positioned.push_back(table.source);
+        const auto add = [&](const SystemColumn& column, Oid entry) {
+            Result<ExprPtr> value = bind_system_column(context, table, column, -1);
+            ASSERT(value.ok());
+            level.targets.insert(
+                level.targets.begin() + static_cast<std::ptrdiff_t>(level.visible_targets++),
+                ProjectItem{context.new_output(column.name, {column.type}), std::move(*value)});
+            context.top.positioned.push_back(entry);
+        };
+        add(system_column(kCtidColumn), table.source);
+        if (table.family) add(system_column(kTableOidColumn), kInvalidOid);
     }
 }
 
@@ -57,6 +61,18 @@ Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& curr
     return make_operator(
         "pg_catalog.=", TRY(bind_system_column(context, target, system_column(kCtidColumn), -1)),
         std::move(place), context.coercer, current.location);
+}
+
+void retarget_current_of(LogicalOp& change, Oid table) {
+    const auto retarget = [&](ExprPtr& node) {
+        if (node->kind != ExprKind::kFunction) return;
+        const ScalarFunction& function = *node->call().function;
+        if (function.routine || !function.signature.name.ends_with("current_of")) return;
+        node->children[1] = make_constant(
+            Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(table)));
+    };
+    for (LogicalOp* op = &change; !op->children.empty(); op = &op->child())
+        for_each_expr(*op, [&](ExprPtr& expr) { rewrite(expr, retarget); });
 }
 
 }  // namespace aerolith

@@ -16,4 +16,7 @@ void add_ctid_targets(BindContext& context, const ast::SelectStatement& select, 
 Result<ExprPtr> bind_current_of(BindContext& context, const ast::CurrentOf& current,
                                 const Scope& scope);
 
+/// Makes the WHERE CURRENT OF of an UPDATE or DELETE refer to the cursor's row in `table`, a descendant of its target.
+void retarget_current_of(LogicalOp& change, Oid table);
+
 }  // namespace aerolith
