@@ -16,7 +16,8 @@ Result<bool> boolean_option(const ast::Option& option) {
     for (std::string_view no : {"false", "off"}) {
         if (option.text == no) return false;
     }
-    return error(SqlState::kSyntaxError, "{} requires a Boolean value", option.name);
+    return error(SqlState::kSyntaxError, "{} requires a Boolean value{}", option.name,
+                 option.name == "header" ? " or \"match\"" : "");
 }
 
 Result<char> one_byte(const ast::Option& option, std::string_view what) {

@@ -48,6 +48,7 @@ Result<std::string> execute_create_rule(const ast::Statement& syntax, StatementC
     TRY(require_owner(*TRY(find_relation(statement.table, context)), context));
     RelationPtr table =
         TRY(lock_table_or_view(statement.table, RelationLockMode::kAccessExclusive, context));
+    TRY(check_rule_name(*table, statement.name));
     RuleDescriptor rule{TRY(context.new_oid()), std::string(statement.name)};
     rule.event = statement.event == Kind::kInsert   ? TriggerDescriptor::kInsert
                  : statement.event == Kind::kUpdate ? TriggerDescriptor::kUpdate

@@ -8,12 +8,16 @@
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "executor/foreign_keys/foreign_keys.h"
+#include "planner/bind/binder.h"
 
 namespace aerolith {
 namespace {
 
 Status check_may_become_view(const RelationDescriptor& table, StatementContext& context) {
     const Catalog& catalog = context.catalog();
+    if (table.partition_key || table.partition_bound)
+        return error(SqlState::kWrongObjectType, "cannot convert {} \"{}\" to a view",
+                     table.partition_key ? "partitioned table" : "partition", table.name);
     bool is_referenced = false;
     catalog.for_each_object([&]<class Descriptor>([[maybe_unused]] const Descriptor& each) {
         if constexpr (AttachedDescriptor<Descriptor>) is_referenced |= each.table == table.oid;
@@ -24,9 +28,10 @@ Status check_may_become_view(const RelationDescriptor& table, StatementContext& 
     const std::pair<bool, std::string_view> obstacles[] = {
         {!table.indexes.empty(), "has indexes"},
         {!table.triggers.empty(), "has triggers"},
-        {!catalog.children(table.oid).empty() || table.partition_key, "has child tables"},
+        {!catalog.children(table.oid).empty(), "has child tables"},
         {!table.parents.empty(), "has parent tables"},
-        {table.row_security || !table.policies.empty(), "has row security policies"},
+        {table.row_security, "has row security enabled"},
+        {!table.policies.empty(), "has row security policies"},
         {!table.constraints.empty() || table.expiry || table.of_type, "has constraints"},
         {!std::ranges::all_of(table.columns, is_plain), "has dropped or generated columns"},
         {is_referenced, "has statistics objects or publications"}};
@@ -52,6 +57,9 @@ Status convert_to_view(const ast::CreateRuleStatement& statement, StatementConte
         parsed.empty() ? nullptr : parsed[0].statement->try_as<ast::SelectStatement>();
     const RelationPtr named = TRY(find_relation(statement.table, context));
     TRY(require_owner(*named, context));
+    if (named->kind == RelationKind::kView && !statement.replace)
+        return error(SqlState::kObjectNotInPrerequisiteState, "\"{}\" is already a view",
+                     named->name);
     if (!query || query->into || !statement.instead || !statement.condition.empty() ||
         statement.name != "_RETURN" || named->kind != RelationKind::kTable)
         return not_supported("this rule ON SELECT").hint("Use CREATE OR REPLACE VIEW.");
@@ -89,6 +97,15 @@ Status convert_to_view(const ast::CreateRuleStatement& statement, StatementConte
     TRY(context.store().erase(ObjectClass::kStatistics, view.oid));
     TRY(context.store().put(view));
     return context.catalog_changed();
+}
+
+Status check_rule_name(const RelationDescriptor& table, std::string_view name) {
+    if (name != "_RETURN") return {};
+    if (table.has_query())
+        return error(SqlState::kDuplicateObject,
+                     "rule \"_RETURN\" for relation \"{}\" already exists", table.name);
+    return error(SqlState::kInvalidObjectDefinition,
+                 "non-view rule for \"{}\" must not be named \"_RETURN\"", table.name);
 }
 
 }  // namespace aerolith

@@ -9,4 +9,7 @@ namespace aerolith {
 /// part of a dependency cycle. Fails with 55000 if the table has rows or features that a view cannot have.
 Status convert_to_view(const ast::CreateRuleStatement& statement, StatementContext& context);
 
+/// Fails if `name` is "_RETURN", which is reserved for the ON SELECT rule of a view.
+Status check_rule_name(const RelationDescriptor& table, std::string_view name);
+
 }  // namespace aerolith

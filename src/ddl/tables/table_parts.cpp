@@ -3,6 +3,7 @@
 #include "catalog/table_objects.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/drop/drop_plan.h"
+#include "ddl/tables/select_rule.h"
 #include "functions/text/text_functions.h"
 
 namespace aerolith {
@@ -46,6 +47,14 @@ Status drop_missing_table_object(const ObjectLookup& lookup, bool if_exists) {
     const std::string table = fmt::format("relation \"{}\"", display_name(reference.on));
     if (!TRY(find_relation(reference.on, context, true)))
         return report_missing(SqlState::kUndefinedTable, table, if_exists, context);
+    if (const RelationPtr view = TRY(find_relation(reference.on, context));
+        kind.type == ast::ObjectType::kRule && view->has_query() &&
+        reference.name.base() == "_RETURN") {
+        const std::string name = DropPlan(context).describe(*view);
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop rule _RETURN on {0} because {0} requires it", name)
+            .hint(fmt::format("You can drop {} instead.", name));
+    }
     if (!if_exists) return missing_table_object(lookup);
     return report_missing(SqlState::kUndefinedObject,
                           fmt::format("{} \"{}\" for {}", kind.words, reference.name.base(), table),
@@ -105,6 +114,7 @@ Status rename_table_object(const SchemaObject& object, std::string_view name,
                      object.head.name, table.name)
             .hint(fmt::format("Rename the trigger on the partitioned table \"{}\" instead.",
                               parent->name));
+    if (object.kind == RuleDescriptor::kWords) TRY(check_rule_name(table, name));
     if (table_object_named(table, object.kind, name) != kInvalidOid)
         return error(SqlState::kDuplicateObject, "{} \"{}\" for {} \"{}\" already exists",
                      object.kind, name,

@@ -82,7 +82,9 @@ class MergeOperator final : public Operator, ModifyBase {
     }
     /// Fires the statement-level triggers once for each kind of change that the clauses have.
     Status for_each_operation(Status (Triggers::*fire)(Triggers::Operation)) {
-        for (Kind kind : {Kind::kInsert, Kind::kUpdate, Kind::kDelete}) {
+        std::array kinds{Kind::kInsert, Kind::kUpdate, Kind::kDelete};
+        if (fire == &Triggers::after_statement) std::ranges::reverse(kinds);
+        for (Kind kind : kinds) {
             const bool has = std::ranges::any_of(
                 clauses_, [&](const auto& clause) { return clause->kind == kind; });
             if (has) TRY((triggers_.*fire)(operation_of(kind)));

@@ -103,14 +103,14 @@ Error RowChecks::failure(const RowCheck& check) const {
         case RowCheck::Kind::kPolicy:
             return error(SqlState::kInsufficientPrivilege,
                          "new row violates row-level security policy{} for table \"{}\"", named,
-                         table.name);
+                         check.policy_table);
         case RowCheck::Kind::kPolicyOfOldRow:
         case RowCheck::Kind::kPartition:
             break;
     }
     return error(SqlState::kInsufficientPrivilege,
                  "{} row violates row-level security policy{} (USING expression) for table \"{}\"",
-                 modify_.kind == PlanKind::kMerge ? "target" : "new", named, table.name);
+                 modify_.kind == PlanKind::kMerge ? "target" : "new", named, check.policy_table);
 }
 
 Error RowChecks::with_violations(Error error, const Expr& condition, const Chunk& rows,

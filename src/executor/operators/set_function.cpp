@@ -1,5 +1,6 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/unpack_records.h"
 
 namespace aerolith {
 namespace {
@@ -59,7 +60,7 @@ class SetFunctionOperator final : public Operator {
         if (runner.scalar) {
             runner.batch.columns.push_back(TRY(runner.scalar->evaluate(row)).flatten(1));
             runner.batch.size = 1;
-            return {};
+            return unpack(runner);
         }
         std::vector<Value> arguments;
         bool has_null = false;
@@ -71,9 +72,16 @@ class SetFunctionOperator final : public Operator {
         runner.ended = has_null && spec.nulls == Nulls::kReturnNull;
         if (runner.ended) return {};
         runner.source = TRY(open_set(*runner.item->function, context_.eval, arguments));
-        if (!runner.item->is_defined) return {};
+        if (!runner.item->is_defined || runner.item->unpacks_records()) return {};
         for (const OutputColumn& column : runner.item->columns)
             runner.source->define_column(column.name, column.type);
+        return {};
+    }
+
+    static Status unpack(Runner& runner) {
+        if (runner.item->unpacks_records())
+            runner.batch = TRY(
+                unpack_records(runner.batch.columns[0], runner.batch.size, runner.item->columns));
         return {};
     }
 
@@ -84,10 +92,14 @@ class SetFunctionOperator final : public Operator {
         if (runner.source) {
             TRY(context_.eval.check_interrupts());
             runner.batch = Chunk();
-            for (const OutputColumn& column : runner.item->columns)
-                runner.batch.columns.emplace_back(column.type);
+            if (runner.item->unpacks_records())
+                runner.batch.columns.emplace_back(Type{type_oid::kRecord});
+            else
+                for (const OutputColumn& column : runner.item->columns)
+                    runner.batch.columns.emplace_back(column.type);
             TRY(runner.source->next(context_.eval, runner.batch));
             ASSERT(runner.batch.size <= kVectorSize);
+            TRY(unpack(runner));
             runner.at = 0;
             if (runner.batch.size > 0) return true;
         }

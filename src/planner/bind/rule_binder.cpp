@@ -17,8 +17,6 @@
 namespace aerolith {
 namespace {
 
-using Event = TriggerDescriptor;
-
 std::string_view command_of(ast::StatementKind kind) {
     return kind == ast::StatementKind::kInsert   ? "INSERT"
            : kind == ast::StatementKind::kUpdate ? "UPDATE"
@@ -84,6 +82,14 @@ LogicalPtr without_target(const LogicalProject& values, const LogicalModify& cha
                             [&](const ScanColumn& column) { return read.contains(column.id); }))
         return nullptr;
     return rest;
+}
+
+/// Returns whether an INSERT into a view leaves the column to the default of the base relation, which NEW does not show.
+bool has_base_default(const LogicalModify& insert, const ColumnDescriptor& column,
+                      const Catalog& catalog) {
+    return insert.table->kind == RelationKind::kView && (column.default_value || column.identity) &&
+           std::ranges::count(insert.given, column.number) == 0 &&
+           !catalog.relation(insert.table->oid)->column(column.number).default_value;
 }
 
 /// Returns the kind of rule, for the error message, if `rule` is not allowed for a statement in WITH; otherwise an
@@ -181,7 +187,9 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
         for (const ColumnDescriptor& column : change.table->columns) {
             if (column.dropped) continue;
             const auto assigned =
-                std::ranges::find(given, column.number, &AssignmentTarget::number);
+                !target && has_base_default(change, column, context_.environment.catalog)
+                    ? given.end()
+                    : std::ranges::find(given, column.number, &AssignmentTarget::number);
             values.push_back(
                 {context_.new_output(column.name, column.type),
                  assigned != given.end() ? unshared(*assigned->expr)
@@ -194,8 +202,8 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
                 {column.name, values.back().column.id, column.type, scope.tables.size() - 1});
         }
     };
-    if (event != Event::kInsert) add("old", {});
-    if (event != Event::kDelete)
+    if (event != TriggerDescriptor::kInsert) add("old", {});
+    if (event != TriggerDescriptor::kDelete)
         add("new", change.kind == LogicalKind::kUpdate
                        ? static_cast<const LogicalUpdate&>(change).assignments
                        : static_cast<const LogicalInsert&>(change).values);
@@ -333,7 +341,7 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
     for (const RuleDescriptor& rule : table->rules) {
         if (table->has_rows() && rule.enabled != 'A' && rule.enabled != (is_replica ? 'R' : 'O'))
             continue;
-        if (resolves && !is_passed_on && rule.event != Event::kDelete)
+        if (resolves && !is_passed_on && rule.event != TriggerDescriptor::kDelete)
             return Error(SqlState::kFeatureNotSupported,
                          "INSERT with ON CONFLICT clause cannot be used with table that has INSERT "
                          "or UPDATE rules");
@@ -362,10 +370,11 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
 
 Result<BoundStatement> RuleBinder::finish(BoundStatement bound, bool has_with) {
     if (!has_fired_) return bound;
-    if (is_in_with_ && (!obstacle_.empty() || actions_.size() > 1))
+    if (obstacle_.empty() && actions_.size() > 1) obstacle_ = "multi-statement DO INSTEAD";
+    if (is_in_with_ && !obstacle_.empty())
         return error(SqlState::kFeatureNotSupported,
-                     "{} rules are not supported for data-modifying statements in WITH",
-                     obstacle_.empty() ? "multi-statement DO INSTEAD" : obstacle_);
+                     "{} rules are not supported for data-modifying statements in WITH", obstacle_);
+    bound.rewritten_by = obstacle_;
     if (!is_replaced_) {
         for (Action& action : actions_) action.is_counted = false;
         // The actions of an INSERT run after it and see the new rows. Those of UPDATE and DELETE run first and see the
@@ -403,8 +412,9 @@ Status RuleBinder::check_action(BindContext& context, const RuleDescriptor& rule
         return self.bind_action(action, rows);
     };
     Result<BoundStatement> tried = bind_for(rule.event);
-    if (!tried.ok() && rule.event != Event::kUpdate && bind_for(Event::kUpdate).ok())
-        return Error(SqlState::kInvalidObjectDefinition, rule.event == Event::kInsert
+    if (!tried.ok() && rule.event != TriggerDescriptor::kUpdate &&
+        bind_for(TriggerDescriptor::kUpdate).ok())
+        return Error(SqlState::kInvalidObjectDefinition, rule.event == TriggerDescriptor::kInsert
                                                              ? "ON INSERT rule cannot use OLD"
                                                              : "ON DELETE rule cannot use NEW");
     const BoundStatement bound = TRY(std::move(tried));

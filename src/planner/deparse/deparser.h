@@ -81,6 +81,7 @@ class Deparser {
     void put_cast(const Expr& expr, bool show_implicit);
     void put_case(const Expr& expr);
     void put_keys(const std::vector<SortKey>& keys);
+    void put_direction(const SortKey& key);
     void put_aggregate(const Expr& expr);
     void put_filter(const AggregateCall& call);
     void put_any_all(const Expr& expr);
@@ -116,7 +117,9 @@ class Deparser {
                             bool visible_names);
     void put_operand(const QueryRecord& query, Names columns, bool visible_names);
     void put_select(const QueryRecord& query, Names columns, bool visible_names);
-    void put_grouping_sets(const QueryRecord& query);
+    /// Prints the items of GROUP BY, or of an item of kind `parent`.
+    void put_group_items(const QueryRecord& query, ast::List<ast::GroupItem> items,
+                         ast::GroupItem::Kind parent);
     void put_named_values(const QueryRecord& query, Names columns);
     void put_values(const QueryRecord& query);
     void put_targets(const QueryRecord& query, Names columns, bool visible_names);

@@ -99,13 +99,13 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
         }
         if (!item.function) {
             put_as_call(*item.scalar);
-            continue;
+        } else {
+            if (item.function->spec->takes_definitions)
+                out_ += item.function->signature.name;
+            else
+                put_name(item.function->signature, item.function->routine);
+            put_set_arguments(*item.function, item.arguments);
         }
-        if (item.function->spec->takes_definitions)
-            out_ += item.function->signature.name;
-        else
-            put_name(item.function->signature, item.function->routine);
-        put_set_arguments(*item.function, item.arguments);
         if (item.is_defined && ref.columns.empty()) {
             out_ += " AS ";
             put_definitions(item);
@@ -146,6 +146,7 @@ void Deparser::put_alias(const QueryRecord& query, const ast::TableRef& ref) {
                                  : std::string();
     const bool is_renamed = with_renamed_columns_.contains(&table);
     if (ref.alias.name.empty() && relation && alias == own && !is_renamed) return;
+    if (query.change && &ref == &query.change->target) out_ += " AS";
     out_ += " " + names_.quoted(alias);
     if (function && !ref.as<ast::FunctionRef>().columns.empty())
         return put_definitions(table.functions.front());

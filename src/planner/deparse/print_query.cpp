@@ -193,16 +193,16 @@ void Deparser::put_select(const QueryRecord& query, Names columns, bool visible_
         keyword(" WHERE ", -kStep, kStep, 1);
         put(*query.where, false);
     }
-    if (!query.groups.empty())
+    if (!query.syntax->group_by.empty())
         keyword(query.syntax->group_distinct ? " GROUP BY DISTINCT " : " GROUP BY ", -kStep, kStep,
                 1);
-    if (query.grouping_sets.empty()) {
+    if (!query.has_grouping_sets && !query.groups.empty()) {
         for (std::size_t i = 0; i < query.groups.size(); ++i) {
             if (i > 0) out_ += ", ";
             put_sort_expression(query, *query.groups[i], false);
         }
     } else {
-        put_grouping_sets(query);
+        put_group_items(query, query.syntax->group_by, ast::GroupItem::Kind::kEmpty);
     }
     if (query.having) {
         keyword(" HAVING ", -kStep, kStep, 0);
@@ -211,17 +211,30 @@ void Deparser::put_select(const QueryRecord& query, Names columns, bool visible_
     put_named_windows(query);
 }
 
-void Deparser::put_grouping_sets(const QueryRecord& query) {
-    out_ += "GROUPING SETS (";
-    for (std::size_t i = 0; i < query.grouping_sets.size(); ++i) {
-        out_ += i ? ", (" : "(";
-        for (std::size_t j = 0; j < query.grouping_sets[i].size(); ++j) {
-            if (j > 0) out_ += ", ";
-            put(*query.groups[query.grouping_sets[i][j]], false);
+void Deparser::put_group_items(const QueryRecord& query, ast::List<ast::GroupItem> items,
+                               ast::GroupItem::Kind parent) {
+    using Kind = ast::GroupItem::Kind;
+    for (const ast::GroupItem& item : items) {
+        if (&item != items.data()) out_ += ", ";
+        if (item.kind == Kind::kExpr) {
+            const std::vector<std::size_t>& keys = query.group_items.at(&item);
+            const bool is_list =
+                parent == Kind::kSets || (parent != Kind::kEmpty && keys.size() > 1);
+            if (is_list) out_ += '(';
+            for (const std::size_t& key : keys) {
+                if (&key != keys.data()) out_ += ", ";
+                put_sort_expression(query, *query.groups[key], false);
+            }
+            if (is_list) out_ += ')';
+            continue;
         }
+        out_ += item.kind == Kind::kRollup ? "ROLLUP("
+                : item.kind == Kind::kCube ? "CUBE("
+                : item.kind == Kind::kSets ? "GROUPING SETS ("
+                                           : "(";
+        put_group_items(query, item.items, item.kind);
         out_ += ')';
     }
-    out_ += ')';
 }
 
 /// VALUES cannot name its columns, so a view with other names than column1 and so on selects from it.
@@ -306,16 +319,23 @@ void Deparser::put_sort_expression(const QueryRecord& query, const Expr& expr, b
     if (brackets) out_ += ')';
 }
 
+void Deparser::put_direction(const SortKey& key) {
+    if (key.ignores_collation)
+        out_ += fmt::format(" USING {} NULLS {}", key.descending ? "~>~" : "~<~",
+                            key.nulls_first ? "FIRST" : "LAST");
+    else if (key.descending)
+        out_ += key.nulls_first ? " DESC" : " DESC NULLS LAST";
+    else if (key.nulls_first)
+        out_ += " NULLS FIRST";
+}
+
 void Deparser::put_order_by(const QueryRecord& query, const std::vector<SortKey>& keys,
                             bool ordinals) {
     bool first = true;
     for (const SortKey& key : keys) {
         if (!std::exchange(first, false)) out_ += ", ";
         put_sort_expression(query, *key.expr, ordinals || !query.values.empty());
-        if (key.descending)
-            out_ += key.nulls_first ? " DESC" : " DESC NULLS LAST";
-        else if (key.nulls_first)
-            out_ += " NULLS FIRST";
+        put_direction(key);
     }
 }
 
@@ -324,6 +344,7 @@ void Deparser::put_limit(const QueryRecord& query) {
         keyword(" OFFSET ", -kStep, kStep, 0);
         put(*query.offset, false);
     }
+    if (!query.limit && query.syntax->limit) keyword(" LIMIT ALL", -kStep, kStep, 0);
     if (!query.limit) return;
     bool ties = query.syntax->with_ties;
     keyword(ties ? " FETCH FIRST " : " LIMIT ", -kStep, kStep, 0);

@@ -19,7 +19,7 @@ struct QueryRecord;
 struct TableRecord {
     struct Column {
         ColumnId id = 0;
-        std::string name;  // current name in the relation, subquery or function
+        std::string name;   // current name in the relation, subquery or function
         std::string alias;  // from a list of column aliases; empty if there is none
     };
     /// A merged column of JOIN USING or NATURAL JOIN.
@@ -43,7 +43,7 @@ struct TableRecord {
 /// fields the bound expressions. The syntax tree must outlive the record.
 struct QueryRecord {
     const ast::SelectStatement* syntax = nullptr;
-    std::shared_ptr<const ChangeRecord> change;            // null for SELECT
+    std::shared_ptr<const ChangeRecord> change;  // null for SELECT
     // The WITH queries, in the order of syntax->with
     std::vector<std::shared_ptr<const QueryRecord>> ctes;
     /// One operand in a chain of set operations, leftmost first. `operation` combines the preceding branches with
@@ -60,8 +60,9 @@ struct QueryRecord {
     ExprPtr where, having, limit, offset;
     ExprPtr marked, unmarked;  // the TO and DEFAULT values of CYCLE, if specified
     std::vector<ExprPtr> groups;
-    // Each grouping set, as positions in `groups`
-    std::vector<std::vector<std::size_t>> grouping_sets;
+    // The expressions of each innermost GROUP BY item, as positions in `groups`
+    std::map<const ast::GroupItem*, std::vector<std::size_t>> group_items;
+    bool has_grouping_sets = false;
     std::vector<SortKey> order;
     std::vector<ExprPtr> distinct_on;
     std::vector<WindowSpecification> windows;  // the WINDOW clause, in the order of syntax->windows

@@ -78,8 +78,12 @@ void Deparser::name_columns(const TableRecord& table, bool is_join, const UsingN
         const auto inner = is_join ? labels_.find(column.id) : labels_.end();
         const std::string own = inner != labels_.end() ? inner->second.column : column.name;
         const auto merged = used.of_columns.find(column.id);
-        std::string name = merged != used.of_columns.end()
-                               ? merged->second
+        // A computed USING column has an ID of its own in the join's alias.
+        const bool is_computed = is_join && inner == labels_.end() && column.alias.empty() &&
+                                 used.reserved.contains(own);
+        std::string name = merged != used.of_columns.end() ? merged->second
+                           : is_computed
+                               ? own
                                : take_unique(column.alias.empty() ? own : column.alias, taken);
         if (name != own) with_renamed_columns_.insert(&table);
         labels_[column.id] = {aliases_[&table], std::move(name), false, table.alias};

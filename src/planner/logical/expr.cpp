@@ -7,7 +7,7 @@
 namespace aerolith {
 
 SortKey SortKey::clone() const {
-    return {expr->clone(), descending, nulls_first};
+    return {expr->clone(), descending, nulls_first, ignores_collation};
 }
 
 namespace {
@@ -61,7 +61,7 @@ bool same_or_null(const ExprPtr& left, const ExprPtr& right) {
 bool same_order(const std::vector<SortKey>& left, const std::vector<SortKey>& right) {
     return std::ranges::equal(left, right, [](const SortKey& a, const SortKey& b) {
         return a.descending == b.descending && a.nulls_first == b.nulls_first &&
-               same_expr(*a.expr, *b.expr);
+               a.ignores_collation == b.ignores_collation && same_expr(*a.expr, *b.expr);
     });
 }
 

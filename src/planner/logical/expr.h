@@ -80,6 +80,7 @@ struct SortKey {
     ExprPtr expr;
     bool descending = false;
     bool nulls_first = false;
+    bool ignores_collation = false;  // USING ~<~ or ~>~; used only by the binder and for deparsing
 
     SortKey clone() const;
 };

@@ -24,6 +24,10 @@ std::vector<AssignmentTarget> clone_all(const std::vector<AssignmentTarget>& tar
 
 }  // namespace
 
+bool SetFunctionItem::unpacks_records() const {
+    return is_defined && !(function && (function->routine || function->spec->takes_definitions));
+}
+
 SetFunctionItem SetFunctionItem::clone() const {
     return {function, clone_all(arguments), clone_or_null(scalar), columns, is_defined};
 }

@@ -174,6 +174,8 @@ struct SetFunctionItem {
     bool is_defined = false;  // true if `columns` come from a column definition list, AS t(a int)
 
     SetFunctionItem clone() const;
+    /// Returns whether the call returns whole records, whose fields become the defined columns.
+    bool unpacks_records() const;
 };
 
 /// Set-returning functions evaluated side by side, as in ROWS FROM (...); shorter results are padded with NULLs. With
@@ -372,8 +374,12 @@ struct RowCheck {
     std::uint8_t operations = 0xff;
     /// If the role may not execute a function in the condition: the error to raise at the first row.
     std::shared_ptr<const Error> denial = nullptr;
+    std::string policy_table =
+        {};  // for a policy: its table, which may be an ancestor of the row's
 
-    RowCheck clone() const { return {kind, name, condition->clone(), operations, denial}; }
+    RowCheck clone() const {
+        return {kind, name, condition->clone(), operations, denial, policy_table};
+    }
 };
 
 struct AssignmentTarget {
@@ -447,6 +453,9 @@ struct ConflictClause {
     std::vector<ScanColumn> excluded;  // the columns of EXCLUDED, the row proposed for insertion
     std::vector<AssignmentTarget> assignments;
     ExprPtr where;
+    /// Used only by the binder: the index expressions of the conflict target followed by its predicate, as conditions
+    /// over LogicalModify::row. Null until they are bound.
+    std::shared_ptr<LogicalFilter> target = nullptr;
 };
 
 struct LogicalInsert : LogicalModify {

@@ -68,7 +68,7 @@ void PhysicalBuilder::fill_modify(const LogicalModify& op, PhysicalModify& node,
     Slots row = ids_of(op.row);
     for (const RowCheck& check : op.checks)
         node.checks.push_back({check.kind, check.name, resolve(*check.condition, row),
-                               check.operations, check.denial});
+                               check.operations, check.denial, check.policy_table});
     node.given = op.given;
     for (const AssignmentTarget& target : op.generated)
         node.generated.push_back({position_of(op.row, target.number), resolve(*target.expr, row)});
@@ -182,7 +182,7 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
             check.kind != RowCheck::Kind::kPartition)
             merge->checks.push_back({check.kind, check.name,
                                      resolve(*check.condition, ids_of(table.row)), check.operations,
-                                     check.denial});
+                                     check.denial, check.policy_table});
     merge->mark = resolve_mark(table.mark, slots);
     merge->unread = merge->mark.unread = unread_in_mark(table.mark, op.mark);
     for (const MergeAction& action : op.actions) {

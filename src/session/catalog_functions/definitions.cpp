@@ -6,6 +6,7 @@
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
+#include "catalog/view_rule.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/extensions/membership.h"
@@ -201,6 +202,16 @@ Result<Value> get_rule_definition(CatalogView& session, const std::vector<Value>
             if (rule.oid == oid_at(arguments, 0))
                 return Value::text(TRY(rule_definition(
                     session, *table, rule, arguments.size() > 1 && arguments[1].as<bool>())));
+    const RelationPtr view = session.catalog().relation(oid_at(arguments, 0) ^ rule_of_view(0));
+    if (view && view->has_query()) {
+        const bool pretty = arguments.size() > 1 && arguments[1].as<bool>();
+        const CatalogNames names{session.catalog(),
+                                 pretty ? session.search_path() : std::vector<Oid>{}};
+        const std::string query = TRY(shown_view(session, *view, pretty));
+        return Value::text(
+            fmt::format("CREATE RULE \"_RETURN\" AS\n    ON SELECT TO {} DO INSTEAD {}",
+                        names.relation(view->oid), query));
+    }
     const auto* rule = std::ranges::find(kSettingsRules, oid_at(arguments, 0), &SettingsRule::oid);
     if (rule == std::end(kSettingsRules)) return no_text();
     return Value::text(fmt::format("CREATE RULE {} AS\n    ON UPDATE TO pg_catalog.pg_settings{};",

@@ -48,12 +48,17 @@ Result<std::vector<std::int16_t>> copy_columns(const RelationDescriptor& table,
     return numbers;
 }
 
-Status check_force_columns(const RelationDescriptor& table,
+Status check_force_columns(std::string_view option, ast::List<ast::Identifier> copied,
+                           const RelationDescriptor& table,
                            const std::set<std::string, std::less<>>& names) {
     for (const std::string& name : names) {
         if (!table.find_column(name))
             return error(SqlState::kUndefinedColumn,
                          "column \"{}\" of relation \"{}\" does not exist", name, table.name);
+        if (!copied.empty() &&
+            std::ranges::count(copied, std::string_view(name), &ast::Identifier::name) == 0)
+            return error(SqlState::kInvalidColumnReference,
+                         "{} column \"{}\" not referenced by COPY", option, name);
     }
     return {};
 }
@@ -128,19 +133,25 @@ class ProgressOfCopy final : public ForwardingClient {
 Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
                               Backend& session, Client& peer, CopyFile* file, Job& job) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
-    if (table->instead_of() & TriggerDescriptor::kInsert) return not_supported("COPY into a view");
-    if (table->kind != RelationKind::kTable)
+    if (table->kind == RelationKind::kView && !(table->instead_of() & TriggerDescriptor::kInsert))
+        return error(SqlState::kWrongObjectType, "cannot copy to view \"{}\"", table->name)
+            .hint("To enable copying to a view, provide an INSTEAD OF INSERT trigger.");
+    if (table->kind != RelationKind::kTable && table->kind != RelationKind::kView)
         return error(SqlState::kWrongObjectType, "cannot copy to {} \"{}\"",
                      relation_kind_name(table->kind), table->name);
     if (session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute COPY FROM in a read-only transaction");
+    if (options.freeze && table->partition_key)
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot perform COPY FREEZE on a partitioned table");
     TRY(session.storage().disk_space().check_room(0));
     std::vector<std::int16_t> numbers;
     const auto bind = [&]() -> Result<BoundStatement> {
         table = TRY(find_relation(statement.relation, session));
-        TRY(check_force_columns(*table, options.force_null));
-        TRY(check_force_columns(*table, options.force_not_null));
+        TRY(check_force_columns("FORCE_NULL", statement.columns, *table, options.force_null));
+        TRY(check_force_columns("FORCE_NOT_NULL", statement.columns, *table,
+                                options.force_not_null));
         numbers = TRY(copy_columns(*table, statement.columns));
         BindEnvironment environment = session.bind_environment();
         ParameterTypes parameters({}, false);
@@ -196,6 +207,11 @@ Result<BoundStatement> bind_copied_query(const ast::Statement& query, Backend& s
     BindEnvironment environment = session.bind_environment();
     environment.as_of_mode = AsOfMode::kQueries;
     BoundStatement bound = TRY(bind_statement(query, environment, {}));
+    if (bound.rewritten_by == "DO INSTEAD NOTIFY")
+        return Error(SqlState::kFeatureNotSupported, "COPY query must not be a utility command");
+    if (!bound.rewritten_by.empty())
+        return error(SqlState::kFeatureNotSupported, "{} rules are not supported for COPY",
+                     bound.rewritten_by);
     if (!bound.returns_rows)
         return Error(SqlState::kFeatureNotSupported, "COPY query must have a RETURNING clause");
     return bound;
@@ -233,7 +249,7 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
     if (!table->has_rows())
         return error(SqlState::kWrongObjectType, "cannot copy from {} \"{}\"",
                      relation_kind_name(table->kind), table->name);
-    TRY(check_force_columns(*table, options.force_quote));
+    TRY(check_force_columns("FORCE_QUOTE", statement.columns, *table, options.force_quote));
     const std::vector<std::int16_t> numbers = TRY(copy_columns(*table, statement.columns));
     if (system)
         return bind_visible_rows(fmt::format("{}.{}", system->schema, system->name), *table,

@@ -66,6 +66,10 @@ Status apply_modes(const ast::TransactionModes& modes, Backend& backend) {
         options.isolation = wanted;
     }
     if (modes.read_only_given) {
+        if (!modes.read_only && options.read_only &&
+            backend.transaction_state().savepoint_depth() > 0)
+            return Error(SqlState::kActiveSqlTransaction,
+                         "cannot set transaction read-write mode inside a read-only transaction");
         if (!modes.read_only && options.read_only && backend.transaction_state().has_queried) {
             return Error(SqlState::kActiveSqlTransaction,
                          "transaction read-write mode must be set before any query");

@@ -53,7 +53,7 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
         if (type) row.set("user_defined_type_schema", catalog.schema(type->schema)->name);
         TRY(emit_table(row, context.session.database_name(), catalog.schema(relation->schema)->name,
                        relation->name, static_cast<char>(relation->kind),
-                       is_updatable(*relation, 0, context.session.bind_environment()), type.get()));
+                       is_insertable(*relation, context.session.bind_environment()), type.get()));
     }
     for (const SystemTableDef& fact : system_table_defs()) {
         if (!role.has(fact)) continue;
@@ -82,7 +82,8 @@ Status produce_views(SystemViewContext& context, const VirtualTable::Emit& emit)
             yes_or_no(is_updatable(*relation, 0, context.session.bind_environment()));
         const std::uint8_t instead = relation->instead_of();
         row.set("is_updatable", updatable)
-            .set("is_insertable_into", updatable)
+            .set("is_insertable_into",
+                 yes_or_no(is_insertable(*relation, context.session.bind_environment())))
             .set("is_trigger_updatable", yes_or_no(instead & TriggerDescriptor::kUpdate))
             .set("is_trigger_deletable", yes_or_no(instead & TriggerDescriptor::kDelete))
             .set("is_trigger_insertable_into", yes_or_no(instead & TriggerDescriptor::kInsert));

@@ -1,8 +1,8 @@
 #include "catalog/foreign_key_triggers.h"
+#include "catalog/view_rule.h"
 #include "sysviews/pg_catalog/dependency_rows.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/referenced_index.h"
-#include "sysviews/rules.h"
 
 namespace aerolith {
 namespace {

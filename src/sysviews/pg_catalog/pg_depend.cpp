@@ -1,6 +1,7 @@
 #include "catalog/index_methods.h"
 #include "catalog/object_parts.h"
 #include "catalog/plpgsql_oids.h"
+#include "catalog/view_rule.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/extensions/extension.h"
 #include "functions/registry.h"
@@ -8,7 +9,6 @@
 #include "sysviews/pg_catalog/dependency_rows.h"
 #include "sysviews/pg_catalog/pg_amop.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
-#include "sysviews/rules.h"
 #include "sysviews/sources.h"
 #include "types/type_info.h"
 

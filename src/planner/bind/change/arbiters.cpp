@@ -34,14 +34,11 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
     const RelationDescriptor& table = *insert.table;
     std::set<std::int16_t> wanted;
     std::vector<ExprPtr> exprs, conditions;
-    Scope scope;
-    add_row_to_scope(context, insert.row, table.oid, insert.alias, true, scope);
-    Collations collations(context);
-    collations.learn(table, insert.row);
+    TRY(bind_conflict_target(context, syntax, insert));
+    const std::shared_ptr<LogicalFilter> target = std::move(insert.conflict.target);
     for (const ast::IndexElement& element : syntax.arbiter) {
         if (element.expr) {
-            exprs.push_back(TRY(
-                bind_in_row_scope(context, *element.expr, scope, collations, ExprPlace::kIndex)));
+            exprs.push_back(std::move(target->conditions[exprs.size()]));
             continue;
         }
         const ColumnDescriptor* column = table.find_column(element.column);
@@ -50,11 +47,7 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
                 .at(element.location);
         wanted.insert(column->number);
     }
-    if (syntax.arbiter_where) {
-        split_conjunction(TRY(bind_in_row_scope(context, *syntax.arbiter_where, scope, collations,
-                                                ExprPlace::kIndexPredicate)),
-                          conditions);
-    }
+    if (syntax.arbiter_where) split_conjunction(std::move(target->conditions.back()), conditions);
     auto among = [](const std::vector<ExprPtr>& list, const Expr& expr) {
         return std::ranges::any_of(list,
                                    [&](const ExprPtr& known) { return same_expr(*known, expr); });
@@ -93,6 +86,26 @@ const ConstraintDescriptor* find_arbiter_constraint(BindContext& context,
     context.symbols.note(key, found->oid);
     context.symbols.note_use({found->oid});
     return found;
+}
+
+Status bind_conflict_target(BindContext& context, const ast::OnConflict& syntax,
+                            LogicalInsert& insert) {
+    if (insert.conflict.target) return {};
+    insert.conflict.target = std::make_shared<LogicalFilter>();
+    std::vector<ExprPtr>& bound = insert.conflict.target->conditions;
+    const RelationDescriptor& table = *insert.table;
+    Scope scope;
+    add_row_to_scope(context, insert.row, table.oid, insert.alias, true, scope);
+    Collations collations(context);
+    collations.learn(table, insert.row);
+    for (const ast::IndexElement& element : syntax.arbiter)
+        if (element.expr)
+            bound.push_back(TRY(
+                bind_in_row_scope(context, *element.expr, scope, collations, ExprPlace::kIndex)));
+    if (syntax.arbiter_where)
+        bound.push_back(TRY(bind_in_row_scope(context, *syntax.arbiter_where, scope, collations,
+                                              ExprPlace::kIndexPredicate)));
+    return {};
 }
 
 Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {

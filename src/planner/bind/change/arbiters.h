@@ -16,4 +16,8 @@ const ConstraintDescriptor* find_arbiter_constraint(BindContext& context,
 /// Fills `insert.conflict.arbiters` from the conflict target. Fails with 42P10 if no unique index matches it.
 Status bind_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert);
 
+/// Sets `insert.conflict.target` from the columns of the statement's present target, unless it is set already.
+Status bind_conflict_target(BindContext& context, const ast::OnConflict& syntax,
+                            LogicalInsert& insert);
+
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/expr/parts.h"
+#include "planner/bind/expr/rows.h"
 #include "planner/bind/expr/sub_links.h"
 #include "planner/bind/expr/table_exprs.h"
 
@@ -20,8 +21,7 @@ ExprPtr current_value(const ColumnDescriptor& column, const Scope& scope) {
 
 /// Binds one column of SET (a, b) = (SELECT ...).
 Result<ExprPtr> bind_query_field(BindContext& context, const ast::MultiAssign& multi,
-                                 const ast::SubLink& link, const ColumnDescriptor& column,
-                                 const Scope& scope) {
+                                 const ast::SubLink& link, const Scope& scope) {
     std::vector<Type> types;
     Result<ExprPtr> row =
         bind_row_of_query(context, *link.query, static_cast<std::size_t>(multi.count), scope,
@@ -38,10 +38,45 @@ Result<ExprPtr> bind_query_field(BindContext& context, const ast::MultiAssign& m
         reference.sharing = position == 0 ? FieldRef::Sharing::kKeeps : FieldRef::Sharing::kReuses;
     ExprPtr field = make_expr(ExprKind::kField, types[position], std::move(child), link.location);
     field->payload = std::move(reference);
-    return assign_to_column(context, std::move(field), column);
+    return field;
+}
+
+/// Binds one column of SET (a, b) = ROW(...). Returns null for DEFAULT.
+Result<ExprPtr> bind_assigned_field(BindContext& context, const ast::MultiAssign& multi,
+                                    const ast::RowExpr& row, const Scope& scope) {
+    const auto wanted = static_cast<std::size_t>(multi.column) - 1;
+    std::vector<ExprPtr> fields;
+    for (const ast::Expr* field : row.fields) {
+        if (ExprPtr star = TRY(bind_row_star(context, *field, scope, ExprPlace::kUpdateSource)))
+            std::ranges::move(star->children, std::back_inserter(fields));
+        else if (fields.size() == wanted)
+            fields.push_back(TRY(bind_assigned_value(context, *field, scope)));
+        else
+            fields.emplace_back();
+    }
+    if (std::ssize(fields) != multi.count)
+        return Error(SqlState::kSyntaxError, "number of columns does not match number of values")
+            .at(row.location);
+    return std::move(fields[wanted]);
 }
 
 }  // namespace
+
+Result<ExprPtr> bind_assigned_value(BindContext& context, const ast::Expr& source,
+                                    const Scope& scope) {
+    if (is_default(source)) return ExprPtr();
+    const auto* multi = source.try_as<ast::MultiAssign>();
+    if (!multi) return bind_expr(context, source, scope, ExprPlace::kUpdateSource);
+    if (const auto* row = multi->source->try_as<ast::RowExpr>())
+        return bind_assigned_field(context, *multi, *row, scope);
+    const auto* link = multi->source->try_as<ast::SubLink>();
+    if (link && link->sub_kind == ast::SubLinkKind::kScalar)
+        return bind_query_field(context, *multi, *link, scope);
+    return Error(
+               SqlState::kFeatureNotSupported,
+               "source for a multiple-column UPDATE item must be a sub-SELECT or ROW() expression")
+        .at(multi->source->location);
+}
 
 Status check_assignable(const ColumnDescriptor& column) {
     if (!column.generated && column.identity != 'a') return {};
@@ -83,40 +118,23 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
                              column->name);
             }
         }
-        const ast::Expr* source = assignment.value;
-        if (const auto* multi = source->try_as<ast::MultiAssign>()) {
-            const auto* row = multi->source->try_as<ast::RowExpr>();
-            const auto* link = multi->source->try_as<ast::SubLink>();
-            if (!row && (!link || link->sub_kind != ast::SubLinkKind::kScalar)) {
-                return Error(SqlState::kFeatureNotSupported,
-                             "source for a multiple-column UPDATE item must be a sub-SELECT or "
-                             "ROW() expression")
-                    .at(multi->source->location);
-            }
-            if (link && !steps.empty())
-                return not_supported("multiple-column assignment from a subquery to an array element or subfield", assignment.target.location);
-            if (link) {
-                bound.push_back({column->number,
-                                 TRY(bind_query_field(context, *multi, *link, *column, scope))});
-                continue;
-            }
-            if (static_cast<int>(row->fields.size()) != multi->count) {
-                return error(SqlState::kSyntaxError,
-                             "number of columns does not match number of values")
-                    .at(multi->source->location);
-            }
-            source = row->fields[static_cast<std::size_t>(multi->column) - 1];
-        }
-        if (is_default(*source) && !steps.empty())
+        ExprPtr value = TRY(bind_assigned_value(context, *assignment.value, scope));
+        if (!value && !steps.empty())
             return Error(SqlState::kFeatureNotSupported, "cannot set an array element to DEFAULT")
                 .at(assignment.target.location);
-        if (is_default(*source)) {
+        if (!value) {
             bound.push_back({column->number, TRY(bind_default(context, *column))});
             continue;
         }
         TRY(check_assignable(*column));
-        ExprPtr value = TRY(bind_expr(context, *source, scope, ExprPlace::kUpdateSource));
         if (!steps.empty()) {
+            // The fields of a volatile subquery must be evaluated in order, but these assignments nest.
+            if (value->kind == ExprKind::kField &&
+                value->get<FieldRef>().sharing != FieldRef::Sharing::kNone)
+                return not_supported(
+                    "multiple-column assignment from a volatile subquery to an array element or "
+                    "subfield",
+                    assignment.target.location);
             partly.insert(column->number);
             ExprPtr whole = TRY(assign_part(context, take_current(*column), column->type, steps,
                                             std::move(value), target, scope));

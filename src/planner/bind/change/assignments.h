@@ -19,4 +19,8 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
 /// Fails with 428C9 if UPDATE can set the column only to DEFAULT.
 Status check_assignable(const ColumnDescriptor& column);
 
+/// Binds the value that SET assigns to one target, without converting it. Returns null for DEFAULT.
+Result<ExprPtr> bind_assigned_value(BindContext& context, const ast::Expr& source,
+                                    const Scope& scope);
+
 }  // namespace aerolith

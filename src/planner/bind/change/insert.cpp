@@ -237,6 +237,14 @@ Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprLi
     return values;
 }
 
+Result<ExprPtr> insert_part(BindContext& context, ExprPtr whole, const ColumnDescriptor& column,
+                            const ast::AssignmentTarget& part, ExprPtr value) {
+    const PartTarget target{column.name, part.location, &part.steps.back()};
+    if (!whole) whole = make_constant(Value::null(column.type));
+    return assign_part(context, std::move(whole), column.type, part.steps, std::move(value), target,
+                       Scope());
+}
+
 bool is_plain_values(const ast::SelectStatement& source) {
     return !source.values.empty() && source.order_by.empty() && !source.limit && !source.offset &&
            !source.with;
@@ -260,11 +268,8 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
         for (std::size_t i = 0; i < given.size(); ++i) {
             if (columns[i] != column.number) continue;
             if (!statement.columns.empty() && !statement.columns[i].steps.empty()) {
-                const ast::AssignmentTarget& part = statement.columns[i];
-                const PartTarget target{column.name, part.location, &part.steps.back()};
-                if (!value) value = make_constant(Value::null(column.type));
-                value = TRY(assign_part(context, std::move(value), column.type, part.steps,
-                                        std::move(given[i]), target, Scope()));
+                value = TRY(insert_part(context, std::move(value), column, statement.columns[i],
+                                        std::move(given[i])));
                 continue;
             }
             // Rows of VALUES have their defaults already.

@@ -37,4 +37,8 @@ Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprLi
 bool is_plain_values(const ast::SelectStatement& source);
 Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatement& statement);
 
+/// Returns `whole` with the element or subfield `part` set to `value`. `whole` is null for the first part of `column`.
+Result<ExprPtr> insert_part(BindContext& context, ExprPtr whole, const ColumnDescriptor& column,
+                            const ast::AssignmentTarget& part, ExprPtr value);
+
 }  // namespace aerolith

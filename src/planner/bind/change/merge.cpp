@@ -98,11 +98,6 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
     std::vector<ExprPtr> given;
     const SetCalls calls = context.set_calls;
     if (!when.values.empty()) {
-        for (const ast::AssignmentTarget& target : when.columns)
-            if (!target.steps.empty())
-                return not_supported(
-                    "assignment to an array element or subfield in MERGE ... INSERT",
-                    target.location);
         given = TRY(bind_inserted_row(context, when.values,
                                       {TRY(insert_targets(context, table, numbers, when.columns)),
                                        when.columns, when.overriding},
@@ -120,11 +115,18 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
     std::vector<AssignmentTarget> values;
     for (const ColumnDescriptor& column : table.columns) {
         if (column.dropped) continue;
-        const auto at =
-            static_cast<std::size_t>(std::ranges::find(numbers, column.number) - numbers.begin());
-        if (at >= given.size() && table.kind == RelationKind::kView) continue;
-        values.push_back({column.number, at < given.size() ? std::move(given[at])
-                                                           : TRY(bind_default(context, column))});
+        ExprPtr value;
+        for (std::size_t i = 0; i < given.size(); ++i) {
+            if (numbers[i] != column.number) continue;
+            if (when.columns.empty() || when.columns[i].steps.empty())
+                value = std::move(given[i]);
+            else
+                value = TRY(insert_part(context, std::move(value), column, when.columns[i],
+                                        std::move(given[i])));
+        }
+        if (!value && table.kind == RelationKind::kView) continue;
+        if (!value) value = TRY(bind_default(context, column));
+        values.push_back({column.number, std::move(value)});
     }
     return values;
 }

@@ -197,6 +197,7 @@ Status collate_hypothetical_set(Expr& call, std::span<const DerivedCollation> ar
                                 const CollationKeys& keys) {
     std::vector<SortKey>& order = call.get<AggregateCall>().order;
     for (std::size_t i = 0; i < order.size(); ++i) {
+        if (order[i].ignores_collation) continue;
         const std::size_t wanted = 1 + i, input = wanted + order.size();
         DerivedCollation both = arguments[wanted];
         TRY(both.combine(arguments[input], keys.catalog(), call.location));
@@ -253,6 +254,7 @@ Status collate_aggregate(Expr& call, std::span<const DerivedCollation> arguments
         return collate_hypothetical_set(call, arguments, keys);
     const std::string_view name = aggregate.function->signature.name;
     for (std::size_t i = 0; i < order.size(); ++i) {
+        if (aggregate.order[i].ignores_collation) continue;
         if (!TRY(keys.replace_key(aggregate.order[i].expr, order[i], KeyUse::kOrder)) ||
             !aggregate.function->spec->ordered_set || name == "percentile_disc")
             continue;

@@ -13,7 +13,12 @@ Result<bool> Collations::use_key(ExprPtr& key, KeyUse use) {
 }
 
 Status Collations::order_by(std::vector<SortKey>& keys, KeyUse use) {
-    for (SortKey& key : keys) TRY(use_key(key.expr, use));
+    for (SortKey& key : keys) {
+        if (key.ignores_collation)
+            TRY(derive(key.expr));
+        else
+            TRY(use_key(key.expr, use));
+    }
     return {};
 }
 

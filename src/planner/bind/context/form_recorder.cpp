@@ -50,7 +50,7 @@ void FormRecorder::record_level(const SelectLevel& level) {
     record->visible_targets = level.visible_targets;
     if (level.having) record->having = level.having->clone();
     for (const ProjectItem& group : level.groups) record->groups.push_back(group.expr->clone());
-    record->grouping_sets = level.grouping_sets;
+    record->has_grouping_sets = level.has_grouping_sets;
     for (const SortKey& key : level.order) record->order.push_back(key.clone());
     for (const ExprPtr& key : level.distinct_on) record->distinct_on.push_back(key->clone());
 }

@@ -28,6 +28,31 @@ Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef&
     return bind_function(context, call, scope, ExprPlace::kWhere);
 }
 
+/// Returns the error for a qualifier that names no table in scope.
+Error missing_table(const BindContext& context, std::string_view alias, const Scope& scope,
+                    int location) {
+    for (const Scope* level = &scope; level; level = level->parent) {
+        for (const Scope* beside = level->beside; beside; beside = beside->beside) {
+            for (const ScopeTable& table : beside->tables) {
+                if (table.alias == alias) return not_reachable(alias, location);
+            }
+        }
+        for (const ScopeTable& table : level->tables) {
+            if (!table.visible && table.alias == alias) return not_reachable(alias, location);
+            const RelationPtr relation = context.environment.catalog.relation(table.source);
+            if (relation && relation->name == alias && table.alias != alias) {
+                return error(SqlState::kUndefinedTable,
+                             "invalid reference to FROM-clause entry for table \"{}\"", alias)
+                    .hint(fmt::format("Perhaps you meant to reference the table alias \"{}\".",
+                                      table.alias))
+                    .at(location);
+            }
+        }
+    }
+    return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"", alias)
+        .at(location);
+}
+
 Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& ref,
                                   const Scope& scope) {
     if (ref.star && !ref.parts.empty())
@@ -72,26 +97,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         ref.parts.size() >= 3 ? ref.parts[ref.parts.size() - 3] : std::string_view{};
     Scope::FoundTable found = TRY(scope.find_table(schema, alias, ref.location));
     if (!found.table) {
-        for (const Scope* level = &scope; level; level = level->parent) {
-            for (const Scope* beside = level->beside; beside; beside = beside->beside) {
-                for (const ScopeTable& table : beside->tables) {
-                    if (table.alias == alias) return not_reachable(alias, ref.location);
-                }
-            }
-            for (const ScopeTable& table : level->tables) {
-                if (!table.visible && table.alias == alias)
-                    return not_reachable(alias, ref.location);
-                if (table.relation && table.relation->name == alias && table.alias != alias) {
-                    return error(SqlState::kUndefinedTable,
-                                 "invalid reference to FROM-clause entry for table \"{}\"", alias)
-                        .hint(fmt::format("Perhaps you meant to reference the table alias \"{}\".",
-                                          table.alias))
-                        .at(ref.location);
-                }
-            }
-        }
-        return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"", alias)
-            .at(ref.location);
+        return missing_table(context, alias, scope, ref.location);
     }
     const ScopeColumn* match = nullptr;
     for (const ScopeColumn& candidate : found.table->columns) {
@@ -208,6 +214,7 @@ Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope&
                    std::vector<ProjectItem>& items) {
     auto add = [&](const std::string& name, ExprPtr expr) {
         ProjectItem item{{context.new_column(), name, expr->type}, std::move(expr)};
+        context.row_types.remember_fields(item);
         items.push_back(std::move(item));
     };
     if (ref.parts.empty()) {
@@ -232,8 +239,7 @@ Status expand_star(BindContext& context, const ast::ColumnRef& ref, const Scope&
                 add(row.names[i], std::move(record->children[i]));
             return {};
         }
-        return error(SqlState::kUndefinedTable, "missing FROM-clause entry for table \"{}\"", alias)
-            .at(ref.location);
+        return missing_table(context, alias, scope, ref.location);
     }
     for (const ScopeColumn& column : found.table->columns) {
         if (!column.in_star) continue;

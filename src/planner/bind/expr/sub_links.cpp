@@ -82,29 +82,29 @@ Result<ExprPtr> bind_quantified(BindContext& context, const ast::SubLink& link,
                                 const std::vector<OutputColumn>& columns, const Scope& scope,
                                 ExprPlace place) {
     std::string_view name = link.operator_name.empty() ? "=" : link.operator_name.base();
-    std::vector<const ast::Expr*> tests;
+    const SetCalls calls = context.set_calls;
+    std::vector<ExprPtr> tests;
     if (const auto* row = link.test->try_as<ast::RowExpr>())
-        tests.assign(row->fields.begin(), row->fields.end());
+        tests = TRY(bind_row_fields(context, row->fields, scope, place));
     else
-        tests.push_back(link.test);
+        tests.push_back(TRY(bind_expr(context, *link.test, scope, place)));
+    if (context.set_calls.any_since(calls)) return set_in_row_comparison(link.location);
     if (tests.size() < columns.size())
         return error(SqlState::kSyntaxError, "subquery has too many columns").at(link.location);
     if (tests.size() > columns.size())
         return error(SqlState::kSyntaxError, "subquery has too few columns").at(link.location);
-    if (tests.size() > 1 && name != "=" && name != "<>")
-        return not_supported("ordering comparison of rows with a subquery", link.location);
     TRY(context.names.use_schema_of(link.operator_name));
-    std::vector<ExprPtr> parts;
-    const SetCalls calls = context.set_calls;
-    for (std::size_t i = 0; i < tests.size(); ++i) {
-        const OutputColumn& column = columns[i];
-        ExprPtr right = make_column(column.id, column.type, link.location);
-        ExprPtr left = TRY(bind_expr(context, *tests[i], scope, place));
-        parts.push_back(
-            TRY(make_operator(link.operator_name.empty() ? "=" : operator_text(link.operator_name),
-                              std::move(left), std::move(right), context.coercer, link.location)));
-    }
-    if (context.set_calls.any_since(calls)) return set_in_row_comparison(link.location);
+    std::vector<ExprPtr> results, parts;
+    results.reserve(columns.size());
+    for (const OutputColumn& column : columns)
+        results.push_back(make_column(column.id, column.type, link.location));
+    // Deparsing needs only the operator and the operands, which the pairs below provide.
+    if (tests.size() > 1 && name != "=" && name != "<>" && !context.recorder.is_on())
+        return compare_rows(context, name, std::move(tests), std::move(results), link.location);
+    for (std::size_t i = 0; i < tests.size(); ++i)
+        parts.push_back(TRY(make_operator(
+            link.operator_name.empty() ? "=" : operator_text(link.operator_name),
+            std::move(tests[i]), std::move(results[i]), context.coercer, link.location)));
     ExprPtr comparison = parts.size() == 1
                              ? std::move(parts.front())
                              : make_expr(name == "<>" ? ExprKind::kOr : ExprKind::kAnd,

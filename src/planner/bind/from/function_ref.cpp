@@ -78,8 +78,7 @@ Status define_columns(BindContext& context, SetFunctionItem& item, Oid result,
     if (result != type_oid::kRecord)
         return refuse("only allowed for functions returning \"record\"");
     if (has_outputs) return refuse("redundant for a function with OUT parameters");
-    if (!item.function || !(item.function->routine || item.function->spec->takes_definitions))
-        return not_supported("a column definition list for this function", definitions[0].location);
+
     for (const ast::ColumnDefinitionItem& definition : definitions) {
         if (std::ranges::count(definitions, definition.name, &ast::ColumnDefinitionItem::name) > 1)
             return error(SqlState::kDuplicateColumn, "column name \"{}\" specified more than once",
@@ -168,6 +167,7 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
         TRY(bind_expr(context, call, scope, ExprPlace::kFunctionInFrom))));
     if (!definitions.empty())
         TRY(define_columns(context, item, item.scalar->type.oid, definitions, call.location));
+    if (item.is_defined) return item;
     const std::string output = output_name(routine_of(item));
     item.columns.push_back(
         context.new_output(output.empty() ? column_name_of(call) : output, item.scalar->type));

@@ -42,6 +42,7 @@ Status add_using_alias(BindContext& context, const ast::JoinRef& ref,
                        const std::vector<Scope::Visible>& merged, Scope& scope) {
     ScopeTable entry;
     entry.alias = ref.using_alias;
+    entry.is_join_alias = true;
     for (const Scope::Visible& column : merged)
         entry.columns.push_back(aliased_column(context, column));
     std::size_t visible = scope.visible.size();
@@ -153,6 +154,14 @@ Result<ExprPtr> bind_on(BindContext& context, const ast::JoinRef& ref, std::size
     return condition;
 }
 
+/// Returns the alias of the first of `tables` that the right side of the join references.
+std::string lateral_source(const LogicalJoin& join, std::span<const ScopeTable> tables) {
+    for (ColumnId id : free_columns(join.child(1)))
+        for (const ScopeTable& table : tables)
+            if (table.visible && table.owns(id)) return table.alias;
+    return tables.front().alias;
+}
+
 /// Adds the alias of a join, which hides all tables inside the join.
 Status add_join_alias(BindContext& context, const ast::JoinRef& ref, std::size_t left_tables,
                       std::size_t left_begin, Scope& scope) {
@@ -218,7 +227,8 @@ Result<LogicalPtr> bind_join(BindContext& context, const ast::JoinRef& ref, Scop
     }
     if (join.lateral && (kind == JoinKind::kRight || kind == JoinKind::kFull)) {
         return error(SqlState::kInvalidColumnReference,
-                     "invalid reference to FROM-clause entry in a lateral join")
+                     "invalid reference to FROM-clause entry for table \"{}\"",
+                     lateral_source(join, std::span(scope.tables).subspan(left_tables)))
             .detail("The combining JOIN type must be INNER or LEFT for a LATERAL reference.")
             .at(ref.location);
     }

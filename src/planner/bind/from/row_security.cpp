@@ -140,6 +140,7 @@ Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* targe
     auto add = [&](char command, std::uint8_t operation, CheckKind kind, bool is_write) -> Status {
         for (RowCheck& check : TRY(policy_checks(*modify.table, command, modify.row, is_write))) {
             check.kind = kind;
+            check.policy_table = modify.table->name;
             check.operations = operation;
             auto is_known = [&](const RowCheck& other) {
                 return other.kind == kind && other.operations == operation &&

@@ -220,6 +220,9 @@ Result<LogicalPtr> CommonTables::scan(CteBinding& binding, const ast::RelationRe
         scan->columns.push_back(context_.new_output(column.name, column.type));
         entry.columns.push_back({column.name, scan->columns.back().id, column.type, 0});
         context_.uses.copy_source(column.id, scan->columns.back().id);
+        if (!recursive && column.type.oid == type_oid::kRecord)
+            context_.row_types.remember_fields(
+                {scan->columns.back(), make_column(column.id, column.type)});
     }
     if (recursive || query_depth_ > binding.query_depth) {
         for (ScopeColumn& column : std::span(entry.columns).last(binding.added_columns))

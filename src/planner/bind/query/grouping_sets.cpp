@@ -81,6 +81,19 @@ std::vector<OutputColumn> columns_read(const std::vector<ProjectItem>& groups,
     return columns;
 }
 
+/// Replaces the keys that `set` omits with NULL in a direct argument of an ordered-set aggregate.
+void null_omitted_keys(ExprPtr& expr, const std::vector<ProjectItem>& groups,
+                       const std::vector<std::size_t>& set) {
+    if (reads_no_columns(*expr)) return;
+    for (std::size_t i = 0; i < groups.size(); ++i) {
+        if (!same_expr(*groups[i].expr, *expr)) continue;
+        if (std::ranges::count(set, i) == 0) expr = make_constant(Value::null(expr->type));
+        return;
+    }
+    for (ExprPtr& child : expr->children)
+        if (child) null_omitted_keys(child, groups, set);
+}
+
 std::int32_t grouping_bits(const std::vector<std::size_t>& arguments,
                            const std::vector<std::size_t>& set) {
     std::int32_t bits = 0;
@@ -102,6 +115,7 @@ Result<GroupingSets> expand_group_item(BindContext& context, const ast::GroupIte
         std::vector<std::size_t> set;
         for (const ast::Expr* syntax : exprs)
             add_all(set, {TRY(bind_group_expr(context, *syntax, level))});
+        if (QueryRecord* record = context.recorder.current()) record->group_items[&item] = set;
         return GroupingSets{std::move(set)};
     }
     GroupingSets parts;
@@ -184,6 +198,10 @@ LogicalPtr plan_grouping_sets(BindContext& context, SelectLevel& level) {
         }
         for (const AggregateItem& item : level.aggregates) {
             ExprPtr call = item.call->clone();
+            if (const auto& function = call->get<AggregateCall>();
+                function.function->spec->ordered_set)
+                for (std::size_t i = 0; i + function.order.size() < call->children.size(); ++i)
+                    null_omitted_keys(call->children[i], level.groups, set);
             rename_columns(call, names);
             aggregate->aggregates.push_back(
                 {context.new_output("", item.column.type), std::move(call)});

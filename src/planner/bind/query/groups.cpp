@@ -104,11 +104,12 @@ Status check_direct_arguments(BindContext& context, const Expr& aggregate, Selec
         if (Status grouped = replace_grouped(context, argument, level); !grouped.ok())
             return grouped.take_error().detail(
                 "Direct arguments of an ordered-set aggregate must use only grouped columns.");
-        // The aggregate reads its arguments from the input rows, where no key is set to NULL.
-        if (level.has_grouping_sets &&
+        // A subquery reads the input rows, where no key is set to NULL.
+        if (level.has_grouping_sets && contains_kind(*argument, ExprKind::kSubquery) &&
             std::ranges::any_of(columns, [&](ColumnId id) { return table_of(level.scope, id); }))
             return not_supported(
-                "a grouping set column as a direct argument of an ordered-set aggregate",
+                "a subquery over a grouping set column as a direct argument of an ordered-set "
+                "aggregate",
                 aggregate.location);
     }
     return {};

@@ -7,14 +7,19 @@ namespace aerolith {
 Result<SortKey> make_sort_key(const ast::SortItem& item, ExprPtr expr) {
     const std::string_view op =
         item.direction == ast::SortDirection::kUsing ? item.using_operator.base() : "<";
-    if (op == "~<~" || op == "~>~" || op == "*<" || op == "*>")
+    const bool by_bytes = op == "~<~" || op == "~>~";
+    const Oid type = base_type(expr->type).oid;
+    const bool is_string =
+        type == type_oid::kText || type == type_oid::kVarchar || type == type_oid::kBpchar;
+    if ((by_bytes && !is_string) || op == "*<" || op == "*>")
         return not_supported(fmt::format("ORDER BY ... USING {}", op));
-    if (op != "<" && op != ">")
+    if (op != "<" && op != ">" && !by_bytes)
         return error(SqlState::kWrongObjectType, "operator {} is not a valid ordering operator", op)
             .hint("Ordering operators must be \"<\" or \">\" members of btree operator families.");
     SortKey key;
     key.expr = std::move(expr);
-    key.descending = item.direction == ast::SortDirection::kDescending || op == ">";
+    key.descending = item.direction == ast::SortDirection::kDescending || op == ">" || op == "~>~";
+    key.ignores_collation = by_bytes;
     key.nulls_first = item.nulls == ast::NullsOrder::kDefault
                           ? key.descending
                           : item.nulls == ast::NullsOrder::kFirst;

@@ -7,7 +7,7 @@
 namespace aerolith {
 
 /// Returns a sort key on `expr` with the direction and NULLS ordering of `item`. Fails with 42809 or 0A000
-/// if USING names another operator than < or >.
+/// if USING names another operator than <, >, ~<~ or ~>~.
 Result<SortKey> make_sort_key(const ast::SortItem& item, ExprPtr expr);
 
 /// Fails with 42883 at `location` if the type of `expr` has no ordering operator.

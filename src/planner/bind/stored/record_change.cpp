@@ -1,5 +1,6 @@
 #include "parser/ast/merge.h"
 #include "planner/bind/change/arbiters.h"
+#include "planner/bind/change/assignments.h"
 #include "planner/bind/change/insert.h"
 #include "planner/bind/change/returning.h"
 #include "planner/bind/change/target_columns.h"
@@ -155,12 +156,9 @@ class ChangeRecorder {
                     target.query = TRY(bind_select(context_, *link->query, &scope, true)).record;
                     continue;
                 }
-                source = multi->source->as<ast::RowExpr>()
-                             .fields[static_cast<std::size_t>(multi->column) - 1];
             }
-            if (source->is<ast::SetToDefault>()) continue;
-            target.value = TRY(assigned(
-                TRY(bind_expr(context_, *source, scope, ExprPlace::kUpdateSource)), target));
+            if (ExprPtr value = TRY(bind_assigned_value(context_, *source, scope)))
+                target.value = TRY(assigned(std::move(value), target));
         }
         return all;
     }

@@ -196,7 +196,13 @@ Result<std::uint8_t> updatable_events(const RelationDescriptor& relation, std::i
 bool is_updatable(const RelationDescriptor& relation, std::int16_t column,
                   const BindEnvironment& environment) {
     const Result<std::uint8_t> events = updatable_events(relation, column, false, environment);
-    return events.ok() && (*events & TriggerDescriptor::kUpdate);
+    return events.ok() && (*events & TriggerDescriptor::kUpdate) &&
+           (*events & TriggerDescriptor::kDelete);
+}
+
+bool is_insertable(const RelationDescriptor& relation, const BindEnvironment& environment) {
+    const Result<std::uint8_t> events = updatable_events(relation, 0, false, environment);
+    return events.ok() && (*events & TriggerDescriptor::kInsert);
 }
 
 }  // namespace aerolith

@@ -43,8 +43,11 @@ Oid view_access_role(const RelationDescriptor& view);
 Result<std::uint8_t> updatable_events(const RelationDescriptor& relation, std::int16_t column,
                                       bool by_triggers, const BindEnvironment& environment);
 
-/// Returns whether `relation` supports UPDATE of `column` (0 for any) without relying on triggers.
+/// Returns whether `relation` supports DELETE and UPDATE of `column` (0 for any) without relying on triggers.
 bool is_updatable(const RelationDescriptor& relation, std::int16_t column,
                   const BindEnvironment& environment);
+
+/// Returns whether `relation` supports INSERT without relying on triggers.
+bool is_insertable(const RelationDescriptor& relation, const BindEnvironment& environment);
 
 }  // namespace aerolith

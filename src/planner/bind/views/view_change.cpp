@@ -2,6 +2,7 @@
 
 #include "catalog/system_columns.h"
 #include "common/scoped_value.h"
+#include "planner/bind/change/arbiters.h"
 #include "planner/bind/change/assignments.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
@@ -108,6 +109,8 @@ Status ViewChange::descend() {
     TRY(check_views_allowed(context_, *view_));
     simple_ = TRY(SimpleView::of(*view_, context_.environment));
     note_written(context_, change_);
+    if (conflict_)
+        TRY(bind_conflict_target(context_, *conflict_, static_cast<LogicalInsert&>(change_)));
     // A conflict reveals the values of these columns.
     for (const ast::IndexElement& arbiter : arbiters_)
         if (const ColumnDescriptor* column = view_->find_column(arbiter.column))
@@ -221,10 +224,7 @@ Status ViewChange::move_values(LogicalInsert& insert) {
 
 Status ViewChange::move_arbiters() {
     for (ast::IndexElement& arbiter : arbiters_) {
-        if (arbiter.expr || conflict_->arbiter_where)
-            return not_supported(
-                "ON CONFLICT on a view with an expression or partial index as the conflict target",
-                arbiter.location);
+        if (arbiter.expr) continue;
         const ColumnDescriptor* column = view_->find_column(arbiter.column);
         if (!column)
             return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", arbiter.column)
@@ -272,7 +272,7 @@ Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
                                                                : values[at]->clone();
     };
     Status status;
-    for_each_column(change_, [&](ExprPtr& read) {
+    const auto replace = [&](ExprPtr& read) {
         const auto column = std::ranges::find(from, read->column(), &ScanColumn::id);
         if (column == from.end() || !status.ok()) return;
         Result<ExprPtr> value = value_of(column->number);
@@ -280,7 +280,9 @@ Status ViewChange::replace_row(const std::vector<ScanColumn>& from,
             read = std::move(*value);
         else
             status = value.take_error();
-    });
+    };
+    for_each_column(change_, replace);
+    if (conflict_) for_each_column(*static_cast<LogicalInsert&>(change_).conflict.target, replace);
     return status;
 }
 
