@@ -78,7 +78,7 @@ struct PhysicalPlan {
     bool depends_on_setting = false;
     std::uint32_t correlation_count = 0;  // the number of correlation parameters in the whole plan
     bool read_only = true;
-CursorRewind rewind = CursorRewind::kNone;  // for a cursor with neither SCROLL nor NO SCROLL
+    CursorRewind rewind = CursorRewind::kNone;  // for a cursor with neither SCROLL nor NO SCROLL
     bool in_turn = false;     // rows are processed one at a time; see needs_row_at_a_time()
     std::vector<Oid> tables;  // the tables that the plan uses
     /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and
