@@ -13,7 +13,7 @@ namespace aerolith {
 namespace {
 
 /// The count, the sum, and the sum of the squared deviations from the mean.
-using FloatMoments = std::array<double, 3>;
+using MomentArray = std::array<double, 3>;
 using CountAndSum = std::array<std::int64_t, 2>;
 
 template <class State>
@@ -31,7 +31,7 @@ Result<State> load_transition_state(std::string_view bytes) {
 
 template <class State>
 Status store_transition_state(const State& state, std::string& out) {
-    ArrayBuilder array(std::is_same_v<State, FloatMoments> ? type_oid::kFloat8 : type_oid::kInt8);
+    ArrayBuilder array(std::is_same_v<State, MomentArray> ? type_oid::kFloat8 : type_oid::kInt8);
     for (const auto number : state) array.add(Datum::of(number));
     array.finish(out);
     return {};
@@ -44,8 +44,8 @@ Error moments_overflow() {
 /// Uses the update formula of Youngs and Cramer (1971), which avoids cancellation.
 template <class T>
 Status accumulate_moments(std::string_view bytes, T value, std::string& out) {
-    const auto [count, sum, squares] = TRY(load_transition_state<FloatMoments>(bytes));
-    FloatMoments next{count + 1, sum + value, squares};
+    const auto [count, sum, squares] = TRY(load_transition_state<MomentArray>(bytes));
+    MomentArray next{count + 1, sum + value, squares};
     const double deviation = value * next[0] - next[1];
     if (count > 0) next[2] += deviation * deviation / (next[0] * count);
     if (count > 0 ? std::isinf(next[1]) || std::isinf(next[2]) : !std::isfinite(value)) {
@@ -56,11 +56,11 @@ Status accumulate_moments(std::string_view bytes, T value, std::string& out) {
 }
 
 Status combine_moments(std::string_view left, std::string_view right, std::string& out) {
-    const FloatMoments a = TRY(load_transition_state<FloatMoments>(left));
-    const FloatMoments b = TRY(load_transition_state<FloatMoments>(right));
+    const MomentArray a = TRY(load_transition_state<MomentArray>(left));
+    const MomentArray b = TRY(load_transition_state<MomentArray>(right));
     if (a[0] == 0 || b[0] == 0) return store_transition_state(a[0] == 0 ? b : a, out);
     const double count = a[0] + b[0], gap = a[1] / a[0] - b[1] / b[0];
-    const FloatMoments both{count, a[1] + b[1], a[2] + b[2] + a[0] * b[0] * gap * gap / count};
+    const MomentArray both{count, a[1] + b[1], a[2] + b[2] + a[0] * b[0] * gap * gap / count};
     for (std::size_t at = 1; at < both.size(); ++at)
         if (std::isinf(both[at]) && !std::isinf(a[at]) && !std::isinf(b[at]))
             return moments_overflow();
@@ -68,13 +68,13 @@ Status combine_moments(std::string_view left, std::string_view right, std::strin
 }
 
 Result<std::optional<double>> mean_of_moments(std::string_view bytes) {
-    const FloatMoments state = TRY(load_transition_state<FloatMoments>(bytes));
+    const MomentArray state = TRY(load_transition_state<MomentArray>(bytes));
     return state[0] == 0 ? std::nullopt : std::optional(state[1] / state[0]);
 }
 
 template <bool is_sample, bool is_root>
 Result<std::optional<double>> spread_of_moments(std::string_view bytes) {
-    const FloatMoments state = TRY(load_transition_state<FloatMoments>(bytes));
+    const MomentArray state = TRY(load_transition_state<MomentArray>(bytes));
     if (is_sample ? state[0] <= 1 : state[0] == 0) return std::optional<double>();
     const double variance = state[2] / (is_sample ? state[0] - 1 : state[0]);
     return std::optional(is_root ? std::sqrt(variance) : variance);

@@ -86,12 +86,9 @@ void grant_target(BuildContext& b, Cursor c, ast::GrantStatement& grant) {
             objects.push_back(function_reference(b, c.enter()));
         } else {
             int location = b.place(c.token());
-            objects.push_back({plain_name(b, b.arena().copy(number_text(b, c.token())), location),
-                               {},
-                               false,
-                               {},
-                               {},
-                               location});
+            objects.push_back(
+                {.name = plain_name(b, b.arena().copy(number_text(b, c.token())), location),
+                 .location = location});
             c.skip();
         }
     } while (c.accept(sql::COMMA));

@@ -1,6 +1,7 @@
 #include "planner/bind/query/sort_items.h"
 
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 
