@@ -167,7 +167,7 @@ void DropPlan::visit(Item item) {
     items_.push_back(std::move(item));
 }
 
-/// Finds the triggers and the partition key that use a function or an operator class.
+/// Finds the triggers, indexes and the partition key that use a function or an operator class.
 void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& object,
                           std::vector<Item>& found) {
     const Oid oid = object.head.oid;
@@ -176,6 +176,9 @@ void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& objec
             if (key.user_class == oid || key.hash_function == oid)
                 found.push_back(
                     {relation, 0, relation->oid, false, describe(*relation), object.text()});
+    for (const IndexDescriptor& index : relation->indexes)
+        if (!index.parent && std::ranges::count(index.columns, oid, &IndexColumn::user_class) > 0)
+            found.push_back(index_item(relation, index, object.text()));
     for (const TriggerDescriptor& trigger : relation->triggers) {
         if (trigger.function != oid || trigger.parent) continue;
         found.push_back(object_item(table_object(relation, trigger.oid, context_), object.text()));

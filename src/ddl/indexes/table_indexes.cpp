@@ -9,6 +9,7 @@
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/indexes/user_classes.h"
 #include "ddl/indexes/vector_index.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/operator_family.h"
@@ -333,7 +334,10 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
                            : element.nulls == ast::NullsOrder::kFirst;
     const std::string_view name =
         element.operator_class.empty() ? std::string_view() : element.operator_class.base();
-    TRY(check_not_user_class(element.operator_class, index.method, part.type, context_));
+    part.user_class =
+        user_class_of_column(element.operator_class, index.method, part.type, context_);
+    if (part.user_class && element.operator_class.qualified())
+        TRY(require_schema_usage(QualifiedName(element.operator_class).schema, context_));
     TRY(check_class_options(element.class_options, index, name));
     TRY(accept_column(part, index, name));
     return part;
@@ -358,6 +362,7 @@ Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
 
 Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
                                    std::string_view name) {
+    if (part.user_class) return accept_user_class(part, index, context_);
     if (is_vector_index(index)) return accept_vector_column(part, index, name);
     const OperatorClass* added = find_extension_class(
         {.type = part.type, .operator_class = std::string(name)}, index.method);

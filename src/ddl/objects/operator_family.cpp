@@ -156,18 +156,15 @@ std::shared_ptr<const OperatorClassDescriptor> find_user_class(const ast::Object
     return find_for_method<OperatorClassDescriptor>(QualifiedName(name), method, context);
 }
 
-Status check_not_user_class(const ast::ObjectName& name, std::string_view method, Type type,
-                            StatementContext& context) {
+Oid user_class_of_column(const ast::ObjectName& name, std::string_view method, Type type,
+                         StatementContext& context) {
     const Oid base = base_type(type).oid;
     const OperatorClassDescriptor* used = nullptr;
     if (!name.empty())
         used = find_for_method<OperatorClassDescriptor>(QualifiedName(name), method, context).get();
     else if (!type_info(base).compare)
         used = default_user_class(method, base, context.catalog());
-    if (!used) return {};
-    return not_supported(
-               fmt::format("an index with the user-defined operator class \"{}\"", used->name))
-        .hint("Index an expression whose built-in order is the one that the class defines.");
+    return used ? used->oid : kInvalidOid;
 }
 
 Result<std::string> execute_create_operator_family(const ast::Statement& syntax,

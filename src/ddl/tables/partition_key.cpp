@@ -1,6 +1,7 @@
 // The PARTITION BY clause.
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
+#include "ddl/indexes/user_classes.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/operator_family.h"
 #include "ddl/tables/partition_parts.h"
@@ -25,33 +26,9 @@ Result<IndexColumn> partition_column(const ast::PartitionElement& element,
         .at(element.location);
 }
 
-/// Returns the operator or function with this number that the class or its family has for the class's type.
-Oid class_member(const OperatorClassDescriptor& of, bool is_function, int number,
-                 const Catalog& catalog) {
-    const auto family = catalog.objects<OperatorFamilyDescriptor>().find(of.family);
-    for (const auto* members : {&of.members, family ? &family->members : &of.members})
-        for (const FamilyMember& each : *members)
-            if (each.is_function == is_function && each.number == number && each.left == of.type &&
-                each.right == of.type)
-                return each.object;
-    return kInvalidOid;
-}
-
-/// Unique indexes rely on equal keys being in the same partition.
-bool has_built_in_equality(const OperatorClassDescriptor& of, const Catalog& catalog) {
-    const OperatorSpec* equals = Registry::instance().find_operator("=", of.type, of.type);
-    const Oid member = class_member(of, false, 1, catalog);
-    const auto own = catalog.operators().find(member);
-    return equals && (own ? own->spec.function == equals->function : member == equals->oid);
-}
-
 Status use_hash_class(IndexColumn& column, const OperatorClassDescriptor& chosen,
                       const Catalog& catalog) {
-    const Oid type = base_type(column.type).oid;
-    if (type != chosen.type && !(type == type_oid::kVarchar && chosen.type == type_oid::kText))
-        return error(SqlState::kDatatypeMismatch,
-                     "operator class \"{}\" does not accept data type {}", chosen.name,
-                     format_type({column.type.oid}));
+    TRY(check_class_accepts(chosen, column.type));
     column.user_class = chosen.oid;
     column.hash_function = class_member(chosen, true, 2, catalog);
     const ScalarFunction* function = catalog.function(column.hash_function);
@@ -62,6 +39,7 @@ Status use_hash_class(IndexColumn& column, const OperatorClassDescriptor& chosen
             SqlState::kInvalidObjectDefinition,
             "operator class \"{}\" of access method hash is missing support function 2 for type {}",
             chosen.name, format_type({chosen.type}));
+    // Unique indexes rely on equal keys being in the same partition.
     if (has_collated_keys(column) || !has_built_in_equality(chosen, catalog))
         return not_supported("a hash operator class with its own equality in a partition key");
     return {};

@@ -193,6 +193,7 @@ Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor&
         const std::string own_sql = TRY(print_key(own.columns[i], partition, options));
         if (own_sql != TRY(print_key(index.columns[i], parent, options)) ||
             own.columns[i].sort_collation != index.columns[i].sort_collation ||
+            own.columns[i].user_class != index.columns[i].user_class ||
             own.columns[i].operator_class != index.columns[i].operator_class)
             return false;
     }
