@@ -8,8 +8,11 @@ namespace {
 
 Counts of_relation(Backend& session, const std::vector<Value>& arguments) {
     const Oid relation = oid_at(arguments, 0);
-    return relation == kInvalidOid ? Counts()
-                                   : session.statistics().seen({session.database(), relation});
+    const Catalog& catalog = session.catalog();
+    // The nodes discard the counters of dropped objects only periodically.
+    const bool exists = catalog.relation(relation) || catalog.index(relation).index ||
+                        catalog.routines().find(relation);
+    return exists ? session.statistics().seen({session.database(), relation}) : Counts();
 }
 
 Counts of_database(Backend& session, const std::vector<Value>& arguments) {
