@@ -19,6 +19,25 @@
 #include "storage/segments/segment_store.h"
 
 namespace aerolith {
+namespace {
+
+/// Applies the restrictions of SET TRANSACTION to the settings that have the same effect.
+Status check_mode_change(const TransactionOptions& wanted, SessionTransaction& transaction) {
+    constexpr SqlState kTooLate = SqlState::kActiveSqlTransaction;
+    const TransactionOptions current = transaction.current().options();
+    const bool is_nested = transaction.savepoint_depth() > 0;
+    if (current.read_only && !wanted.read_only && (is_nested || transaction.has_queried))
+        return Error(kTooLate,
+                     is_nested
+                         ? "cannot set transaction read-write mode inside a read-only transaction"
+                         : "transaction read-write mode must be set before any query");
+    if (current.isolation != wanted.isolation && is_nested && !transaction.has_queried)
+        return Error(kTooLate,
+                     "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
+    return {};
+}
+
+}  // namespace
 
 Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oid role,
                  FiberExecutor& executor, std::int32_t process_id)
@@ -87,7 +106,13 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         if (spec.name == "transaction_read_only") options.read_only = value == "on";
         if (spec.name == "transaction_deferrable") options.deferrable = value == "on";
         if (spec.name == "transaction_isolation") options.isolation = isolation_level_named(value);
-        TRY(transaction().set_options(options));
+        if (settings_.is_restoring()) {
+            // This fails only for the isolation level, which is restored when the transaction has ended.
+            (void)transaction().set_options(options);
+        } else {
+            TRY(check_mode_change(options, transaction_));
+            TRY(transaction().set_options(options));
+        }
         settings_.transaction_was_set(options, value == "read uncommitted");
     }
     return {};
