@@ -32,6 +32,17 @@ Status check_defined_fields(const std::vector<RecordField>& fields,
     return {};
 }
 
+/// A record does not store the type modifiers of its fields, so the value may not fit the column.
+Result<Value> fit_defined_column(Datum value, Type type) {
+    const TypeInfo& info = type_info(type.oid);
+    if (type.typmod < 0 || !info.apply_typmod) return Value::from(type, info.physical, value);
+    std::string bytes;
+    const Datum scalar = TRY(info.apply_typmod(value, type.typmod, false, bytes));
+    return Value::from(
+        type, info.physical,
+        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : scalar);
+}
+
 }  // namespace
 
 Result<Chunk> unpack_records(const Vector& records, std::size_t count,
@@ -50,8 +61,7 @@ Result<Chunk> unpack_records(const Vector& records, std::size_t count,
             if (fields[i].is_null)
                 column.set_null(row);
             else
-                column.set_value(row,
-                                 Value::from(column.type(), column.physical(), fields[i].value));
+                column.set_value(row, TRY(fit_defined_column(fields[i].value, columns[i].type)));
         }
     }
     return rows;
