@@ -1,6 +1,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 
 #include "catalog/key_forms.h"
+#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/table_job.h"
@@ -53,7 +54,9 @@ Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapsho
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
                      const std::function<Result<Chunk>(const Chunk&)>& convert) {
     const Oid caller = context.current_role();
+    const bool is_trusted = authority_of(context).owns(caller, to->owner);
     const ScopedRoleSwitch owner(to->owner, context);
+    if (!is_trusted) TRY(owner.use_safe_search_path());
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);
     writer.begin_load();
@@ -157,8 +160,11 @@ Status drop_column_statistics(Oid table, std::int16_t column, StatementContext& 
     if (!known) return {};
     TableStatistics others = *known;
     others.columns.erase(column);
+    // The values of an expression can have the column's old type.
+    others.expressions.clear();
     std::erase_if(others.groups, [&](const auto& entry) {
-        return std::ranges::count(entry.second.columns, column) > 0;
+        return !entry.second.expression_numbers.empty() ||
+               std::ranges::count(entry.second.columns, column) > 0;
     });
     return context.store().put(table, others);
 }

@@ -1,5 +1,6 @@
 #include "ddl/maintenance/analyze.h"
 
+#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
@@ -13,6 +14,19 @@
 namespace aerolith {
 namespace {
 
+/// Fails if a function in a statistics expression has made the sample of `table` obsolete.
+Status check_sampled_table(const RelationDescriptor& table, const Catalog& catalog) {
+    const RelationPtr present = catalog.relation(table.oid);
+    const auto is_same = [](const ColumnDescriptor& a, const ColumnDescriptor& b) {
+        return a.type == b.type && a.dropped == b.dropped;
+    };
+    if (present && present->storage == table.storage &&
+        std::ranges::equal(present->columns, table.columns, is_same))
+        return {};
+    return error(SqlState::kObjectInUse,
+                 "table \"{}\" was changed by its own statistics expression", table.name);
+}
+
 /// Samples a table, or all partitions of a partitioned table. `progress` may be nullptr.
 Result<TableStatistics> learn(const RelationPtr& table, StatementContext& context, Job* job,
                               CommandProgress* progress) {
@@ -24,7 +38,9 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     std::optional<ScopedRoleSwitch> owner;
     std::optional<SampledExpressions> expressions;
     if (job && has_statistics_expressions(table->oid, context.catalog())) {
+        const bool is_trusted = authority_of(context).owns(context.current_role(), table->owner);
         owner.emplace(table->owner, context);
+        if (!is_trusted) TRY(owner->use_safe_search_path());
         TRY(expressions.emplace(context).bind(*table));
         sample.add_expressions(*expressions);
     }
@@ -39,6 +55,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
         TRY(sample.read(member, newest.snapshot(), context.transaction()));
         if (shows_children && is_leaf(member)) progress->add("child_tables_done", 1);
     }
+    if (expressions) TRY(check_sampled_table(*table, context.catalog()));
     if (progress) {
         progress->set_phase("computing statistics");
         TRY(failpoint("analyze.rows_sampled", context.cancel_token()));

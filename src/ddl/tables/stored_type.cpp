@@ -1,6 +1,8 @@
 #include "ddl/tables/stored_type.h"
 
 #include "catalog/index_names.h"
+#include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/names.h"
 #include "ddl/tables/table_builder.h"
@@ -145,8 +147,16 @@ Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     const std::vector<ScanColumn> columns = table_columns(*table);
-    return rewrite_table(table, context.catalog().relation(table->oid), context,
-                         [&](const Chunk& rows) { return reshaper.convert(rows, columns); });
+    Status rewritten =
+        rewrite_table(table, context.catalog().relation(table->oid), context,
+                      [&](const Chunk& rows) { return reshaper.convert(rows, columns); });
+    if (rewritten.ok() || (context.role_restriction() != kCascadedDrop &&
+                           authority_of(context).owns(context.current_role(), table->owner)))
+        return rewritten;
+    // The error was raised as the table's owner, and can contain values that the caller may not read.
+    TRY(context.cancel_token().check());
+    return error(rewritten.error().state(),
+                 "could not rewrite table \"{}\" for the changed row type", table->name);
 }
 
 }  // namespace
