@@ -9,6 +9,11 @@ namespace {
 
 constexpr std::int32_t kMaxLength = 255;
 
+Result<std::int32_t> checked_distance(std::int64_t distance) {
+    if (std::in_range<std::int32_t>(distance)) return static_cast<std::int32_t>(distance);
+    return Error(SqlState::kNumericValueOutOfRange, "levenshtein distance out of range");
+}
+
 /// Computes the distance with the Wagner-Fischer algorithm. Returns `limit` + 1 if it exceeds a nonnegative `limit`.
 Result<std::int32_t> limited_weighted_distance(std::string_view source, std::string_view target,
                                                std::int32_t insertion, std::int32_t deletion,
@@ -16,7 +21,7 @@ Result<std::int32_t> limited_weighted_distance(std::string_view source, std::str
     const auto sources = static_cast<std::int64_t>(count_characters(source)),
                targets = static_cast<std::int64_t>(count_characters(target));
     if (sources == 0 || targets == 0)
-        return static_cast<std::int32_t>(sources * deletion + targets * insertion);
+        return checked_distance(sources * deletion + targets * insertion);
     if (std::max(sources, targets) > kMaxLength)
         return error(SqlState::kInvalidParameterValue,
                      "levenshtein argument exceeds maximum length of {} characters", kMaxLength);
@@ -34,8 +39,8 @@ Result<std::int32_t> limited_weighted_distance(std::string_view source, std::str
                 costs[i], std::min({replaced, costs[i] + insertion, costs[i - 1] + deletion}));
         }
     }
-    return static_cast<std::int32_t>(limit < 0 ? costs.back()
-                                               : std::min(costs.back(), std::int64_t{limit} + 1));
+    return checked_distance(limit < 0 ? costs.back()
+                                      : std::min(costs.back(), std::int64_t{limit} + 1));
 }
 
 Result<std::int32_t> weighted_distance(std::string_view source, std::string_view target,
