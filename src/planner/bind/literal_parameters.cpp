@@ -3,6 +3,7 @@
 #include <boost/algorithm/string/predicate.hpp>
 
 #include "planner/logical/parameters.h"
+#include "types/range/range_type_info.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -24,10 +25,12 @@ bool names_current_time(std::string text) {
 }
 
 /// Returns whether the type's input function alone produces the same value as a literal would. This is not so for
-/// intervals, whose input depends on the type modifier, or for user-defined arrays and composites, which can contain
-/// domains.
+/// intervals, whose input depends on the type modifier, or for user-defined arrays, composites and ranges, which can
+/// contain domains.
 bool parses_like_literal(Oid oid) {
     const TypeInfo& type = type_info(base_type({oid}).oid);
+    const RangeTypeInfo* range = type.oid < kFirstCatalogType ? nullptr : find_range_type(type.oid);
+    if (range && range->element >= kFirstCatalogType) return false;
     return type.parse && type.kind != 'p' && type.oid != type_oid::kInterval &&
            type.element != type_oid::kInterval &&
            (type.oid < kFirstCatalogType || (type.kind != 'c' && type.category != 'A'));

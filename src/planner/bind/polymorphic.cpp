@@ -112,6 +112,8 @@ bool resolve_family(std::vector<Oid>& declared, Oid& result, std::span<const Oid
             element = seen;
             continue;
         }
+        // The caller has replaced a domain by its base type, but the subtype of a range can be that domain.
+        if (is_settled && declared[i] != array_oid && base_type({element}).oid == seen) continue;
         if (!compatible) return false;
         if (!is_settled) element = base_type({element}).oid;
         seen = base_type({seen}).oid;

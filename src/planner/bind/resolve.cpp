@@ -124,17 +124,23 @@ void drop_hidden(std::vector<CandidateSignature>& fitting,
     });
 }
 
-/// Resolves anyelement to a domain instead of its base type where the function can observe the difference: in a
-/// user-defined function, or when the base type is composite.
+/// Resolves a pseudo-type to a domain instead of its base type where the function can observe the difference: in a
+/// user-defined function, when the base type is composite, or when the result is an array of that type.
 void keep_domains(std::vector<Oid> declared, const FunctionCandidate& function,
                   const std::vector<Oid>& written, std::vector<Oid>& actual) {
     if (written == actual) return;
     const ResolvedCall& call = function.call;
     const bool is_own = (call.scalar && call.scalar->routine) || (call.set && call.set->routine);
     std::vector<Oid> kept = actual;
-    for (std::size_t i = 0; i < kept.size(); ++i)
-        if (declared[i] == type_oid::kAnyElement && (is_own || type_info(actual[i]).kind == 'c'))
+    const bool builds_array = function.signature->result == type_oid::kAnyArray ||
+                              function.signature->result == type_oid::kAnyCompatibleArray;
+    for (std::size_t i = 0; i < kept.size(); ++i) {
+        const bool is_element = declared[i] == type_oid::kAnyElement ||
+                                declared[i] == type_oid::kAnyNonArray ||
+                                declared[i] == type_oid::kAnyCompatible;
+        if (is_element && (is_own || builds_array || type_info(actual[i]).kind == 'c'))
             kept[i] = written[i];
+    }
     if (Oid result = function.signature->result; resolve_polymorphic(declared, result, kept))
         actual = kept;
 }

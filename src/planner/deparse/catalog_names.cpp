@@ -3,6 +3,7 @@
 #include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "catalog/virtual_table.h"
+#include "functions/registry.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
 #include "types/type_modifier.h"
@@ -87,7 +88,14 @@ std::string CatalogNames::routine(const FunctionDescriptor& known) const {
     const bool is_found = std::ranges::any_of(
         scope.named({}, function.name),
         [&](const RoutinePtr& found) { return found->descriptor.oid == function.oid; });
-    return in_schema(function, is_found);
+    const auto hides = [&](const ScalarFunction* built_in) {
+        const auto own = std::ranges::find(search_path, function.schema);
+        return built_in->signature.schema.empty() &&
+               built_in->signature.arguments == function.input_types() &&
+               std::find(own, search_path.end(), kPgCatalogSchema) == search_path.end();
+    };
+    return in_schema(function, is_found && std::ranges::none_of(
+                                               Registry::instance().scalars(function.name), hides));
 }
 
 std::string CatalogNames::text_search(Oid type, const ObjectHead& object) const {

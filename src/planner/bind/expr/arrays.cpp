@@ -37,6 +37,13 @@ Result<ExprPtr> bind_array(BindContext& context, const ast::ArrayExpr& array, co
     }
     if (nested) {
         // Nested arrays add a dimension, so the result has the same array type as they do.
+        for (std::size_t i = 0; wanted != kInvalidOid && i < elements.size(); ++i) {
+            // An array of a domain over an array has arrays as its elements.
+            if (type_info(wanted).category == 'A') break;
+            elements[i] = TRY(context.coercer.coerce(
+                std::move(elements[i]), {type_info(wanted).array}, CastContext::kExplicit));
+            all[i] = elements[i].get();
+        }
         Oid type = TRY(context.coercer.common_type(all, "ARRAY"));
         for (ExprPtr& element : elements)
             element = TRY(context.coercer.coerce_to_common(std::move(element), type, "ARRAY"));
