@@ -85,6 +85,9 @@ Result<std::unique_ptr<SetSource>> open_catalog_foreign_keys(EvalContext& contex
 }
 
 constexpr FunctionSpec kSystemInformationFunctions[] = {
+    volatile_(function(3376, "pg_safe_snapshot_blocking_pids(integer) -> integer[]",
+                       strict_catalog_kernel<"pg_safe_snapshot_blocking_pids">,
+                       "Sessions that keep a DEFERRABLE transaction from taking its snapshot.")),
     stable(function(6240, "pg_settings_get_flags(text) -> text[]",
                     strict_catalog_kernel<"pg_settings_get_flags">,
                     "Flags of a setting, or NULL if the setting does not exist.",

@@ -87,12 +87,26 @@ std::int64_t hash_oid_vector(const ArrayView& oids, std::int64_t seed) {
     return hash_text_extended(bytes, seed);
 }
 
+/// A tid is stored as big-endian 16-bit words.
+std::int64_t hash_row_place(std::string_view stored, std::int64_t seed) {
+    std::string words(stored);
+    for (std::size_t at = 1; at < words.size(); at += 2) std::swap(words[at - 1], words[at]);
+    return hash_text_extended(words, seed);
+}
+
+/// Returns whether PostgreSQL has no hash function for a built-in type.
+bool lacks_hash_function(const TypeInfo& type) {
+    return type.oid < kFirstUserOid &&
+           (!type.hash || type.category == 'V' || type.name == "money" || type.name == "tsvector" ||
+            type.name == "tsquery");
+}
+
 /// Returns nullopt for a container, and for a type without a hash function.
 std::optional<std::int64_t> hash_scalar_value(const TypeInfo& type, Datum value,
                                               std::int64_t seed) {
     using namespace type_oid;
-    constexpr Oid kHashedOidVector = 30, kHashedCidr = 650, kHashedMacaddr8 = 774,
-                  kUnhashedMoney = 790, kHashedMacaddr = 829, kHashedInet = 869;
+    constexpr Oid kHashedOidVector = 30, kHashedCidr = 650, kHashedMacaddr8 = 774, kHashedTid = 27,
+                  kHashedMacaddr = 829, kHashedInet = 869;
     switch (type.oid) {
         case kBool:
             return hash_whole_number<std::int32_t>(value.as<bool>(), seed);
@@ -118,6 +132,8 @@ std::optional<std::int64_t> hash_scalar_value(const TypeInfo& type, Datum value,
         case kHashedInet:
         case kHashedCidr:
             return hash_network_address(value.as<std::string_view>(), seed);
+        case kHashedTid:
+            return hash_row_place(value.as<std::string_view>(), seed);
         case kHashedOidVector:
             return hash_oid_vector(ArrayView(value.as<std::string_view>()), seed);
         case kText:
@@ -127,8 +143,6 @@ std::optional<std::int64_t> hash_scalar_value(const TypeInfo& type, Datum value,
         case kHashedMacaddr:
         case kHashedMacaddr8:
             return hash_text_extended(value.as<std::string_view>(), seed);
-        case kUnhashedMoney:
-            return std::nullopt;
         default:
             if (type.physical == Physical::kInt32)
                 return hash_whole_number(value.as<std::int32_t>(), seed);
@@ -142,6 +156,7 @@ std::optional<std::int64_t> hash_scalar_value(const TypeInfo& type, Datum value,
 struct SeededHasher {
     Result<std::uint64_t> of(Oid oid, Datum value) const {
         const TypeInfo& type = type_info(base_type({oid}).oid);
+        if (!type.is_array() && lacks_hash_function(type)) return unhashable(type);
         if (const auto scalar = hash_scalar_value(type, value, seed))
             return static_cast<std::uint64_t>(*scalar);
         if (type.is_array()) return of_array(ArrayView(value.as<std::string_view>()));
@@ -150,12 +165,17 @@ struct SeededHasher {
         if (type.kind == 'r') return of_range(load_range(value.as<std::string_view>()));
         if (type.kind == 'm') return of_multirange(load_multirange(value.as<std::string_view>()));
         if (type.oid == type_oid::kJsonb) return of_jsonb(JsonbView(value.as<std::string_view>()));
+        return unhashable(type);
+    }
+
+    Error unhashable(const TypeInfo& type) const {
         return error(SqlState::kUndefinedFunction,
                      "could not identify {} hash function for type {}",
                      is_extended ? "an extended" : "a", type.sql_name);
     }
 
     Result<std::uint64_t> of_array(const ArrayView& array) const {
+        if (lacks_hash_function(array.element_info())) return unhashable(array.element_info());
         std::uint64_t hash = 1;
         for (ArrayView::Cursor element = array.elements(); element.next();) {
             stop_point();
@@ -274,6 +294,7 @@ constexpr FunctionSpec kTypeHashFunctions[] = {
     TYPE_HASH(399, 778, "hashmacaddr", "extended", "macaddr"),
     TYPE_HASH(328, 781, "hashmacaddr8", "extended", "macaddr8"),
     TYPE_HASH(422, 779, "hashinet", "extended", "inet"),
+    TYPE_HASH(2233, 2234, "hashtid", "extended", "tid"),
     TYPE_HASH(457, 776, "hashoidvector", "extended", "oidvector"),
     TYPE_HASH(1696, 3410, "timetz_hash", "_extended", "timetz"),
     TYPE_HASH(3515, 3414, "hashenum", "extended", "anyenum"),

@@ -81,6 +81,9 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
                      spec.name, role_pinned_by_);
     if (spec.name == "role") return roles_.set_role(value);
     if (spec.name == "session_authorization") return roles_.set_session_authorization(value);
+    // A rollback, RESET ALL or a stored setting must not make random() predictable.
+    if (spec.name == "seed" && transaction_.is_open() && !settings_.is_restoring())
+        eval_.seed_random(std::strtod(value.c_str(), nullptr));
     if (spec.name == "temp_file_limit") temp_.set_limit(std::stoll(value));
     if (spec.name == "search_path" && catalog_.current()) {
         settings_.set_internal("search_path", value);

@@ -139,6 +139,17 @@ Result<Value> blocking_sessions(CatalogView& session, const std::vector<Value>& 
     return Value::of<std::string_view>({type_oid::kInt4Array}, bytes);
 }
 
+/// Like blocking_sessions(), but only while the session waits for a safe snapshot.
+Result<Value> safe_snapshot_blockers(CatalogView& session, const std::vector<Value>& arguments) {
+    for (const LockInfo& lock : session.storage().transactions().locks())
+        if (lock.process_id == arguments[0].as<std::int32_t>() && !lock.granted &&
+            lock.lock_class == LockClass::kObject && lock.high == kSerializableWriters)
+            return blocking_sessions(session, arguments);
+    std::string bytes;
+    ArrayBuilder(type_oid::kInt4).finish(bytes);
+    return Value::of<std::string_view>({type_oid::kInt4Array}, bytes);
+}
+
 /// For PostgreSQL's isolation tester: returns whether one of the listed sessions blocks this one.
 Result<Value> is_blocked_by(CatalogView& session, const std::vector<Value>& arguments) {
     std::vector<std::int32_t> blockers =
@@ -302,6 +313,7 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_relation_filepath", null_text},
     {"pg_tablespace_location", tablespace_location},
     {"pg_blocking_pids", blocking_sessions},
+    {"pg_safe_snapshot_blocking_pids", safe_snapshot_blockers},
     {"pg_isolation_test_session_is_blocked", is_blocked_by},
     {"pg_postmaster_start_time", start_time},
     {"pg_conf_load_time", load_time},

@@ -94,7 +94,7 @@ bool is_restricted(const SettingSpec& spec) {
 
 bool is_listed(const SettingSpec& spec) {
     return spec.name != "role" && spec.name != "session_authorization" &&
-           spec.name != "is_superuser" && spec.name != "default_with_oids";
+           spec.name != "is_superuser" && spec.name != "default_with_oids" && spec.name != "seed";
 }
 
 std::string Settings::show(const SettingSpec& spec) const {
@@ -215,6 +215,7 @@ Status Settings::set(const SettingSpec& spec, std::string_view value, bool is_lo
 }
 
 Status Settings::reset(const SettingSpec& spec) {
+    if (spec.name == "seed") return {};  // restoring the default would seed the generator with it
     TRY(check_may_set(spec));
     TRY(restore(spec));
     return spec.name == "session_authorization" ? set(*find("role"), "none", false) : Status();
