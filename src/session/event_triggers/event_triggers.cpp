@@ -53,15 +53,15 @@ Result<bool> may_rewrite_tables(const ast::Statement& statement) {
 }
 
 /// Finds the rewrites by a dry run, so that a trigger never sees a table whose rows do not match its definition.
-Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag,
-                           Backend& session) {
+Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag, Backend& session,
+                           const std::function<Result<std::string>()>& run) {
     if (!has_event_triggers("table_rewrite", session.catalog()) ||
         !TRY(may_rewrite_tables(statement)))
         return {};
     StatementContext::PlannedRewrites planned;
     TRY(session.dry_run([&]() -> Status {
         const ScopedValue planning(session.planned_rewrites(), &planned);
-        TRY(find_utility(statement.kind)(statement, session));
+        TRY(run());
         return {};
     }));
     for (const auto& [table, reason] : planned) {
@@ -134,7 +134,7 @@ Result<std::string> with_event_triggers(const ast::Statement& statement, Backend
     if (tag.empty()) return run();
     TRY(session.transaction().begin_statement());
     TRY(fire_event({"ddl_command_start", tag, {}}, session));
-    TRY(fire_rewrite_events(statement, tag, session));
+    TRY(fire_rewrite_events(statement, tag, session, run));
     const Catalog before = session.catalog();
     const std::uint64_t transaction = session.transaction_state().count();
     const std::size_t known = session.store().changes().size();
