@@ -64,7 +64,9 @@ std::string attributes(const FunctionDescriptor& function) {
     if (function.strict) text += " STRICT";
     if (function.security_definer) text += " SECURITY DEFINER";
     if (function.leakproof) text += " LEAKPROOF";
-    if (function.cost != 100) text += fmt::format(" COST {:g}", function.cost);
+    const bool is_compiled = function.language == "internal" || function.language == "c";
+    if (function.cost != (is_compiled ? 1.0f : 100.0f))
+        text += fmt::format(" COST {:g}", function.cost);
     if (function.rows > 0 && function.rows != 1000)
         text += fmt::format(" ROWS {:g}", function.rows);
     return text;
