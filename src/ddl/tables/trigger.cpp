@@ -7,6 +7,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/objects.h"
+#include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
@@ -124,6 +125,19 @@ Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement
     return tree;
 }
 
+/// Removes the partitions' own triggers that CREATE OR REPLACE TRIGGER on their ancestor replaces.
+Status drop_replaced_triggers(Oid table, std::string_view name, StatementContext& context) {
+    for (const RelationPtr& partition :
+         TRY(lock_descendants(table, RelationLockMode::kShareRowExclusive, context))) {
+        RelationDescriptor changed = *partition;
+        if (std::erase_if(changed.triggers, [&](const TriggerDescriptor& own) {
+                return own.name == name && !own.parent && !own.constraint;
+            }) > 0)
+            TRY(context.store().put(changed));
+    }
+    return context.catalog_changed();
+}
+
 }  // namespace
 
 Result<std::string> execute_create_trigger(const ast::Statement& syntax,
@@ -193,6 +207,8 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     std::ranges::sort(changed.triggers, {}, &TriggerDescriptor::name);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
+    if (statement.replace && statement.each_row && changed.partition_key)
+        TRY(drop_replaced_triggers(changed.oid, statement.name, context));
     TRY(TableAlteration::propagate_to_partitions(changed, RelationLockMode::kShareRowExclusive,
                                                  context));
     return std::string("CREATE TRIGGER");
