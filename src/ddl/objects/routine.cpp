@@ -14,6 +14,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/objects/stored_settings.h"
 #include "ddl/tables/stored_expressions.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/function_alias.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
@@ -119,6 +120,11 @@ class RoutineMaker {
                          function_.language)
                 .hint("Use CREATE EXTENSION to load the language into the database.");
         }
+        for (const ast::RoutineOption& option : statement_.options)
+            if (option.kind == OptionKind::kAs && !option.text2.empty() &&
+                function_.language != kNativeLanguage)
+                return error(SqlState::kInvalidFunctionDefinition,
+                             "only one AS item needed for language \"{}\"", function_.language);
         if (is_function_alias(function_) && function_.body.empty()) function_.body = function_.name;
         TRY(is_function_alias(function_) ? check_function_alias(function_, context_.catalog())
                                          : check_pseudo_types(function_));
@@ -165,8 +171,12 @@ class RoutineMaker {
                 return use_shell(shell, &type == &statement_.returns);
             ast::TypeName plain = *type.name;
             plain.set_of = false;
-            Type found = TRY(binder_.bind_type_name(plain));
-            return Type{found.oid};
+            Result<Type> found = binder_.bind_type_name(plain);
+            if (found.ok()) return Type{found->oid};
+            // PostgreSQL does not quote the type of a parameter.
+            if (&type != &statement_.returns && found.error().state() == SqlState::kUndefinedObject)
+                std::erase(found.error().diagnostic().message, '"');
+            return found;
         }
         ast::ObjectName relation = type.name->name;
         const std::string_view column = relation.base();

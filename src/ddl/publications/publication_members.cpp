@@ -227,7 +227,9 @@ class PublicationChange {
         if (!is_publishable(table))
             return not_publishable("relation", table.name,
                                    fmt::format("This operation is not supported for {} tables.",
-                                               table.temporary ? "temporary" : "unlogged"));
+                                               table.server      ? "foreign"
+                                               : table.temporary ? "temporary"
+                                                                 : "unlogged"));
         PublicationTableDescriptor entry = TRY(entry_for(table, syntax));
         if (TRY(put_new_object(entry, context_))) return {};
         return error(SqlState::kDuplicateObject,
