@@ -24,15 +24,17 @@ inline Status check_unrestricted(std::string_view action, StatementContext& cont
 /// Switches CURRENT_USER to `role` for the lifetime of this object. Meanwhile SET ROLE is rejected, and setting changes
 /// are undone on destruction. Used to evaluate code written by a table's owner as that owner, so that the code does not
 /// run with the privileges of the role that maintains the table.
+///
+/// Through search_path, the caller could choose the functions that such code calls. Unless the caller has the privileges
+/// of `role`, the switch therefore also calls use_safe_search_path().
 class ScopedRoleSwitch {
   public:
+    /// kKept is for a switch back to the role that set the path, and for code that is responsible for its own path.
+    enum class SearchPath : std::uint8_t { kGuarded, kKept };
+
     ScopedRoleSwitch(Oid role, StatementContext& context,
-                     std::string_view reason = kRestrictedOperation)
-        : context_(context),
-          before_(context.current_role()),
-          pinned_(context.role_restriction(), reason) {
-        if (role != before_) context_.become(role);
-    }
+                     std::string_view reason = kRestrictedOperation,
+                     SearchPath path = SearchPath::kGuarded);
     ~ScopedRoleSwitch() {
         context_.undo_settings(setting_changes_);
         if (context_.current_role() != before_) context_.become(before_);
@@ -44,8 +46,14 @@ class ScopedRoleSwitch {
         TRY(context_.eval().set_setting("search_path", "pg_catalog, pg_temp", true));
         return {};
     }
+    /// Repeats the constructor's change of search_path, which lasts only for one transaction.
+    Status continue_in_new_transaction() const {
+        return guard_search_path(context_.current_role());
+    }
 
   private:
+    Status guard_search_path(Oid role) const;
+
     StatementContext& context_;
     const Oid before_;
     const std::size_t setting_changes_ = context_.setting_changes();

@@ -186,7 +186,8 @@ Status TableCopy::add(const KeyValueBatch& rows, ExecContext& exec, TableWriter&
     const auto copy = [&](const Chunk& old, const std::string_view* keys) -> Status {
         Chunk converted;
         {
-            const ScopedRoleSwitch author(caller_, context_);
+            const ScopedRoleSwitch author(caller_, context_, kRestrictedOperation,
+                                          ScopedRoleSwitch::SearchPath::kKept);
             converted = TRY(rows_->convert(old));
             TRY(rows_->check(converted));
         }

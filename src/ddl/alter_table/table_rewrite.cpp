@@ -1,7 +1,6 @@
 #include "ddl/alter_table/table_rewrite.h"
 
 #include "catalog/key_forms.h"
-#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/table_job.h"
@@ -54,15 +53,14 @@ Status scan_rows(const RelationPtr& table, KeySpan span, const Snapshot& snapsho
 Status rewrite_table(const RelationPtr& from, const RelationPtr& to, StatementContext& context,
                      const std::function<Result<Chunk>(const Chunk&)>& convert) {
     const Oid caller = context.current_role();
-    const bool is_trusted = authority_of(context).owns(caller, to->owner);
     const ScopedRoleSwitch owner(to->owner, context);
-    if (!is_trusted) TRY(owner.use_safe_search_path());
     std::unique_ptr<ExecContext> exec = context.make_exec_context();
     TableWriter writer(to, *exec);
     writer.begin_load();
     const auto write = [&](const Chunk& rows) -> Status {
         const Chunk converted = TRY([&] {
-            const ScopedRoleSwitch author(caller, context);
+            const ScopedRoleSwitch author(caller, context, kRestrictedOperation,
+                                          ScopedRoleSwitch::SearchPath::kKept);
             return convert(rows);
         }());
         Status inserted = writer.insert(converted);

@@ -445,9 +445,7 @@ Status DropPlan::execute_parts() {
         const ast::Statement& statement = *parsed[0].statement;
         // CASCADE requires no privileges on the dependent objects.
         const Oid role = item.relation ? item.relation->owner : item.owner;
-        const bool is_trusted = authority_of(context_).owns(context_.current_role(), role);
         const ScopedRoleSwitch owner(role, context_, kCascadedDrop);
-        if (!is_trusted) TRY(owner.use_safe_search_path());
         TRY(find_utility(statement.kind)(statement, context_));
     }
     for (const Item& item : items_)

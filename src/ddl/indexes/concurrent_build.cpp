@@ -4,7 +4,6 @@
 #include <boost/unordered/unordered_flat_set.hpp>
 
 #include "catalog/index_methods.h"
-#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
@@ -54,9 +53,8 @@ class ConcurrentBuild {
         CommandProgress::follow(job_.shown(), *table_, context_);
         set_estimated_row_total(*table_, context_.catalog(), context_.storage(),
                                 context_.cancel_token(), job_.shown());
-        const bool is_trusted = authority_of(context_).owns(context_.current_role(), table_->owner);
         const ScopedRoleSwitch owner(table_->owner, context_);
-        const ScopedValue guarded(untrusted_switch_, is_trusted ? nullptr : &owner);
+        const ScopedValue switched(owner_, &owner);
         if (!index_.valid) TRY(kind_of(index_) == IndexKind::kInverted ? fill_inverted() : fill());
         return task_.replaced ? in_transaction([&] { return exchange_entries(); }) : Status();
     }
@@ -142,7 +140,7 @@ class ConcurrentBuild {
     Status in_transaction(Work work) {
         constexpr int kMaxRuns = 50;
         for (int runs = 1;; ++runs) {
-            if (untrusted_switch_) TRY(untrusted_switch_->use_safe_search_path());
+            if (owner_) TRY(owner_->continue_in_new_transaction());
             Status done = work();
             if (done.ok()) done = context_.next_transaction();
             if (done.ok() || runs == kMaxRuns) return done;
@@ -268,8 +266,7 @@ class ConcurrentBuild {
     const BuildTask task_;
     StatementContext& context_;
     DurableJob& job_;
-    /// Set if the caller is not a member of the table's owner. Each transaction must then replace the search path.
-    const ScopedRoleSwitch* untrusted_switch_ = nullptr;
+    const ScopedRoleSwitch* owner_ = nullptr;  // while the build runs as the table's owner
     BuildProgress progress_;
     RelationPtr table_;
     IndexDescriptor index_;

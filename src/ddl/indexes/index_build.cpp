@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "catalog/index_methods.h"
-#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/inverted_build.h"
@@ -190,9 +189,7 @@ Error as_index_build_error(Error failure, const RelationDescriptor& table,
 Status build_index(const RelationPtr& table, const IndexDescriptor& index,
                    StatementContext& context) {
     TRY(place_table_replicas(*table, context));
-    const bool is_trusted = authority_of(context).owns(context.current_role(), table->owner);
     const ScopedRoleSwitch owner(table->owner, context);
-    if (!is_trusted) TRY(owner.use_safe_search_path());
     return run_as_table_job("index build", index.name, *table, context, [&](Job& job) {
         return kind_of(index) == IndexKind::kInverted ? build_inverted(table, index, context, job)
                                                       : fill_index(table, index, context, job);

@@ -1,6 +1,5 @@
 #include "ddl/indexes/inverted_build.h"
 
-#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/table_terms.h"
@@ -79,9 +78,7 @@ Status compact_inverted(Oid table, Oid index, WaitPolicy policy, StatementContex
         return {};
     TRY(PendingState::lock(place.index->storage, WaitPolicy::kBlock, transaction));
     TRY(transaction.begin_statement());
-    const bool is_trusted = authority_of(context).owns(context.current_role(), place.table->owner);
     const ScopedRoleSwitch owner(place.table->owner, context);
-    if (!is_trusted) TRY(owner.use_safe_search_path());
     return run_as_table_job("index build", place.index->name, *place.table, context, [&](Job& job) {
         return rebuild_inverted(place.table, *place.index, context, job);
     });

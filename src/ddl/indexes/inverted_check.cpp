@@ -3,7 +3,6 @@
 #include <list>
 #include <unordered_set>
 
-#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/table_terms.h"
@@ -91,9 +90,7 @@ class PostingCheck {
 
 Status check_inverted(const RelationPtr& table, const IndexDescriptor& index,
                       StatementContext& context) {
-    const bool is_trusted = authority_of(context).owns(context.current_role(), table->owner);
     const ScopedRoleSwitch owner(table->owner, context);
-    if (!is_trusted) TRY(owner.use_safe_search_path());
     return run_as_job("index check", index.name, context.cancel_token(), [&](Job& job) -> Status {
         const LatestRowsSnapshot newest(context);
         const auto expected = TRY(gather_terms(table, index, newest.snapshot(), context, job));

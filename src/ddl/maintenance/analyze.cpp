@@ -1,6 +1,5 @@
 #include "ddl/maintenance/analyze.h"
 
-#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
@@ -38,9 +37,7 @@ Result<TableStatistics> learn(const RelationPtr& table, StatementContext& contex
     std::optional<ScopedRoleSwitch> owner;
     std::optional<SampledExpressions> expressions;
     if (job && has_statistics_expressions(table->oid, context.catalog())) {
-        const bool is_trusted = authority_of(context).owns(context.current_role(), table->owner);
         owner.emplace(table->owner, context);
-        if (!is_trusted) TRY(owner->use_safe_search_path());
         TRY(expressions.emplace(context).bind(*table));
         sample.add_expressions(*expressions);
     }

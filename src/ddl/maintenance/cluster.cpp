@@ -80,9 +80,7 @@ Status cluster_rows(const RelationPtr& table, const IndexDescriptor& index, bool
     CommandProgress progress(ProgressView::kCluster, "CLUSTER", table->oid, "index scanning heap",
                              context);
     progress.set("cluster_index_relid", index.oid);
-    const bool is_trusted = authority_of(context).owns(context.current_role(), table->owner);
     const ScopedRoleSwitch owner(table->owner, context);
-    if (!is_trusted) TRY(owner.use_safe_search_path());
     return is_in_order
                ? Status()
                : rewrite_in_order(table, index, context.catalog().relation(table->oid), context);

@@ -44,7 +44,8 @@ Status make_elements(ast::List<const ast::Statement*> elements, const SchemaDesc
     if (schema.owner != context.current_role())
         owner.emplace(
             schema.owner, context,
-            context.role_restriction().empty() ? kDefinerFunction : context.role_restriction());
+            context.role_restriction().empty() ? kDefinerFunction : context.role_restriction(),
+            ScopedRoleSwitch::SearchPath::kKept);
     for (const ast::Statement* element : elements)
         if (const std::string_view said = schema_of_element(*element);
             !said.empty() && said != schema.name)

@@ -98,9 +98,7 @@ Status refresh_concurrently(const RelationPtr& view, bool with_data, StatementCo
             .hint(
                 "Create a unique index with no WHERE clause on one or more columns of the "
                 "materialized view.");
-    const bool is_trusted = authority_of(context).owns(context.current_role(), view->owner);
     const ScopedRoleSwitch owner(view->owner, context);
-    if (!is_trusted) TRY(owner.use_safe_search_path());
     BoundStatement bound = TRY(prepare_view_query(*view, context));
     // A function or policy may read the view, and must see the old rows.
     if (!bound.routines.empty() || std::ranges::any_of(bound.tables, [&](const TableUse& use) {
@@ -142,9 +140,7 @@ Result<std::string> execute_refresh(const ast::Statement& syntax, StatementConte
     TRY(allocate_new_storage(changed, context));
     // Until the catalog changes, a policy or function that reads the view sees the old rows.
     if (statement.with_data) {
-        const bool is_trusted = authority_of(context).owns(context.current_role(), view->owner);
         const ScopedRoleSwitch owner(view->owner, context);
-        if (!is_trusted) TRY(owner.use_safe_search_path());
         BoundStatement bound = TRY(prepare_view_query(*view, context));
         TRY(fill_table(std::make_shared<const RelationDescriptor>(changed), std::move(bound),
                        context));

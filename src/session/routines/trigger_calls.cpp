@@ -163,7 +163,8 @@ Result<TriggerOutcome> RoutineCalls::fire(const TriggerCall& call) {
     // its author the privileges of a job.
     std::optional<ScopedRoleSwitch> definer;
     if (only_trusted_triggers_ && routine.descriptor.security_definer)
-        definer.emplace(routine.descriptor.owner, session_);
+        definer.emplace(routine.descriptor.owner, session_, kRestrictedOperation,
+                        ScopedRoleSwitch::SearchPath::kKept);
     const ProgramPtr program = TRY(trigger_program(routine, *call.table));
     Activation function(*program, sql_);
     TRY(begin_trigger(call, function));
