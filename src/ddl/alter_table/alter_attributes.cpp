@@ -74,11 +74,6 @@ Status TableAlteration::set_logged(const ast::AlterTableCommand& command) {
 }
 
 Status TableAlteration::set_foreign_options(const ast::AlterTableCommand& command) {
-    if (table_->kind != RelationKind::kForeignTable)
-        return error(SqlState::kWrongObjectType,
-                     "ALTER action {}OPTIONS cannot be performed on relation \"{}\"",
-                     command.name.empty() ? "" : "ALTER COLUMN ... ", table_->name)
-            .detail("This operation is not supported for tables.");
     RelationDescriptor changed = *table_;
     std::vector<std::string>* options = &changed.options;
     if (!command.name.empty()) options = &TRY(column_of(changed, command.name))->foreign_options;

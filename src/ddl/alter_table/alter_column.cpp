@@ -1,3 +1,4 @@
+#include "catalog/system_columns.h"
 #include "catalog/value_bytes.h"
 #include "ddl/alter_table/alter_identity.h"
 #include "ddl/alter_table/table_alteration.h"
@@ -70,6 +71,9 @@ Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
 }
 
 Status TableAlteration::drop_column(const ast::AlterTableCommand& command) {
+    if (find_system_column(command.name))
+        return error(SqlState::kFeatureNotSupported, "cannot drop system column \"{}\"",
+                     command.name);
     RelationDescriptor changed = *table_;
     if (!changed.find_column(command.name) && command.missing_ok) {
         context_.notice(Severity::kNotice,

@@ -203,6 +203,9 @@ Status TableAlteration::add_constraint(const ast::AlterTableCommand& command) {
         return adopt_check(*command.constraint);
     RelationDescriptor changed = *table_;
     TableBuilder builder(changed, context_);
+    if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey)
+        for (const ast::Identifier& column : command.constraint->columns)
+            TRY(column_of(changed, column.name));
     TRY(builder.add_constraint(*command.constraint));
     if (command.constraint->kind == ast::ConstraintKind::kPrimaryKey &&
         can_key_rows(*changed.primary_key()) && changed.key_columns.empty())

@@ -1,6 +1,8 @@
 #include "parser/ast/alter_table.h"
+#include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/alter_table/action_targets.h"
 #include "ddl/alter_table/online_alter_table.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/handlers.h"
@@ -78,6 +80,8 @@ RelationLockMode lock_of(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kDetachPartition:
             return command.number == 0 ? RelationLockMode::kAccessExclusive
                                        : RelationLockMode::kShareUpdateExclusive;
+        case ast::AlterTableKind::kSetColumnOptions:
+        case ast::AlterTableKind::kResetColumnOptions:
         case ast::AlterTableKind::kClusterOn:
         case ast::AlterTableKind::kSetWithoutCluster:
         case ast::AlterTableKind::kAttachPartition:
@@ -326,6 +330,8 @@ Result<ColumnDescriptor*> TableAlteration::column_of(RelationDescriptor& table,
     for (ColumnDescriptor& column : table.columns) {
         if (!column.dropped && column.name == name) return &column;
     }
+    if (find_system_column(name))
+        return error(SqlState::kFeatureNotSupported, "cannot alter system column \"{}\"", name);
     return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
                  name, table.name);
 }
@@ -374,57 +380,6 @@ Status TableAlteration::change_owner(const ast::AlterTableCommand& command) {
 
 namespace {
 
-bool suits_indexes(const ast::AlterTableCommand& command) {
-    using enum ast::AlterTableKind;
-    return std::ranges::count(
-        std::array{kSetOptions, kResetOptions, kSetTablespace, kSetStatistics}, command.kind);
-}
-
-bool suits_materialized_views(const ast::AlterTableCommand& command) {
-    using enum ast::AlterTableKind;
-    return std::ranges::count(
-        std::array{kClusterOn, kSetWithoutCluster, kSetStatistics, kSetStorage, kSetCompression,
-                   kSetColumnOptions, kResetColumnOptions, kChangeOwner, kSetTablespace,
-                   kSetAccessMethod, kReplicaIdentity},
-        command.kind);
-}
-
-bool suits_foreign_tables(const ast::AlterTableCommand& command) {
-    using enum ast::AlterTableKind;
-    const auto is_check = [](const ast::Constraint& constraint) {
-        return !is_key(constraint) && constraint.kind != ast::ConstraintKind::kForeignKey;
-    };
-    if (command.kind == kAddColumn)
-        return std::ranges::all_of(command.definition->constraints, is_check);
-    if (command.kind == kAddConstraint) return is_check(*command.constraint);
-    return std::ranges::count(
-        std::array{kDropColumn, kAlterColumnType, kSetDefault, kDropDefault, kSetNotNull,
-                   kDropNotNull, kSetStatistics, kSetStorage, kSetColumnOptions,
-                   kResetColumnOptions, kDropConstraint, kValidateConstraint, kChangeOwner,
-                   kForeignOptions, kSetWithoutOids, kInherit, kNoInherit, kEnableTrigger,
-                   kDisableTrigger},
-        command.kind);
-}
-
-Error unsupported_for_foreign_table(const ast::AlterTableStatement& statement) {
-    using enum ast::ConstraintKind;
-    const auto command = std::ranges::find_if_not(statement.commands, suits_foreign_tables);
-    if (command->kind != ast::AlterTableKind::kAddConstraint)
-        return not_supported("this change of a foreign table");
-    const ast::ConstraintKind kind = command->constraint->kind;
-    return error(SqlState::kFeatureNotSupported,
-                 "{} constraints are not supported on foreign tables",
-                 kind == kPrimaryKey   ? "primary key"
-                 : kind == kUnique     ? "unique"
-                 : kind == kForeignKey ? "foreign key"
-                                       : "exclusion");
-}
-
-bool suits_sequences(const ast::AlterTableCommand& command) {
-    using enum ast::AlterTableKind;
-    return std::ranges::count(std::array{kSetLogged, kSetUnlogged, kChangeOwner}, command.kind);
-}
-
 /// Returns the statement with each DROP CONSTRAINT of a named NOT NULL constraint as DROP NOT NULL. The result refers to
 /// `commands` and `table`.
 ast::AlterTableStatement with_not_null_columns(ast::AlterTableStatement statement,
@@ -443,88 +398,57 @@ ast::AlterTableStatement with_not_null_columns(ast::AlterTableStatement statemen
     return statement;
 }
 
-bool suits_views(const ast::AlterTableCommand& command) {
-    using enum ast::AlterTableKind;
-    return std::ranges::count(
-        std::array{kSetDefault, kDropDefault, kSetOptions, kResetOptions, kChangeOwner},
-        command.kind);
+Status alter_relation(const ast::AlterTableStatement& statement, RelationPtr relation,
+                      StatementContext& context) {
+    const auto check = [&]() -> Status {
+        TRY(require_owner(*relation, context));
+        return check_alter_target(statement, relation->kind, relation->partition_key.has_value());
+    };
+    TRY(check());  // before a lock request can block others
+    TRY(require_unused(*relation, "ALTER TABLE", context));
+    if (may_alter_online(statement, *relation, context) &&
+        column_storing(relation->row_type, context.catalog()).empty() &&
+        TRY(OnlineAlterTable(statement, context).run()))
+        return {};
+    for (Oid locked = kInvalidOid; locked != relation->oid;) {
+        locked = relation->oid;
+        TRY(context.transaction().lock_relation(locked, relation->kind == RelationKind::kView
+                                                            ? RelationLockMode::kAccessExclusive
+                                                            : lock_of(statement)));
+        TRY(context.refresh_catalog());
+        relation = TRY(find_relation(statement.relation, context));
+        TRY(check());
+    }
+    std::vector<ast::AlterTableCommand> commands;
+    return TableAlteration(relation, context)
+        .apply(with_not_null_columns(statement, *relation, commands));
+}
+
+Status alter_relation_or_index(const ast::AlterTableStatement& statement,
+                               StatementContext& context) {
+    const Catalog::IndexLocation place = TRY(find_index(statement.relation, context, true));
+    if (!place.index || statement.object_type != ast::ObjectType::kIndex)
+        if (RelationPtr relation =
+                TRY(find_relation(statement.relation, context, statement.if_exists || place.index)))
+            return alter_relation(statement, std::move(relation), context);
+    if (!place.index) {
+        skip_notice("relation", statement.relation.name, context);
+        return {};
+    }
+    TRY(require_owner(place, context));
+    TRY(check_alter_target(statement, RelationKind::kIndex,
+                           place.table->partition_key.has_value()));
+    return statement.commands[0].kind == ast::AlterTableKind::kAttachPartition
+               ? attach_index_partition(statement, context)
+               : set_index_options(statement, context);
 }
 
 }  // namespace
 
 Result<std::string> execute_alter_table(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterTableStatement>();
-    if (!statement.all_in_tablespace.empty()) {
-        TRY(move_all_in_tablespace(statement, context));
-        return alter_tag(statement.object_type);
-    }
-    if (statement.object_type == ast::ObjectType::kIndex && statement.commands.size() == 1 &&
-        statement.commands[0].kind == ast::AlterTableKind::kAttachPartition) {
-        TRY(attach_index_partition(statement, context));
-        return alter_tag(statement.object_type);
-    }
-    if (statement.object_type == ast::ObjectType::kIndex &&
-        std::ranges::all_of(statement.commands, suits_indexes)) {
-        TRY(set_index_options(statement, context));
-        return alter_tag(statement.object_type);
-    }
-    if (statement.commands.size() > 1 &&
-        std::ranges::count(statement.commands, ast::AlterTableKind::kDetachPartition,
-                           &ast::AlterTableCommand::kind))
-        return Error(SqlState::kSyntaxError,
-                     "DETACH PARTITION cannot be combined with other changes");
-    bool only_owner = statement.commands.size() == 1 &&
-                      statement.commands[0].kind == ast::AlterTableKind::kChangeOwner;
-    const bool for_views = std::ranges::all_of(statement.commands, suits_views),
-               says_view = statement.object_type == ast::ObjectType::kView;
-    const bool for_sequences = std::ranges::all_of(statement.commands, suits_sequences),
-               for_foreign_tables = std::ranges::all_of(statement.commands, suits_foreign_tables);
-    const bool for_materialized_views =
-        std::ranges::all_of(statement.commands, suits_materialized_views);
-    if (statement.object_type != ast::ObjectType::kTable && !only_owner &&
-        !(says_view && for_views) && statement.object_type != ast::ObjectType::kForeignTable &&
-        !(statement.object_type == ast::ObjectType::kSequence && for_sequences) &&
-        !(statement.object_type == ast::ObjectType::kMaterializedView && for_materialized_views))
-        return not_supported("this form of ALTER");
-    RelationPtr relation = TRY(find_relation(statement.relation, context, statement.if_exists));
-    if (!relation) {
-        skip_notice("relation", statement.relation.name, context);
-        return std::string("ALTER TABLE");
-    }
-    TRY(require_owner(*relation, context));  // before a lock request can block others
-    if (says_view && relation->kind != RelationKind::kView)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a view", relation->name);
-    if (statement.object_type == ast::ObjectType::kForeignTable &&
-        relation->kind != RelationKind::kForeignTable)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a foreign table", relation->name);
-    if (statement.object_type == ast::ObjectType::kSequence && !relation->sequence)
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a sequence", relation->name);
-    TRY(require_unused(*relation, "ALTER TABLE", context));
-    if (may_alter_online(statement, *relation, context) &&
-        column_storing(relation->row_type, context.catalog()).empty() &&
-        TRY(OnlineAlterTable(statement, context).run()))
-        return std::string("ALTER TABLE");
-    if (relation->kind == RelationKind::kTable) {
-        relation = TRY(lock_table(statement.relation, lock_of(statement), context));
-    } else if (relation->kind == RelationKind::kView && for_views) {
-        TRY(require_owner(*relation, context));
-        relation = TRY(
-            lock_table_or_view(statement.relation, RelationLockMode::kAccessExclusive, context));
-    } else if ((relation->kind == RelationKind::kMaterializedView && for_materialized_views) ||
-               (relation->kind == RelationKind::kForeignTable && for_foreign_tables) ||
-               (relation->sequence && for_sequences && !only_owner)) {
-        TRY(context.transaction().lock_relation(relation->oid, lock_of(statement)));
-        TRY(context.refresh_catalog());
-        relation = TRY(find_relation(statement.relation, context));
-    } else if (relation->kind == RelationKind::kForeignTable) {
-        return unsupported_for_foreign_table(statement);
-    } else if (statement.object_type == ast::ObjectType::kTable && !only_owner) {
-        return error(SqlState::kWrongObjectType, "\"{}\" is not a table", relation->name);
-    }
-    TRY(require_owner(*relation, context));
-    TableAlteration alteration(relation, context);
-    std::vector<ast::AlterTableCommand> commands;
-    TRY(alteration.apply(with_not_null_columns(statement, *relation, commands)));
+    TRY(statement.all_in_tablespace.empty() ? alter_relation_or_index(statement, context)
+                                            : move_all_in_tablespace(statement, context));
     return alter_tag(statement.object_type);
 }
 

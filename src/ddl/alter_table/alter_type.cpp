@@ -47,6 +47,12 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
         value = make_column(static_cast<ColumnId>(column->number), column->type);
     }
     if (!binder.coercer().can_coerce(value->type.oid, type.oid, CastContext::kAssignment)) {
+        if (command.expr)
+            return error(SqlState::kDatatypeMismatch,
+                         "result of USING clause for column \"{}\" cannot be cast automatically to "
+                         "type {}",
+                         column->name, format_type({type.oid}))
+                .hint("You might need to add an explicit cast.");
         return error(SqlState::kDatatypeMismatch,
                      "column \"{}\" cannot be cast automatically to type {}", column->name,
                      format_type({type.oid}))

@@ -8,6 +8,16 @@
 namespace aerolith {
 namespace {
 
+/// An index always has the owner of its table. Old dumps try to change it, so that is not an error.
+void warn_of_index_owner(const IndexDescriptor& index, StatementContext& context) {
+    Diagnostic warning;
+    warning.severity = Severity::kWarning;
+    warning.state = SqlState::kWrongObjectType;
+    warning.message = fmt::format("cannot change owner of index \"{}\"", index.name);
+    warning.hint = "Change the ownership of the index's table, instead.";
+    context.notice(std::move(warning));
+}
+
 Status set_index_target(const ast::AlterTableCommand& command, IndexDescriptor& index,
                         const RelationDescriptor& table, StatementContext& context) {
     const std::int16_t target = TRY(checked_statistics_target(command.number, context));
@@ -31,21 +41,19 @@ Status set_index_target(const ast::AlterTableCommand& command, IndexDescriptor& 
 }  // namespace
 
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context) {
-    const Catalog::IndexLocation found =
-        TRY(find_index(statement.relation, context, statement.if_exists));
-    if (!found.index) {
-        skip_notice("relation", statement.relation.name, context);
-        return {};
-    }
-    TRY(require_owner(found, context));
+    const Catalog::IndexLocation found = TRY(find_index(statement.relation, context));
     TRY(context.transaction().lock_relation(found.table->oid,
                                             RelationLockMode::kShareUpdateExclusive));
     TRY(context.refresh_catalog());
     const Catalog::IndexLocation place = TRY(find_index(statement.relation, context));
+    TRY(require_owner(place, context));
     RelationDescriptor changed = *place.table;
     IndexDescriptor& index =
         *std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid);
     for (const ast::AlterTableCommand& command : statement.commands) {
+        if (command.kind == ast::AlterTableKind::kChangeOwner &&
+            TRY(role_of(*command.owner, context))->oid != changed.owner)
+            warn_of_index_owner(index, context);
         if (command.kind == ast::AlterTableKind::kSetStatistics)
             TRY(set_index_target(command, index, changed, context));
         if (command.kind == ast::AlterTableKind::kSetTablespace)

@@ -206,6 +206,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     index.constraint = constraint.oid;
     TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
+    TRY(constraint_name(index.name, {}, {}));
     report_implicit_index(primary ? "PRIMARY KEY" : "UNIQUE", index.name);
     table_.indexes.insert(primary ? table_.indexes.begin() : table_.indexes.end(),
                           std::move(index));
@@ -297,6 +298,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     index.constraint = constraint.oid;
     TRY(require_create(table_.schema, context_));
     TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
+    TRY(constraint_name(index.name, {}, {}));
     report_implicit_index("EXCLUDE", index.name);
     table_.indexes.push_back(std::move(index));
     table_.constraints.push_back(std::move(constraint));
@@ -406,11 +408,15 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
 
 Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement& syntax) {
     IndexDescriptor index;
-    index.options =
-        TRY(index_storage({syntax.options, syntax.tablespace, syntax.access_method}, context_));
+    if (!syntax.access_method.empty()) index.method = syntax.access_method;
+    if (index.method == "rtree") {
+        context_.notice(Severity::kNotice,
+                        "substituting access method \"gist\" for obsolete method \"rtree\"");
+        index.method = "gist";
+    }
+    index.options = TRY(index_storage({syntax.options, syntax.tablespace, index.method}, context_));
     index.oid = TRY(context_.new_oid());
     index.storage = TRY(context_.new_oid());
-    if (!syntax.access_method.empty()) index.method = syntax.access_method;
     index.unique = syntax.unique;
     index.tablespace =
         TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));

@@ -44,7 +44,12 @@ Status rename_index(const Catalog::IndexLocation& place, std::string_view new_na
         if (index.oid == oid) index.name = new_name;
     }
     for (ConstraintDescriptor& constraint : changed.constraints) {
-        if (constraint.index == oid) constraint.name = new_name;
+        if (constraint.index != oid) continue;
+        if (place.table->find_constraint(new_name))
+            return error(SqlState::kDuplicateObject,
+                         "constraint \"{}\" for relation \"{}\" already exists", new_name,
+                         changed.name);
+        constraint.name = new_name;
     }
     TRY(context.store().put(changed));
     return context.catalog_changed();
@@ -252,6 +257,9 @@ Status move_relation(Oid relation, Oid target, StatementContext& context) {
 Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
                                                 StatementContext& context) {
     const auto& statement = syntax.as<ast::AlterObjectSchemaStatement>();
+    if (statement.if_exists && !statement.relation.name.empty() &&
+        !TRY(lock_owned(statement.relation, true, context)))
+        return alter_tag(statement.object_type);
     const SchemaDescriptor* schema = context.catalog().find_schema(statement.new_schema);
     if (!schema)
         return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
