@@ -1,6 +1,5 @@
 // ALTER TABLE support for table inheritance.
 #include "catalog/inheritance.h"
-#include "catalog/object_lookup.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
@@ -19,12 +18,15 @@ bool is_repeated(Change kind) {
         kind);
 }
 
-std::string collation_conflict(const ColumnDescriptor& own, const ColumnDescriptor& inherited,
-                               const Catalog& catalog) {
-    const auto name = [&](const std::string& key) {
-        return collation_head(key.empty() ? "default" : key, catalog).name;
-    };
-    return fmt::format("\"{}\" versus \"{}\"", name(inherited.collation), name(own.collation));
+/// A child keeps a column or constraint that ALTER TABLE ONLY drops, even after its other parents drop it too.
+RelationDescriptor with_local_definition(RelationDescriptor child,
+                                         const ast::AlterTableCommand& drop) {
+    if (drop.kind == Change::kDropColumn)
+        for (ColumnDescriptor& column : child.columns) column.is_local |= column.name == drop.name;
+    else
+        for (ConstraintDescriptor& check : child.constraints)
+            check.is_local |= check.name == drop.name;
+    return child;
 }
 
 Error not_with_inheritance(std::string message) {
@@ -107,13 +109,18 @@ Status TableAlteration::check_inherited(const ast::AlterTableCommand& command, b
 Status TableAlteration::follow(const ast::AlterTableCommand& command,
                                const RelationDescriptor& root, bool only) {
     table_ = context_.catalog().relation(table_->oid);
+    if (command.kind == Change::kDropColumn || command.kind == Change::kAlterColumnType)
+        TRY(check_partitioning(command, false));
     if (is_repeated(command.kind)) {
         if (only) return {};
         TRY(apply(command));
         return command.kind == Change::kAlterColumnType ? follow_columns(command) : Status();
     }
-    if (command.kind == Change::kDropColumn || command.kind == Change::kDropConstraint)
+    if (command.kind == Change::kDropColumn || command.kind == Change::kDropConstraint) {
+        if (only && !table_->partition_bound && std::ranges::count(table_->parents, root.oid) > 0)
+            TRY(save(with_local_definition(*table_, command)));
         return resolve_orphans(only, command.behavior);
+    }
     if (command.kind == Change::kValidateConstraint) {
         const ConstraintDescriptor* constraint = root.find_constraint(command.name);
         return constraint && constraint->is_inheritable() ? apply(command) : Status();

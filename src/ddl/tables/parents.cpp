@@ -1,6 +1,7 @@
 #include "ddl/tables/parents.h"
 
 #include "catalog/inheritance.h"
+#include "catalog/object_lookup.h"
 #include "ddl/access/authorize.h"
 #include "ddl/names.h"
 #include "ddl/tables/partition_bound.h"
@@ -22,6 +23,17 @@ std::string_view storage_word(const ColumnDescriptor& column) {
     return mode == 'p' ? "PLAIN" : mode == 'm' ? "MAIN" : mode == 'e' ? "EXTERNAL" : "EXTENDED";
 }
 
+Status check_same_compression(const ColumnDescriptor& first, const ColumnDescriptor& second) {
+    if (!first.compression || !second.compression || first.compression == second.compression)
+        return {};
+    const auto word = [](char method) {
+        return method == 'p' ? "pglz" : method == 'l' ? "lz4" : method == 'z' ? "zstd" : "none";
+    };
+    return error(SqlState::kDatatypeMismatch, "column \"{}\" has a compression method conflict",
+                 first.name)
+        .detail(fmt::format("{} versus {}", word(first.compression), word(second.compression)));
+}
+
 Status check_same_storage(const ColumnDescriptor& first, const ColumnDescriptor& second,
                           std::string_view which) {
     if (storage_word(first) == storage_word(second)) return {};
@@ -41,6 +53,8 @@ Result<RelationPtr> lock_parent(const ast::RelationName& name, const RelationDes
     TRY(require_owner(*named, context));
     RelationPtr parent =
         TRY(lock_other_table(name, RelationLockMode::kShareUpdateExclusive, context, true));
+    if (parent->partition_bound && !parent->partition_key && context.catalog().relation(child.oid))
+        return Error(SqlState::kWrongObjectType, "cannot inherit from a partition");
     if (parent->partition_key || parent->partition_bound)
         return error(SqlState::kWrongObjectType, "cannot inherit from {} \"{}\"",
                      parent->partition_key ? "partitioned table" : "partition", parent->name);
@@ -83,12 +97,21 @@ Status lock_with_descendants(Oid table, RelationLockMode mode, StatementContext&
     return {};
 }
 
+std::string collation_conflict(const ColumnDescriptor& own, const ColumnDescriptor& inherited,
+                               const Catalog& catalog) {
+    const auto name = [&](const std::string& key) {
+        return collation_head(key.empty() ? "default" : key, catalog).name;
+    };
+    return fmt::format("\"{}\" versus \"{}\"", name(inherited.collation), name(own.collation));
+}
+
 Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
-                       std::string_view which) {
+                       std::string_view which, const Catalog& catalog) {
     if (first.type == second.type && first.collation == second.collation) return {};
     if (first.type == second.type)
         return error(SqlState::kCollationMismatch, "{} \"{}\" has a collation conflict", which,
-                     first.name);
+                     first.name)
+            .detail(collation_conflict(second, first, catalog));
     return error(SqlState::kDatatypeMismatch, "{} \"{}\" has a type conflict", which, first.name)
         .detail(fmt::format("{} versus {}", format_type(first.type), format_type(second.type)));
 }
@@ -266,7 +289,7 @@ Status ChildTableBuilder::add_columns(const RelationDescriptor& parent) {
             context_.notice(Severity::kNotice,
                             fmt::format("merging multiple inherited definitions of column \"{}\"",
                                         column.name));
-            TRY(check_same_type(*known, column, "inherited column"));
+            TRY(check_same_type(*known, column, "inherited column", context_.catalog()));
             TRY(check_same_storage(*known, column, "inherited column"));
             continue;
         }
@@ -301,6 +324,8 @@ Status ChildTableBuilder::complete(ColumnDescriptor& column, bool has_null_defau
         column.not_null |= given.not_null;
         if (!column.storage) column.storage = given.storage;
         TRY(check_same_storage(given, column, "column"));
+        TRY(column.is_local ? check_same_compression(given, column)
+                            : check_same_compression(column, given));
         if (!column.compression) column.compression = given.compression;
         if (has_own && given.generated && column.generated)
             return error(SqlState::kInvalidColumnDefinition,

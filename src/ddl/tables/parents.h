@@ -36,6 +36,9 @@ void report_merges(const std::vector<RelationPtr>& before, StatementContext& con
 /// Checks that the existing table `child` already has all columns and constraints that it would inherit from `parent`.
 Status check_inheritance_compatible(const RelationDescriptor& child,
                                     const RelationDescriptor& parent, CatalogView& session);
+/// Returns the error detail that names the different collations of two columns.
+std::string collation_conflict(const ColumnDescriptor& own, const ColumnDescriptor& inherited,
+                               const Catalog& catalog);
 Error child_type_mismatch(const RelationDescriptor& child, const ColumnDescriptor& column);
 Error circular_inheritance(const RelationDescriptor& parent, const RelationDescriptor& child);
 
@@ -64,6 +67,6 @@ class ChildTableBuilder {
 /// Checks two columns that are being merged. Fails with 42804 if their types differ, and with 42P21 if their collations
 /// differ. `which` starts the message, e.g. "inherited column".
 Status check_same_type(const ColumnDescriptor& first, const ColumnDescriptor& second,
-                       std::string_view which);
+                       std::string_view which, const Catalog& catalog);
 
 }  // namespace aerolith

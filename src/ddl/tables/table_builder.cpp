@@ -138,7 +138,7 @@ Result<ColumnDescriptor*> TableBuilder::place_column(ColumnDescriptor column) {
         notice.detail = "User-specified column moved to the position of the inherited column.";
     }
     context_.notice(std::move(notice));
-    TRY(check_same_type(*known, column, "column"));
+    TRY(check_same_type(*known, column, "column", context_.catalog()));
     return &(table_.columns[static_cast<std::size_t>(column.number) - 1] = column);
 }
 
