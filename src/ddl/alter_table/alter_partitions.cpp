@@ -62,6 +62,48 @@ Status check_partitions_not_null(const ast::AlterTableCommand& command,
     return {};
 }
 
+/// A partitioned index is invalid while the index of one of its partitions is.
+Status invalidate_upwards(Oid index, StatementContext& context) {
+    while (index != kInvalidOid && context.catalog().index(index).index->valid) {
+        RelationDescriptor table = *context.catalog().index(index).table;
+        IndexDescriptor& incomplete =
+            *std::ranges::find(table.indexes, index, &IndexDescriptor::oid);
+        incomplete.valid = false;
+        index = incomplete.parent;
+        TRY(context.store().put(table));
+        TRY(context.catalog_changed());
+    }
+    return {};
+}
+
+Status check_index_attachable(const Catalog::IndexLocation& own,
+                              const Catalog::IndexLocation& parent, StatementContext& context) {
+    const auto obstacle = [&](std::string detail,
+                              SqlState state = SqlState::kObjectNotInPrerequisiteState) {
+        return error(state, "cannot attach index \"{}\" as a partition of index \"{}\"",
+                     own.index->name, parent.index->name)
+            .detail(std::move(detail));
+    };
+    if (partition_of_index(*own.table, parent.index->oid))
+        return obstacle(fmt::format("Another index is already attached for partition \"{}\".",
+                                    own.table->name));
+    if (own.index->parent)
+        return obstacle(
+            fmt::format("Index \"{}\" is already attached to another index.", own.index->name));
+    if (!own.table->partition_bound || own.table->parents[0] != parent.table->oid)
+        return obstacle(
+            fmt::format("Index \"{}\" is not an index on any partition of table \"{}\".",
+                        own.index->name, parent.table->name));
+    if (parent.index->constraint && !own.index->constraint)
+        return obstacle(fmt::format("The index \"{}\" belongs to a constraint in table \"{}\" but "
+                                    "no constraint exists for index \"{}\".",
+                                    parent.index->name, parent.table->name, own.index->name),
+                        SqlState::kInvalidObjectDefinition);
+    if (TRY(index_matches(*own.index, *own.table, *parent.index, *parent.table, context)))
+        return {};
+    return obstacle("The index definitions do not match.", SqlState::kInvalidObjectDefinition);
+}
+
 /// An index created ON ONLY a partitioned table becomes valid once every partition has a valid index.
 Status validate_upwards(Oid index, StatementContext& context) {
     while (index != kInvalidOid) {
@@ -164,7 +206,7 @@ Status TableAlteration::sync_with_parent() {
     std::erase_if(changed.constraints, is_orphan_of(parent->constraints));
     std::erase_if(changed.triggers, is_orphan_of(parent->triggers));
     const bool had_key = changed.primary_key();
-    TRY(inherit_partition_objects(changed, context_));
+    TRY(inherit_partition_objects(changed, !before_->partition_bound, context_));
     if (!had_key && changed.primary_key() && can_key_rows(*changed.primary_key()))
         rekey_by_primary_key(changed);
     return save(changed);
@@ -191,6 +233,9 @@ Status TableAlteration::propagate_to_partitions(const RelationDescriptor& table,
         TRY(alteration.sync_with_parent());
         TRY(alteration.rewrite_or_validate_rows());
     }
+    for (const RelationPtr& partition : descendants_of(table.oid, context.catalog()))
+        for (const IndexDescriptor& index : partition->indexes)
+            if (!index.valid) TRY(invalidate_upwards(index.parent, context));
     return {};
 }
 
@@ -232,7 +277,10 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
 Status attach_index_partition(const ast::AlterTableStatement& statement,
                               StatementContext& context) {
     const auto lock = [&](const ast::RelationName& name) -> Status {
-        const Catalog::IndexLocation place = TRY(find_index(name, context));
+        const Catalog::IndexLocation place = TRY(find_index(name, context, true));
+        if (!place.index)
+            return error(SqlState::kWrongObjectType, "\"{}\" is not an index",
+                         TRY(find_relation(name, context))->name);
         TRY(require_owner(place, context));
         TRY(context.transaction().lock_relation(place.table->oid,
                                                 RelationLockMode::kShareUpdateExclusive));
@@ -242,21 +290,8 @@ Status attach_index_partition(const ast::AlterTableStatement& statement,
     TRY(lock(statement.commands[0].relation));
     const auto [parent, index] = TRY(find_index(statement.relation, context));
     const auto [table, own] = TRY(find_index(statement.commands[0].relation, context));
-    if (own->parent == index->oid) return {};
-    const bool is_partition = table->partition_bound && table->parents[0] == parent->oid;
-    const char* obstacle = !is_partition
-                               ? "It is not an index on a partition of that index's table."
-                           : own->parent ? "It is already attached to another index."
-                           : partition_of_index(*table, index->oid)
-                               ? "Another index is already attached for its partition."
-                           : !TRY(index_matches(*own, *table, *index, *parent, context))
-                               ? "The index definitions do not match."
-                               : nullptr;
-    if (obstacle)
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot attach index \"{}\" as a partition of index \"{}\"", own->name,
-                     index->name)
-            .detail(obstacle);
+    if (own->parent == index->oid) return validate_upwards(index->oid, context);
+    TRY(check_index_attachable({table, own}, {parent, index}, context));
     RelationDescriptor changed = *table;
     attach_index(*std::ranges::find(changed.indexes, own->oid, &IndexDescriptor::oid), changed,
                  *index);

@@ -133,7 +133,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(builder.finish_references());
     TRY(add_constraints(true));
     if (statement.partition_by) TRY(set_partition_key(table, *statement.partition_by, context));
-    if (statement.bound) TRY(inherit_partition_objects(table, context));
+    if (statement.bound) TRY(inherit_partition_objects(table, true, context));
     TRY(check_partitioned(table));
     builder.place_rows();
     TRY(adopt_colocation(table, context));

@@ -61,9 +61,10 @@ Status use_partition_class(IndexColumn& column, const ast::ObjectName& name,
                          "operator class \"{}\" does not exist for access method \"{}\"",
                          name.base(), method);
         if (name.base() == fmt::format("{}_ops", stem)) return {};
-        // The pattern classes compare bytes.
+        // Without a collation, all classes for strings compare bytes.
         if (stem == "text" && !has_collated_keys(column) &&
-            (name.base() == "text_pattern_ops" || name.base() == "varchar_pattern_ops")) {
+            (name.base() == "varchar_ops" || name.base() == "text_pattern_ops" ||
+             name.base() == "varchar_pattern_ops")) {
             column.operator_class = name.base();
             return {};
         }

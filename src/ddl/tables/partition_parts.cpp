@@ -20,6 +20,13 @@ Numbers renumbered(Numbers numbers, const RelationDescriptor& from, const Relati
     return numbers;
 }
 
+std::string_view declared_collation(const IndexColumn& key, const RelationDescriptor& table) {
+    const std::string& name = key.collation.empty() && key.number > 0
+                                  ? table.column(key.number).collation
+                                  : key.collation;
+    return name.empty() ? "default" : std::string_view(name);
+}
+
 Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor& table) {
     const std::string_view word = index.primary ? "PRIMARY KEY" : "UNIQUE";
     for (const IndexColumn& column : table.partition_key->columns) {
@@ -60,10 +67,10 @@ bool excludes_within_partitions(const ConstraintDescriptor& constraint,
 }
 
 Status take_index(const IndexDescriptor& index, const RelationPtr& parent,
-                  RelationDescriptor& partition, StatementContext& context) {
-    if (!index.valid || partition_of_index(partition, index.oid)) return {};
+                  RelationDescriptor& partition, bool is_joining, StatementContext& context) {
+    if ((!index.valid && !is_joining) || partition_of_index(partition, index.oid)) return {};
     for (IndexDescriptor& own : partition.indexes) {
-        if (!own.valid || own.parent ||
+        if ((!own.valid && (is_joining || index.unique || index.constraint)) || own.parent ||
             !TRY(index_matches(own, partition, index, *parent, context)))
             continue;
         attach_index(own, partition, index);
@@ -181,8 +188,10 @@ Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor&
                            CatalogView& session) {
     const ConstraintDescriptor *key = parent.constraint_of(index),
                                *own_key = partition.constraint_of(own);
-    if (key && (!own_key || own_key->kind == 'x' || own_key->deferrable != key->deferrable))
+    if (key && (!own_key || (own_key->kind == 'x') != (key->kind == 'x') ||
+                own_key->operators != key->operators || own_key->deferrable != key->deferrable))
         return false;
+    if (!key && partition.excludes(own)) return false;
     if (own.unique != index.unique || own.method != index.method ||
         own.nulls_not_distinct != index.nulls_not_distinct ||
         own.included != renumbered(index.included, parent, partition) ||
@@ -194,6 +203,8 @@ Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor&
         if (own_sql != TRY(print_key(index.columns[i], parent, options)) ||
             own.columns[i].sort_collation != index.columns[i].sort_collation ||
             own.columns[i].user_class != index.columns[i].user_class ||
+            declared_collation(own.columns[i], partition) !=
+                declared_collation(index.columns[i], parent) ||
             own.columns[i].operator_class != index.columns[i].operator_class)
             return false;
     }
@@ -210,14 +221,15 @@ void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
     key.is_local = false;
 }
 
-Status inherit_partition_objects(RelationDescriptor& partition, StatementContext& context) {
+Status inherit_partition_objects(RelationDescriptor& partition, bool is_joining,
+                                 StatementContext& context) {
     const RelationPtr parent = context.catalog().relation(partition.parents[0]);
     const bool is_foreign = partition.kind == RelationKind::kForeignTable;
     if (is_foreign)
         TRY(check_foreign_partition(partition, *parent,
                                     context.catalog().relation(partition.oid).get()));
     for (const IndexDescriptor& index : parent->indexes)
-        if (!is_foreign) TRY(take_index(index, parent, partition, context));
+        if (!is_foreign) TRY(take_index(index, parent, partition, is_joining, context));
     for (const ConstraintDescriptor& key : parent->constraints)
         if (key.kind == 'f') TRY(take_foreign_key(key, *parent, partition, context));
     for (const TriggerDescriptor& trigger : parent->triggers)

@@ -31,9 +31,10 @@ Result<bool> index_matches(const IndexDescriptor& own, const RelationDescriptor&
 /// too.
 void attach_index(IndexDescriptor& own, RelationDescriptor& partition,
                   const IndexDescriptor& index);
-/// Propagates the parent's valid indexes, foreign keys and row triggers to `partition`. Attaches an equivalent one if
+/// Propagates the parent's indexes, foreign keys and row triggers to `partition`. Attaches an equivalent one if
 /// the partition has it, and adds a copy otherwise. The caller must build the new indexes and validate the new foreign
-/// keys.
-Status inherit_partition_objects(RelationDescriptor& partition, StatementContext& context);
+/// keys. Only a table that `is_joining` the parent receives its invalid indexes, which were created with ONLY.
+Status inherit_partition_objects(RelationDescriptor& partition, bool is_joining,
+                                 StatementContext& context);
 
 }  // namespace aerolith

@@ -69,7 +69,9 @@ Status ModifyBase::check_for_target_relation(RowCheck::Kind kind, Triggers::Oper
 
 Status ModifyBase::check_partition(Triggers::Operation operation, const Chunk& rows) const {
     const bool resolves = modify_.kind == PlanKind::kInsert && operation == Change::kUpdate;
-    if (!origin_ && !resolves)
+    const bool has_parent_trigger =
+        origin_ && std::ranges::any_of(modify_.table->triggers, &TriggerDescriptor::parent);
+    if (!has_parent_trigger && !resolves)
         return checks_.check(RowCheck::Kind::kPartition, operation, rows, loader_for(operation));
     if (TRY(checks_.belong(rows))) return {};
     if (resolves)

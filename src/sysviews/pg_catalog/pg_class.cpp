@@ -126,6 +126,9 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
         TRY(emit_relation(row, context.session, *relation, referenced));
         for (const IndexDescriptor& index : relation->indexes) {
             row.set("reltablespace", existing_tablespace(index.tablespace, catalog));
+            row.set("relhassubclass", std::ranges::any_of(catalog.children(oid), [&](Oid child) {
+                        return partition_of_index(*catalog.relation(child), index.oid);
+                    }));
             TRY(emit_index(row, *relation, index));
         }
     }
