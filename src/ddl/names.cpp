@@ -48,6 +48,11 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
                          "cannot create relations in temporary schemas of other sessions");
         return schema->oid;
     }
+    // The resolved path has the temporary schema first even if the setting does not name it.
+    const std::string path = TRY(context.eval().setting("search_path", false));
+    if (const std::string first = path.substr(0, path.find_first_of(", "));
+        first == "pg_temp" || first == "\"pg_temp\"")
+        return context.temporary_schema();
     for (Oid schema : context.search_path()) {
         const SchemaDescriptor* known = context.catalog().schema(schema);
         if (schema == kPgCatalogSchema || !known || known->name.starts_with(kTemporarySchema))

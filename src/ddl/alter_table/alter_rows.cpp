@@ -36,6 +36,7 @@ Status TableAlteration::rewrite_or_validate_rows() {
 Result<RelationDescriptor> TableAlteration::rewritten() {
     RelationDescriptor placed = *table_;
     TRY(allocate_new_storage(placed, context_));
+    for (ColumnDescriptor& column : placed.columns) column.missing_value.reset();
     return placed;
 }
 
@@ -47,6 +48,7 @@ Status TableAlteration::adopt(const RelationDescriptor& rewritten) {
     for (std::size_t i = 0; i < placed.indexes.size(); ++i)
         placed.indexes[i].storage = rewritten.indexes[i].storage;
     placed.was_copied = true;
+    for (ColumnDescriptor& column : placed.columns) column.missing_value.reset();
     placed.copy.reset();  // a command may have reloaded the descriptor
     TRY(save(placed));
     return verify_references();

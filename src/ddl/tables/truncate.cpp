@@ -52,7 +52,9 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
         }
     }
     for (std::size_t i = 0; i < tables.size(); ++i) {
-        for (const ForeignKeyUse& use : references_to_rows(*tables[i], context.catalog())) {
+        std::vector<ForeignKeyUse> uses = references_to_rows(*tables[i], context.catalog());
+        std::ranges::sort(uses, {}, [](const ForeignKeyUse& use) { return use.table->oid; });
+        for (const ForeignKeyUse& use : uses) {
             if (listed(use.table->oid)) continue;
             if (statement.behavior != ast::DropBehavior::kCascade) {
                 return Error(SqlState::kFeatureNotSupported,

@@ -7,6 +7,7 @@
 #include "ddl/names.h"
 #include "ddl/tables/relation_oids.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/stored_type.h"
 #include "ddl/tables/view_options.h"
 #include "functions/text/text_functions.h"
 #include "parser/ast/create_table.h"
@@ -162,6 +163,8 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
     }
     TRY(context.store().put(view));
     TRY(context.catalog_changed());
+    if (existing && column_blocking_reshape(view.row_type, context.catalog()).empty())
+        TRY(reshape_stored_values(view.row_type, existing->columns, view.columns, context));
     return std::string("CREATE VIEW");
 }
 

@@ -3,6 +3,7 @@
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
 #include "catalog/tree_owners.h"
+#include "catalog/value_bytes.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
@@ -60,6 +61,13 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
     if (!options.empty()) row.set("attoptions", array_text(options));
     if (!column.foreign_options.empty())
         row.set("attfdwoptions", array_text(column.foreign_options));
+    if (column.missing_value) {
+        std::vector<std::string> value(1);
+        type_info(column.type.oid)
+            .print(value_from_bytes(column.type, *column.missing_value).datum(), session.format(),
+                   value[0]);
+        row.set("attmissingval", array_text(value));
+    }
     if (column.generated) row.set("attgenerated", column.generated);
     if (column.identity) row.set("attidentity", column.identity);
     if (column.acl) row.set("attacl", acl_array(session, *column.acl));
