@@ -122,6 +122,11 @@ Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement
         return refused("INSERT trigger's WHEN condition cannot reference OLD values");
     if (statement.events.remove && reads_new)
         return refused("DELETE trigger's WHEN condition cannot reference NEW values");
+    for (const ColumnDescriptor& column : table.columns)
+        if (statement.timing == ast::TriggerTiming::kBefore && column.generated &&
+            read.contains(kNewRowOffset + column.number))
+            return refused("BEFORE trigger's WHEN condition cannot reference NEW generated columns")
+                .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
     return tree;
 }
 

@@ -9,9 +9,11 @@
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/query/query.h"
+#include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -39,6 +41,26 @@ void substitute(LogicalOp& plan, const std::vector<ProjectItem>& items) {
             return;
         }
     });
+}
+
+/// Computes the generated columns of NEW, which is the last row in `items`, from its other columns.
+Status generate_new_columns(BindContext& context, const RelationDescriptor& table,
+                            std::vector<ProjectItem>& items) {
+    if (!table.has_rows() || std::ranges::none_of(table.columns, &ColumnDescriptor::generated))
+        return {};
+    const auto unnoted = context.uses.pause_column_tracking();
+    std::vector<ScanColumn> row = row_columns(context, table);
+    const std::span<ProjectItem> values = std::span(items).last(row.size());
+    for (std::size_t i = 0; i < row.size(); ++i) row[i].id = values[i].column.id;
+    for (std::size_t i = 0; i < row.size(); ++i) {
+        const ColumnDescriptor& column = table.column(row[i].number);
+        if (!column.generated) continue;
+        LogicalFilter holder;
+        holder.conditions.push_back(TRY(bind_stored(context, *column.default_value, &table, row)));
+        substitute(holder, items);
+        values[i].expr = TRY(assign_to_column(context, std::move(holder.conditions[0]), column));
+    }
+    return {};
 }
 
 LogicalPtr& first_scan(LogicalPtr& plan) {
@@ -285,6 +307,8 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
                          change.table->name);
     auto values = std::make_unique<LogicalProject>();
     const Scope& scope = describe_rows(change, rule.event, target, values->items);
+    if (rule.event != TriggerDescriptor::kDelete)
+        TRY(generate_new_columns(context_, *change.table, values->items));
     values->children.push_back(TRY(source_of(change, target)));
     const auto as_owner = context_.uses.read_as(change.table->owner);
     ExprPtr condition =

@@ -26,6 +26,13 @@ Status keep_copied(BindContext& context, const ast::Expr& where, LogicalInsert& 
     split_conjunction(TRY(bind_table_expression(context, where, insert.table.get(), columns,
                                                 ExprPlace::kCopyWhere)),
                       filter->conditions);
+    std::set<ColumnId> read;
+    for (const ExprPtr& condition : filter->conditions) collect_columns(*condition, read);
+    for (const ScanColumn& column : columns)
+        if (read.contains(column.id) && insert.table->column(column.number).generated)
+            return Error(SqlState::kInvalidColumnReference,
+                         "generated columns are not supported in COPY FROM WHERE conditions")
+                .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
     filter->children.push_back(std::move(rows));
     insert.children.clear();
     insert.children.push_back(std::move(filter));
