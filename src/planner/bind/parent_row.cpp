@@ -13,6 +13,7 @@ namespace aerolith {
 bool is_row_of_descendant(Oid type, Oid ancestor_type, const Catalog& catalog) {
     const RelationPtr table = catalog.relation_of_type(type);
     if (!table) return false;
+    if (table->of_type == ancestor_type) return true;
     std::set<Oid> seen;
     for (std::vector<Oid> pending = table->parents; !pending.empty();) {
         const RelationPtr parent = catalog.relation(pending.back());
