@@ -33,6 +33,7 @@ def with_markers(statements):
 
 def split_output(output):
     """Maps statement numbers to their output. A statement that psql skipped or did not reach has no entry."""
+    output = re.sub(rf"\\echo {MARKER} \d+\n", "", output)  # after \set ECHO all, psql prints each marker twice
     parts = re.split(rf"{MARKER} (\d+)\n", output)
     return {int(number): text for text, number in zip(parts[::2], parts[1::2])}
 
