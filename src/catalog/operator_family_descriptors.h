@@ -3,7 +3,7 @@
 #include "catalog/descriptors.h"
 #include "catalog/stored_field.h"
 
-// User-defined operator families and classes. They are definitions only: no index can use them.
+// User-defined operator families and classes. Hash partition keys can use them, but indexes cannot.
 namespace aerolith {
 
 /// An operator or support function of a family: a row of pg_amop or pg_amproc.
