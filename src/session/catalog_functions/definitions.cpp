@@ -463,6 +463,9 @@ Result<std::string> exclusion_definition(CatalogView& session, const RelationDes
                 (operators.empty() ? "=" : operators[i]);
     }
     text += ")";
+    if (!index.included.empty())
+        text += " INCLUDE (" + column_list(session, table, index.included) + ")";
+    if (!index.options.empty()) text += " WITH (" + option_list(index.options) + ")";
     if (index.predicate)
         text += " WHERE (" + TRY(shown_expression(session, index.predicate, &table, pretty)) + ")";
     return text;
