@@ -8,6 +8,7 @@
 #include "ddl/tables/table_builder.h"
 #include "functions/registry.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

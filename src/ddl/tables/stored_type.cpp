@@ -11,6 +11,7 @@
 #include "types/record/record.h"
 #include "types/type_info.h"
 #include "types/user_defined/type_nesting.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

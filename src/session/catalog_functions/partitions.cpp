@@ -5,6 +5,7 @@
 #include "functions/misc/hash_partition.h"
 #include "session/catalog_functions/list.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {

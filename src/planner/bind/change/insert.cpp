@@ -14,6 +14,7 @@
 #include "planner/bind/query/query.h"
 #include "planner/bind/rule_binder.h"
 #include "planner/bind/views/view_change.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -218,7 +219,10 @@ Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprLi
     for (std::size_t i = 0; i < row.size(); ++i) {
         const ColumnDescriptor& column = to.targets[i];
         if (is_default(*row[i]) && !to.named.empty() && !to.named[i].steps.empty())
-            return Error(SqlState::kFeatureNotSupported, "cannot set a subfield to DEFAULT")
+            return error(SqlState::kFeatureNotSupported, "cannot set {} to DEFAULT",
+                         to.named[i].steps[0].kind == ast::IndirectionStep::Kind::kField
+                             ? "a subfield"
+                             : "an array element")
                 .at(row[i]->location);
         if (is_default(*row[i])) {
             values.push_back(TRY(bind_default(context, column)));
@@ -238,11 +242,14 @@ Result<std::vector<ExprPtr>> bind_inserted_row(BindContext& context, ast::ExprLi
 }
 
 Result<ExprPtr> insert_part(BindContext& context, ExprPtr whole, const ColumnDescriptor& column,
-                            const ast::AssignmentTarget& part, ExprPtr value) {
+                            const ast::AssignmentTarget& part, ExprPtr value,
+                            std::span<const std::int16_t> later) {
     const PartTarget target{column.name, part.location, &part.steps.back()};
-    if (!whole) whole = make_constant(Value::null(column.type));
-    return assign_part(context, std::move(whole), column.type, part.steps, std::move(value), target,
-                       Scope());
+    const Type base = base_type(column.type);
+    if (!whole) whole = make_constant(Value::null(base));
+    const bool is_last = std::ranges::count(later, column.number) == 0;
+    return assign_part(context, std::move(whole), is_last ? column.type : base, part.steps,
+                       std::move(value), target, Scope());
 }
 
 bool is_plain_values(const ast::SelectStatement& source) {
@@ -269,7 +276,7 @@ Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatem
             if (columns[i] != column.number) continue;
             if (!statement.columns.empty() && !statement.columns[i].steps.empty()) {
                 value = TRY(insert_part(context, std::move(value), column, statement.columns[i],
-                                        std::move(given[i])));
+                                        std::move(given[i]), std::span(columns).subspan(i + 1)));
                 continue;
             }
             // Rows of VALUES have their defaults already.

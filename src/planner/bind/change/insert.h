@@ -38,7 +38,9 @@ bool is_plain_values(const ast::SelectStatement& source);
 Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatement& statement);
 
 /// Returns `whole` with the element or subfield `part` set to `value`. `whole` is null for the first part of `column`.
+/// `later` has the columns of the following targets: a domain is checked once its last part is assigned.
 Result<ExprPtr> insert_part(BindContext& context, ExprPtr whole, const ColumnDescriptor& column,
-                            const ast::AssignmentTarget& part, ExprPtr value);
+                            const ast::AssignmentTarget& part, ExprPtr value,
+                            std::span<const std::int16_t> later);
 
 }  // namespace aerolith

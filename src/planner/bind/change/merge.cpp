@@ -122,7 +122,7 @@ Result<std::vector<AssignmentTarget>> bind_merge_insert(BindContext& context,
                 value = std::move(given[i]);
             else
                 value = TRY(insert_part(context, std::move(value), column, when.columns[i],
-                                        std::move(given[i])));
+                                        std::move(given[i]), std::span(numbers).subspan(i + 1)));
         }
         if (!value && table.kind == RelationKind::kView) continue;
         if (!value) value = TRY(bind_default(context, column));
