@@ -152,7 +152,8 @@ Result<ExprPtr> bind_row_star(BindContext& context, const ast::Expr& expr, const
 
 ExprPtr expand_fields(BindContext& context, const Expr& record, int location) {
     const std::vector<RowField> known = context.row_types.fields_of_row(record);
-    if (known.empty() && record.kind != ExprKind::kRow) return nullptr;
+    if (known.empty() && record.kind != ExprKind::kRow && type_info(record.type.oid).kind != 'c')
+        return nullptr;
     const std::vector<std::string> symbols = context.symbols.field_names(record.type.oid);
     std::vector<ExprPtr> fields;
     RowCall call;
