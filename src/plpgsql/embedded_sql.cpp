@@ -327,6 +327,7 @@ Result<std::string> EmbeddedSql::open(Activation& function, std::string name,
     const PreparedPtr prepared = TRY(prepare(function));
     if (!prepared->returns_rows)
         return Error(SqlState::kInvalidCursorDefinition, "cannot open this statement as a cursor");
+    if (function.reads_as_caller) TRY(check_allowed_in_stable_function(*prepared));
     Names names(*this, function);
     prepared->variables = &names;
     Result<std::string> opened = function.sql.open(prepared, function.values, std::move(name),

@@ -63,4 +63,13 @@ Status Portal::materialize() {
     return {};
 }
 
+Status check_allowed_in_stable_function(const Prepared& prepared) {
+    if (!prepared.plan || prepared.plan->read_only) return {};
+    const std::string tag = query_tag(prepared.kind, 0);
+    const bool only_locks =
+        std::ranges::count(prepared.tables, TableAccess::kWrite, &TableUse::access) == 0;
+    return error(SqlState::kFeatureNotSupported, "{}{} is not allowed in a non-volatile function",
+                 tag.substr(0, tag.find(' ')), only_locks ? " FOR UPDATE" : "");
+}
+
 }  // namespace aerolith

@@ -135,4 +135,7 @@ bool is_query_kind(ast::StatementKind kind);
 /// Returns the CommandComplete tag of a query, such as "SELECT 5" or "INSERT 0 1".
 std::string query_tag(ast::StatementKind kind, std::uint64_t rows);
 
+/// Fails with 0A000 if the planned statement changes or locks rows, which a STABLE or IMMUTABLE function must not do.
+Status check_allowed_in_stable_function(const Prepared& prepared);
+
 }  // namespace aerolith

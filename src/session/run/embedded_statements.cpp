@@ -84,11 +84,7 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
     const PreparedPtr narrow = plan_for_values(statement, variables, backend);
     Prepared& prepared = narrow ? *narrow : statement;
     StatementRun run = TRY(StatementRun::begin(prepared, backend));
-    if (reads_as_caller && !prepared.plan->read_only) {
-        const std::string tag = query_tag(prepared.kind, 0);
-        return error(SqlState::kFeatureNotSupported, "{} is not allowed in a non-volatile function",
-                     tag.substr(0, tag.find(' ')));
-    }
+    if (reads_as_caller) TRY(check_allowed_in_stable_function(prepared));
     const std::optional<Snapshot>& callers = backend.frame().snapshot;
     if (reads_as_caller && callers)
         TRY(check_snapshot_access(prepared.accesses, callers->timestamp, backend));
