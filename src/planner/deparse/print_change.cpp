@@ -145,13 +145,17 @@ void Deparser::put_conflict(const ChangeRecord::Conflict& conflict) {
         out_ += " ON CONSTRAINT " + names_.quoted(conflict.constraint);
     if (!conflict.arbiters.empty()) {
         const ScopedValue unqualified(omits_table_names_, true);
-        for (const ExprPtr& key : conflict.arbiters) {
+        for (const ExprPtr& element : conflict.arbiters) {
+            const bool is_collated = element->kind == ExprKind::kCollate;
+            const ExprPtr& key = is_collated ? element->children.front() : element;
             const bool is_bare = key->kind == ExprKind::kColumn ||
                                  (key->kind == ExprKind::kFunction && !key->call().op &&
                                   !key->call().is_cast && !key->call().sql_syntax);
-            out_ += &key == conflict.arbiters.data() ? "(" : ", ";
+            out_ += &element == conflict.arbiters.data() ? "(" : ", ";
             const std::string text = text_of([&] { put(*key, false); });
             out_ += is_bare ? text : "(" + text + ")";
+            if (is_collated)
+                out_ += " COLLATE " + names_.collation(element->value().as<std::string_view>());
         }
         out_ += ')';
         put_where(conflict.predicate);

@@ -79,7 +79,8 @@ void Deparser::name_columns(const TableRecord& table, bool is_join, const UsingN
         const std::string own = inner != labels_.end() ? inner->second.column : column.name;
         const auto merged = used.of_columns.find(column.id);
         // A computed USING column has an ID of its own in the join's alias.
-        const bool is_computed = is_join && inner == labels_.end() && column.alias.empty() &&
+        const bool is_computed = is_join && inner == labels_.end() &&
+                                 (column.alias.empty() || column.alias == own) &&
                                  used.reserved.contains(own);
         std::string name = merged != used.of_columns.end() ? merged->second
                            : is_computed

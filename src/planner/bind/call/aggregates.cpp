@@ -56,6 +56,21 @@ Status check_nesting(const Scope& query, const std::set<ColumnId>& arguments) {
     return {};
 }
 
+/// Only the sort keys and the filter decide to which query an ordered-set aggregate belongs.
+Status check_direct_level(const Expr& aggregate, const Scope& home) {
+    const auto* call = std::get_if<AggregateCall>(&aggregate.payload);
+    if (!call || !call->function->spec->ordered_set) return {};
+    std::set<ColumnId> columns;
+    for (const SortKey& key : call->order) collect_columns(*key.expr, columns);
+    if (call->filter) collect_columns(*call->filter, columns);
+    const Scope* owner = innermost_owner(columns, home);
+    if (!owner || owner == &home) return {};
+    return Error(SqlState::kGroupingError,
+                 "outer-level aggregate cannot contain a lower-level variable in its direct "
+                 "arguments")
+        .at(aggregate.location);
+}
+
 /// Returns `aggregate` if it belongs to `scope`. Otherwise moves it to the outer query that owns it and returns a
 /// reference to its result.
 Result<ExprPtr> place_aggregate(BindContext& context, ExprPtr aggregate, const Scope& scope,
@@ -65,6 +80,7 @@ Result<ExprPtr> place_aggregate(BindContext& context, ExprPtr aggregate, const S
     const int location = aggregate->location;
     const Scope* home = innermost_owner(columns, scope);
     if (!home) home = &scope;
+    TRY(check_direct_level(*aggregate, *home));
     if (home != &scope) place = home->subquery_place;
     if (!allows_aggregates(place)) {
         return error(SqlState::kGroupingError, "{} are not allowed in {}",

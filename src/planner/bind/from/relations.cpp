@@ -226,7 +226,15 @@ Result<LogicalPtr> bind_relation_ref(BindContext& context, const ast::RelationRe
             return scan_transition_table(context, *rows, ref, alias, scope);
         }
     }
-    const auto [relation, system] = TRY(context.names.find_source(ref.name));
+    auto source = context.names.find_source(ref.name);
+    if (!source.ok() && source.error().state() == SqlState::kUndefinedTable &&
+        ref.name.schema.empty() && context.ctes.is_being_defined(ref.name.name))
+        return source.take_error()
+            .detail(fmt::format("There is a WITH item named \"{}\", but it cannot be referenced "
+                                "from this part of the query.",
+                                ref.name.name))
+            .hint("Use WITH RECURSIVE, or re-order the WITH items to remove forward references.");
+    const auto [relation, system] = TRY(std::move(source));
     LogicalPtr plan =
         TRY(system ? scan_system_table(context, *system, alias, scope)
                    : scan_relation(context, relation, ref, alias, relation->oid == target, scope));

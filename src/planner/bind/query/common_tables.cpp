@@ -196,6 +196,13 @@ CteBinding* CommonTables::find(std::string_view name) const {
     return nullptr;
 }
 
+bool CommonTables::is_being_defined(std::string_view name) const {
+    for (const WithFrame* frame : known_.frames)
+        for (const CteBinding* binding : frame->bindings)
+            if (binding->name == name) return true;
+    return false;
+}
+
 Result<LogicalPtr> CommonTables::scan(CteBinding& binding, const ast::RelationRef& ref,
                                       Scope& scope) {
     if (std::ranges::count(std::span(known_.visible).first(known_.forbidden_count), &binding) > 0)

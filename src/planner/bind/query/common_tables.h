@@ -73,6 +73,8 @@ class CommonTables {
 
     /// Returns the innermost visible WITH query called `name`, or null.
     CteBinding* find(std::string_view name) const;
+    /// Returns whether a WITH clause that is being bound has a query called `name`, visible or not.
+    bool is_being_defined(std::string_view name) const;
     /// Returns a scan of the WITH query and appends it to `scope.tables`.
     Result<LogicalPtr> scan(CteBinding& binding, const ast::RelationRef& ref, Scope& scope);
     std::uint32_t new_id() { return next_id_++; }

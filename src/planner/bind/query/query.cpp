@@ -53,6 +53,26 @@ Result<SelectOutput> bind_values(BindContext& context, const ast::SelectStatemen
     return output;
 }
 
+/// An aggregate of an outer query is computed where the WITH queries on top of `plan` do not exist.
+Status check_outer_aggregates(const LogicalOp& plan, const Scope* outer) {
+    for (const LogicalOp* op = &plan; op->kind == LogicalKind::kCte; op = &op->child(1)) {
+        const auto& with = static_cast<const LogicalCte&>(*op);
+        bool is_read = false;
+        const auto visit = [&](const Expr& node) {
+            if (node.kind == ExprKind::kSubquery)
+                is_read |= reads_cte(*node.get<SubqueryCall>().plan, {with.cte});
+        };
+        for (const Scope* level = outer; level; level = level->parent)
+            for (const AggregateItem& item : level->inner_aggregates) walk(*item.call, visit);
+        if (is_read)
+            return Error(SqlState::kFeatureNotSupported,
+                         "outer-level aggregate cannot use a nested CTE")
+                .detail(
+                    fmt::format("CTE \"{}\" is below the aggregate's semantic level.", with.name));
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<SelectOutput> bind_select(BindContext& context, const ast::SelectStatement& select,
@@ -71,6 +91,7 @@ Result<SelectOutput> bind_select(BindContext& context, const ast::SelectStatemen
         TRY(bind_select_body(context, select, outer, resolve_unknown, std::move(locks)));
     record.close(output);
     output.plan = with.around(std::move(output.plan));
+    TRY(check_outer_aggregates(*output.plan, outer));
     if (deeper_than(*output.plan, kMaxPlanDepth)) return stack_depth_exceeded();
     return output;
 }

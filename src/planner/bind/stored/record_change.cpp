@@ -221,7 +221,10 @@ class ChangeRecorder {
         for (const ast::IndexElement& element : syntax.arbiter) {
             ast::ColumnRef column;
             column.parts = {&element.column, 1};
-            const ast::Expr& key = element.expr ? *element.expr : column;
+            ast::CollateExpr collated;
+            collated.operand = element.expr ? element.expr : &column;
+            collated.collation = element.collation;
+            const ast::Expr& key = element.collation.empty() ? *collated.operand : collated;
             conflict.arbiters.push_back(TRY(bind_expr(context_, key, scope_, ExprPlace::kIndex)));
         }
         conflict.predicate = TRY(condition(syntax.arbiter_where, scope_));
