@@ -277,7 +277,7 @@ Result<Type> Compiler::type(const Sql& text) {
         ast::RelationName table;
         table.name = relation.parts.back();
         if (relation.parts.size() > 1) table.schema = relation.parts[relation.parts.size() - 2];
-        const RelationPtr owner = TRY(binder.find_relation(table));
+        const RelationPtr owner = TRY(binder.describe_relation(table));
         const ColumnDescriptor* column = owner->find_column(parts.back());
         if (!column)
             return error(SqlState::kUndefinedColumn,

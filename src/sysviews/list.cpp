@@ -4,6 +4,7 @@
 #include <sstream>
 
 #include "catalog/catalog.h"
+#include "catalog/system_row_types.h"
 #include "sysviews/facts.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_versions.h"
@@ -103,6 +104,7 @@ void install_system_views() {
         tables.push_back(std::move(table));
     }
     VirtualTables::install(std::move(tables), describe_keys());
+    publish_system_row_types();
 }
 
 }  // namespace aerolith

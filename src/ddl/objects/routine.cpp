@@ -16,6 +16,7 @@
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/function_alias.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -181,7 +182,7 @@ class RoutineMaker {
         ast::ObjectName relation = type.name->name;
         const std::string_view column = relation.base();
         relation.parts = relation.parts.first(relation.parts.size() - 1);
-        const RelationPtr table = TRY(find_relation(relation_name(relation), context_));
+        const RelationPtr table = TRY(binder_.describe_relation(relation_name(relation)));
         const ColumnDescriptor* found = table->find_column(column);
         if (!found)
             return error(SqlState::kUndefinedColumn,

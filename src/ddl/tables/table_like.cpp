@@ -3,6 +3,7 @@
 #include "catalog/index_names.h"
 #include "catalog/key_forms.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/built_in_objects.h"
 #include "ddl/alter_table/alter_identity.h"
 #include "ddl/objects/statistics_object.h"
 #include "ddl/tables/stored_expressions.h"
@@ -26,13 +27,15 @@ Result<RelationPtr> composite_model(const ast::RelationName& name, StatementCont
 
 Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDescriptor& table,
                                   StatementContext& context) {
-    RelationPtr model = TRY(find_relation(element.like, context, true));
+    RelationPtr model;
+    if (!TRY(find_system_table(element.like, context)))
+        model = TRY(find_relation(element.like, context, true));
     if (!model) {
         if (RelationPtr type = TRY(composite_model(element.like, context)))
             return TableLike(std::move(type), element.like_options, table, context);
         BindEnvironment environment = context.bind_environment();
         ParameterTypes parameters;
-        model = TRY(Binder(environment, parameters).find_relation(element.like));
+        model = TRY(Binder(environment, parameters).describe_relation(element.like));
     }
     if (model->kind == RelationKind::kSequence)
         return error(SqlState::kWrongObjectType, "relation \"{}\" is invalid in LIKE clause",
@@ -40,7 +43,7 @@ Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDesc
             .detail("This operation is not supported for sequences.")
             .at(element.like.location);
     TRY(require_privilege(*model, privilege::kSelect, context));
-    if (model->kind == RelationKind::kTable)
+    if (model->kind == RelationKind::kTable && model->oid >= kFirstUserOid)
         model = TRY(lock_table(element.like, RelationLockMode::kAccessShare, context));
     return TableLike(std::move(model), element.like_options, table, context);
 }

@@ -1,5 +1,6 @@
 #include "planner/bind/binder.h"
 
+#include "catalog/built_in_access.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/change/copy_insert.h"
 #include "planner/bind/context/bind_context.h"
@@ -56,6 +57,13 @@ Result<IndexExpressions> Binder::bind_index(const RelationDescriptor& table,
                                             const IndexDescriptor& index,
                                             const std::vector<ScanColumn>& row) {
     return aerolith::bind_index(*context_, table, index, row);
+}
+
+Result<RelationPtr> Binder::describe_relation(const ast::RelationName& name) {
+    const auto [relation, system] = TRY(context_->names.find_source(name));
+    if (!system) return relation;
+    return std::make_shared<const RelationDescriptor>(
+        system_relation(*system, context_->environment.catalog));
 }
 
 Result<RelationPtr> Binder::find_relation(const ast::RelationName& name, bool missing_ok) {

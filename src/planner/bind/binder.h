@@ -53,6 +53,8 @@ class Binder {
                                         const std::vector<ScanColumn>& row);
     /// Looks up a relation. If it does not exist, returns null if `missing_ok` and otherwise fails with 42P01.
     Result<RelationPtr> find_relation(const ast::RelationName& name, bool missing_ok = false);
+    /// Like find_relation(), for a caller that only reads the definitions of the columns. Also finds system tables.
+    Result<RelationPtr> describe_relation(const ast::RelationName& name);
     /// Returns the relations referenced so far, with the privileges and columns needed on each.
     const std::vector<RelationAccess>& accesses() const;
     /// Returns the user-defined functions referenced so far.

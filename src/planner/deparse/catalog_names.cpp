@@ -1,6 +1,7 @@
 #include "planner/deparse/catalog_names.h"
 
 #include "catalog/object_lookup.h"
+#include "catalog/system_row_types.h"
 #include "catalog/text_search.h"
 #include "catalog/virtual_table.h"
 #include "functions/registry.h"
@@ -65,6 +66,9 @@ std::string CatalogNames::type(Type type) const {
     const bool is_array = info->is_array();
     const Oid oid = is_array ? info->element : info->oid;
     if (is_array && oid < kFirstCatalogType) return format_type(type);
+    if (const VirtualTable* system = system_table_of_type(oid);
+        system && system->schema != "pg_catalog")
+        return system->schema + "." + format_type(type);
     const TypePtr own = catalog.types().find(oid);
     const RelationPtr relation = own ? nullptr : catalog.relation_of_type(oid);
     if (!own && !relation) return format_type(type);

@@ -1,4 +1,5 @@
 #include "catalog/object_lookup.h"
+#include "catalog/system_row_types.h"
 #include "functions/misc/declared_size.h"
 #include "planner/bind/views/simple_view.h"
 #include "session/catalog_functions/stored_text.h"
@@ -32,6 +33,7 @@ TypePlace place_of(const Catalog& catalog, const TypeInfo& type) {
     const Oid oid = type.is_array() ? type.element : type.oid;
     const TypePtr own = catalog.types().find(oid);
     const RelationPtr relation = own ? nullptr : catalog.relation_of_type(oid);
+    if (const VirtualTable* system = system_table_of_type(oid)) return {system->schema, type.name};
     if (!own && !relation) return {"pg_catalog", type.name};
     return {catalog.schema(own ? own->schema : relation->schema)->name, type.name};
 }

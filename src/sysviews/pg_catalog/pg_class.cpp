@@ -1,6 +1,7 @@
 #include <set>
 
 #include "catalog/partitions.h"
+#include "catalog/system_row_types.h"
 #include "catalog/tablespaces.h"
 #include "catalog/tree_owners.h"
 #include "ddl/tables/stored_expressions.h"
@@ -146,7 +147,7 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
         if (!schema) continue;
         common_part(row, fact.oid, fact.name, schema->oid, kBootstrapRole, fact.kind);
         row.set("relam", fact.kind == 'r' ? kHeapMethod : kInvalidOid)
-            .set("reltype", fact.oid)
+            .set("reltype", system_row_type(fact.oid))
             .set("relnatts", fact.columns.size());
         show_built_in_acl(row, "relacl", context.session, AclKind::kTable, fact.oid);
         const RelationPtr keyed = VirtualTables::keys().relation(fact.oid);

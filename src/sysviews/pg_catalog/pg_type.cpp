@@ -1,3 +1,4 @@
+#include "catalog/system_row_types.h"
 #include "catalog/tree_owners.h"
 #include "functions/type_functions.h"
 #include "session/catalog_functions/stored_text.h"
@@ -166,14 +167,16 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
     }
     for (const auto& [oid, type] : context.session.catalog().types())
         TRY(emit_user_type(row, context.session, *type));
-    // The row types of system tables are only listed, under the OIDs of their tables. No value has such a type.
     for (const SystemTableDef& fact : system_table_defs()) {
         const SchemaDescriptor* schema = context.session.catalog().find_schema(fact.schema);
         if (!schema) continue;
         const ObjectHead head{.schema = schema->oid, .owner = kBootstrapRole};
-        TRY(own_part(row, head, {fact.oid, std::string(fact.name), 'c', 'C', kRowIo, -1, 'd'})
+        const TypeInfo& type = type_info(system_row_type(fact.oid));
+        TRY(own_part(row, head, {type.oid, std::string(fact.name), 'c', 'C', kRowIo, -1, 'd'})
                 .set("typrelid", fact.oid)
+                .set("typarray", type.array)
                 .emit());
+        TRY(emit_user_array_type(row, head, type.array, type.oid));
     }
     return {};
 }

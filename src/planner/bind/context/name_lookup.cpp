@@ -1,6 +1,7 @@
 #include "planner/bind/context/name_lookup.h"
 
 #include "catalog/object_lookup.h"
+#include "catalog/system_row_types.h"
 #include "catalog/virtual_table.h"
 #include "functions/text/collation_key.h"
 #include "parser/ast/expressions.h"
@@ -128,7 +129,11 @@ const TypeInfo* NameLookup::find_user_defined_type(const ast::ObjectName& name) 
         if (const TypePtr type = catalog.types().find(schema, name.base()))
             return find_type(type->oid);
         const RelationPtr relation = catalog.find_relation(schema, name.base());
-        return relation ? find_type(relation->row_type) : nullptr;
+        if (relation) return find_type(relation->row_type);
+        const SchemaDescriptor* place = catalog.schema(schema);
+        const VirtualTable* system =
+            place ? VirtualTables::find(place->name, name.base()) : nullptr;
+        return system ? find_type(system_row_type(system->oid)) : nullptr;
     };
     if (name.qualified()) {
         std::string_view written = name.parts[name.parts.size() - 2];

@@ -1,5 +1,6 @@
 #include "planner/bind/context/row_types.h"
 
+#include "catalog/system_row_types.h"
 #include "functions/registry.h"
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/resolve.h"
@@ -10,7 +11,10 @@ namespace aerolith {
 
 std::vector<RowField> RowTypes::fields_of_type(Oid type) const {
     std::vector<RowField> fields;
-    if (type < kFirstUserOid) return fields;
+    if (type < kFirstCatalogType) return fields;
+    if (const VirtualTable* table = system_table_of_type(type))
+        for (const VirtualTable::Column& column : table->columns)
+            fields.push_back({column.name, column.type});
     auto add = [&](const std::vector<ColumnDescriptor>& columns) {
         for (const ColumnDescriptor& column : columns) {
             if (column.dropped) continue;
