@@ -4,6 +4,7 @@
 #include "functions/families.h"
 #include "functions/type_functions.h"
 #include "functions/vectorise.h"
+#include "types/array/array.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -57,10 +58,41 @@ Status call_type_input(EvalContext& context, std::span<const Vector> arguments, 
     return {};
 }
 
+template <Oid type>
+Result<std::int32_t> read_type_modifier(std::string_view array) {
+    std::vector<std::int32_t> numbers;
+    for (auto element = ArrayView(array).elements(); element.next();) {
+        if (element.is_null())
+            return Error(SqlState::kNullValueNotAllowed, "typmod array must not contain nulls");
+        std::string unused;
+        const Datum number =
+            TRY(type_info(type_oid::kInt4)
+                    .parse(element.datum().as<std::string_view>(), -1, {}, unused));
+        numbers.push_back(number.as<std::int32_t>());
+    }
+    if (numbers.empty()) return Error(SqlState::kInvalidParameterValue, "invalid type modifier");
+    return type_info(type).parse_typmod(numbers);
+}
+
+/// Returns the kernel of `function` if it is the type modifier input function of one of the types, and otherwise null.
+template <Oid type, Oid... others>
+ScalarKernel type_modifier_kernel(Oid function) {
+    if (find_type_io(type)->modifiers_in == function) return vectorise<read_type_modifier<type>>;
+    if constexpr (sizeof...(others) > 0) return type_modifier_kernel<others...>(function);
+    return nullptr;
+}
+
 /// Returns null for a function that cannot be called from SQL.
 ScalarKernel type_io_kernel(const TypeFunction& function, const TypeInfo& argument,
                             const TypeInfo& result) {
     if (function.name.ends_with("send")) return binary_form;
+    if (function.name.ends_with("typmodin")) {
+        constexpr Oid kBitVarying = 1562;
+        return type_modifier_kernel<type_oid::kBit, kBitVarying, type_oid::kBpchar,
+                                    type_oid::kVarchar, type_oid::kNumeric, type_oid::kTime,
+                                    type_oid::kTimetz, type_oid::kTimestamp, type_oid::kTimestamptz,
+                                    type_oid::kInterval>(function.oid);
+    }
     if (function.name.ends_with("out") && !function.name.ends_with("typmodout") &&
         argument.name != "internal")
         return call_type_output;

@@ -62,7 +62,7 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
     if (target->element == type_oid::kRecord && source->element &&
         type_info(source->element).kind == 'c')
         return {Pathway::kElements};
-    if (target->kind == 'p') return {};
+    if (target->kind == 'p' && to != type_oid::kCstring) return {};
     // Records and void have a text form, too.
     if (context != CastContext::kImplicit && target->category == 'S' && source->print)
         return {Pathway::kInOut};
