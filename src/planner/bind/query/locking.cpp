@@ -94,6 +94,28 @@ Status check_locking(const ast::SelectStatement& select, const SelectLevel& leve
     return not_lockable(level.scope.locking.front(), clause);
 }
 
+Status check_nullable_locks(const ast::SelectStatement& select, const SelectLevel& level) {
+    const auto& tables = level.scope.tables;
+    if (select.locking.empty() || std::ranges::none_of(tables, &ScopeTable::nullable)) return {};
+    std::set<ColumnId> tested;
+    for (const ExprPtr& condition : conditions_to_recheck(*level.plan)) {
+        if (contains_kind(*condition, ExprKind::kSubquery)) return {};
+        collect_columns(*condition, tested);
+    }
+    for (const ScopeTable& table : tables)
+        if (table.relation && !table.nullable)
+            std::erase_if(tested, [&](ColumnId column) { return table.owns(column); });
+    if (!tested.empty()) return {};
+    for (const ScopeTable& table : tables) {
+        if (!table.nullable || (!table.scan && !table.family)) continue;
+        if (const auto locks = locks_on(table.alias, level.scope); !locks.empty())
+            return error(SqlState::kFeatureNotSupported,
+                         "{} cannot be applied to the nullable side of an outer join",
+                         clause_name(locks.front()));
+    }
+    return {};
+}
+
 Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan) {
     auto lock = std::make_unique<LogicalLockRows>();
     for (const ast::LockingClause& clause : scope.locking) {

@@ -20,6 +20,9 @@ Error not_lockable(const ast::LockingClause& locking, std::string_view clause);
 /// Fails with 0A000 if the query locks rows but its output rows do not correspond to table rows, as with DISTINCT,
 /// grouping, window functions or set-returning functions.
 Status check_locking(const ast::SelectStatement& select, const SelectLevel& level);
+/// Fails with 0A000 if the query's own locking clause covers a table on the nullable side of an outer join, unless a
+/// condition might reduce that join to an inner join.
+Status check_nullable_locks(const ast::SelectStatement& select, const SelectLevel& level);
 /// Adds an operator on top of `plan` that locks rows as `scope.locking` specifies.
 Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan);
 /// Returns the RowMark with which to lock or modify the rows of `entry`, and makes its scan output the rows' storage

@@ -114,6 +114,7 @@ Status plan_locked_rows(BindContext& context, const ast::SelectStatement& select
     }
     std::vector<SortKey> ties = keys_of_ties(select, level.order);
     plan_sort(std::exchange(level.order, {}), level.plan);
+    TRY(check_nullable_locks(select, level));
     TRY(bind_locking(context, level.scope, level.plan));
     TRY(apply_limit(context, select, level.plan, std::move(ties), level.scope));
     level.targets.resize(level.visible_targets);
