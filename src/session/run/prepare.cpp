@@ -153,6 +153,10 @@ void count_planning(const Prepared& prepared, std::int64_t begin, Backend& backe
     if (!prepared.raw || prepared.text.empty() || prepared.denial ||
         !prepared.known_values.empty() || !prepared.generated.tables.empty())
         return;
+    // Neither the validation of a function's body nor a PL/pgSQL expression is counted as a statement.
+    if (prepared.variables &&
+        (!backend.routines().is_running() || prepared.wanted.oid != kInvalidOid))
+        return;
     backend.statistics().end_statement(*prepared.raw, prepared.text,
                                        {.nanos = system_clock().monotonic_nanos() - begin,
                                         .is_nested = backend.routines().is_running(),
