@@ -40,7 +40,7 @@ Routine::Routine(FunctionDescriptor made)
     spec.nulls = descriptor.strict ? Nulls::kReturnNull : Nulls::kCalled;
     scalar = {&spec, signature_of(descriptor), this};
     for (const FunctionParameter& output : outputs_) columns.emplace_back(output.name, output.type);
-    if (columns.size() == 1 && descriptor.result != type_oid::kRecord) columns.clear();
+    if (columns.size() == 1 && descriptor.kind != 'p') columns.clear();
     set_spec.oid = descriptor.oid;
     set_spec.columns = columns;
     set_spec.volatility = spec.volatility;

@@ -198,8 +198,7 @@ void declare_parameters(const FunctionDescriptor& function, const std::vector<Oi
     if (!counts_inputs && program.outputs.empty() && is_polymorphic(function.result))
         compiler.declare(
             "$0", {resolved_polymorphic_type(function.result, function.input_types(), types)});
-    if (program.columns.size() == 1 && function.result != type_oid::kRecord)
-        program.columns.clear();
+    if (program.columns.size() == 1 && function.kind != 'p') program.columns.clear();
 }
 
 void declare_trigger_variables(std::string body, Compiler& compiler) {
