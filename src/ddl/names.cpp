@@ -20,7 +20,8 @@ Error system_schema_denied(std::string_view schema, std::string_view name) {
 /// Returns whether the script of an extension in pg_catalog is running.
 bool installs_in_catalog(StatementContext& context) {
     const ExtensionScript* script = context.extension_script();
-    const ExtensionDescriptor* extension = script ? find_extension(script->extension, context) : nullptr;
+    const ExtensionDescriptor* extension =
+        script ? find_extension(script->extension, context) : nullptr;
     return extension && extension->schema == kPgCatalogSchema;
 }
 

@@ -16,7 +16,6 @@
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/function_alias.h"
-#include "planner/bind/binder.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
