@@ -68,6 +68,12 @@ Status check_types_exist(std::span<const Oid> types) {
     return {};
 }
 
+/// The cursor of a FETCH or the statement of an EXECUTE can be replaced after Bind has fixed one format per column.
+Status check_formats_fit(const Portal& portal, std::size_t columns) {
+    if (portal.formats.size() <= 1 || columns <= portal.formats.size()) return {};
+    return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
+}
+
 /// Adapts the responses of a utility statement to Execute. Drops RowDescription, which Describe has sent. Sends rows in
 /// the portal's formats, or buffers them in the portal.
 class PortalClient final : public ForwardingClient {
@@ -78,6 +84,7 @@ class PortalClient final : public ForwardingClient {
         return {};
     }
     Status send_rows(const Chunk& rows, std::span<const ValueFormat>) override {
+        TRY(check_formats_fit(portal_, rows.columns.size()));
         return portal_.rows ? portal_.rows->add(rows) : client_.send_rows(rows, portal_.formats);
     }
     Status complete(std::string_view tag) override {
@@ -278,6 +285,8 @@ Result<Session::StatementDescription> SessionImpl::describe_portal(std::string_v
     Result<PortalPtr> portal = backend_.portals().find(name, "portal");
     if (!portal.ok()) return fail(portal.take_error());
     StatementDescription description = shape_of(*(*portal)->statement, backend_);
+    if (Status fits = check_formats_fit(**portal, description.fields.size()); !fits.ok())
+        return fail(fits.take_error());
     description.formats = (*portal)->formats;
     return description;
 }
