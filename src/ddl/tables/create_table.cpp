@@ -4,6 +4,7 @@
 #include "ddl/extensions/membership.h"
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
+#include "ddl/names.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/objects/tablespace.h"
 #include "ddl/sharding/replica_placement.h"
@@ -201,6 +202,8 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     TRY(create_table_shards(table, context.catalog(), context));
     if (!into.with_data) return tag;
     const RelationPtr made = context.catalog().relation(table.oid);
+    // A function in the query must not alter or drop the table while it is being filled.
+    TRY(require_unused(*made, tag, context));
     std::optional<ScopedRoleSwitch> restricted;  // as in REFRESH, so that both fail alike
     if (statement.materialized_view) restricted.emplace(made->owner, context);
     return fmt::format("SELECT {}", TRY(fill_table(made, std::move(bound), context)));
