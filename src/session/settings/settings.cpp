@@ -78,6 +78,7 @@ bool same_setting_word(std::string_view a, std::string_view b) {
 }
 
 bool is_session_scoped(const SettingSpec& spec) {
+    if (spec.name == "transaction_timeout") return true;  // not a mode of one transaction
     return !spec.name.starts_with("transaction_") && spec.name != "role" &&
            spec.name != "session_authorization";
 }
