@@ -31,7 +31,11 @@ Status check_mode_change(const TransactionOptions& wanted, SessionTransaction& t
                      is_nested
                          ? "cannot set transaction read-write mode inside a read-only transaction"
                          : "transaction read-write mode must be set before any query");
-    if (current.isolation != wanted.isolation && is_nested && !transaction.has_queried)
+    if (current.deferrable != wanted.deferrable && transaction.has_queried)
+        return Error(kTooLate, "SET TRANSACTION [NOT] DEFERRABLE must be called before any query");
+    if (current.isolation != wanted.isolation && transaction.has_queried)
+        return Error(kTooLate, "SET TRANSACTION ISOLATION LEVEL must be called before any query");
+    if (current.isolation != wanted.isolation && is_nested)
         return Error(kTooLate,
                      "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
     return {};

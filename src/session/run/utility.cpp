@@ -44,6 +44,13 @@ Status check_leaves_no_state(const ast::Statement& statement, Backend& backend) 
                                   : Status();
 }
 
+/// Returns true for a session statement that can run user code before any query has started.
+bool can_run_user_code(ast::StatementKind kind) {
+    using enum ast::StatementKind;
+    return kind == kDo || kind == kCall || kind == kExecute || kind == kExplain || kind == kCopy ||
+           kind == kDeclareCursor;
+}
+
 /// The parameters that a client has bound, for the query of CREATE TABLE AS.
 struct BoundParameters final : Variables {
     explicit BoundParameters(std::span<const Value> given) : values(given.begin(), given.end()) {}
@@ -129,6 +136,8 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
     backend.eval().set_statement_time(backend.eval().clock_time());
     if (SessionStatementHandler handler = find_session_statement(statement.kind)) {
         TRY(check_leaves_no_state(statement, backend));
+        // Otherwise that code could make a read-only transaction writable.
+        if (can_run_user_code(statement.kind)) backend.transaction_state().has_queried = true;
         const SessionEval::Away away = backend.away();
         return handler(statement, text, backend, client);
     }

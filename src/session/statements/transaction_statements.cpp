@@ -63,6 +63,9 @@ Status apply_modes(const ast::TransactionModes& modes, Backend& backend) {
             return Error(SqlState::kActiveSqlTransaction,
                          "SET TRANSACTION ISOLATION LEVEL must be called before any query");
         }
+        if (backend.transaction_state().savepoint_depth() > 0 && wanted != options.isolation)
+            return Error(SqlState::kActiveSqlTransaction,
+                         "SET TRANSACTION ISOLATION LEVEL must not be called in a subtransaction");
         options.isolation = wanted;
     }
     if (modes.read_only_given) {
