@@ -1,6 +1,7 @@
 #include "catalog/column_type.h"
 #include "catalog/index_methods.h"
 #include "catalog/key_forms.h"
+#include "ddl/access/authorize.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "functions/text/collation_key.h"
@@ -38,6 +39,7 @@ Result<IndexColumn> TableBuilder::index_expression(const ast::IndexElement& elem
         TRY(check_column_type(column_name_of(*element.expr), bound->type));
     if (element.expr->is<ast::ColumnRef>() && bound->kind == ExprKind::kColumn)
         return IndexColumn{static_cast<std::int16_t>(bound->column()), nullptr, bound->type};
+    TRY(require_usage(bound->type.oid, context_));
     return IndexColumn{
         0, TRY(define_expression(*element.expr, BoundTree::Kind::kKey, &table_, environment)),
         bound->type};

@@ -23,6 +23,15 @@ Result<RelationPtr> composite_model(const ast::RelationName& name, StatementCont
     return std::make_shared<const RelationDescriptor>(std::move(model));
 }
 
+/// A copy of an expression needs the same privileges as a new definition. `tree` may be null.
+Status require_types_of(const StoredTree& tree, StatementContext& context) {
+    if (!tree) return {};
+    for (const ObjectUse& use : tree->uses)
+        if (use.column == 0 && context.catalog().types().find(use.object))
+            TRY(require_usage(use.object, context));
+    return {};
+}
+
 }  // namespace
 
 Result<TableLike> TableLike::find(const ast::TableElement& element, RelationDescriptor& table,
@@ -68,6 +77,7 @@ Status TableLike::add_columns(TableBuilder& builder) {
             copy.identity = column.identity;
         } else if (!column.identity && column.default_value &&
                    includes(column.generated ? ast::kLikeGenerated : ast::kLikeDefaults)) {
+            TRY(require_types_of(column.default_value, context_));
             copy.generated = column.generated;
             copy.default_value = column.default_value;
             copy.default_oid = TRY(context_.new_oid());
@@ -89,10 +99,16 @@ Status TableLike::add_constraints(TableBuilder& builder) {
             return error(SqlState::kDuplicateObject,
                          "constraint \"{}\" for relation \"{}\" already exists", check.name,
                          table_.name);
+        TRY(require_types_of(check.check, context_));
         table_.constraints.push_back(TRY(copy_of(check)));
     }
-    for (const IndexDescriptor& index : model_->indexes)
-        if (includes(ast::kLikeIndexes)) TRY(add_index(index, builder));
+    for (const IndexDescriptor& index : model_->indexes) {
+        if (!includes(ast::kLikeIndexes)) continue;
+        TRY(require_types_of(index.predicate, context_));
+        for (const IndexColumn& key : index.columns)
+            TRY(require_types_of(key.expression, context_));
+        TRY(add_index(index, builder));
+    }
     return {};
 }
 
