@@ -205,7 +205,8 @@ class ExtensionInstaller {
             const std::string other = TRY(schema_name(*required));
             TRY(substitute_name(script, fmt::format("@extschema:{}@", name), other,
                                 fmt::format("\"{}\" schema", name)));
-            path += ", " + quoted_name(other);
+            // Naming pg_catalog would let objects in the preceding schemas hide the built-in ones.
+            if (required->schema != kPgCatalogSchema) path += ", " + quoted_name(other);
         }
         return path + ", pg_temp";
     }
