@@ -162,12 +162,33 @@ std::string_view relation_kind_name(RelationKind kind) {
 
 namespace {
 
-/// Looks the name up again after locking, because the relation may have changed during the wait.
-Result<RelationPtr> lock_found(const RelationPtr& found, const ast::RelationName& name,
+/// Callers check the kind and their privileges before they wait for a lock. Fails unless every such check that passed
+/// for `checked` also holds for `present`, which its name denotes after the wait.
+Status check_same_access(const RelationDescriptor& checked, const RelationDescriptor& present,
+                         StatementContext& context) {
+    if (present.kind != checked.kind)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a {}", present.name,
+                     relation_kind_name(checked.kind));
+    if (present.oid == checked.oid && present.owner == checked.owner) return {};
+    const AccessChecker authority = authority_of(context);
+    const Oid role = context.current_role();
+    if (authority.owns(role, checked.owner)) return require_owner(present, context);
+    if (authority.on(role, checked) & ~authority.on(role, present))
+        return permission_denied(present);
+    return {};
+}
+
+/// Looks the name up again after locking, because it may denote another relation after the wait.
+Result<RelationPtr> lock_found(RelationPtr found, const ast::RelationName& name,
                                RelationLockMode mode, StatementContext& context, bool missing_ok) {
-    TRY(context.transaction().lock_relation(found->oid, mode));
-    TRY(context.refresh_catalog());
-    return find_relation(name, context, missing_ok);
+    for (;;) {
+        TRY(context.transaction().lock_relation(found->oid, mode));
+        TRY(context.refresh_catalog());
+        RelationPtr present = TRY(find_relation(name, context, missing_ok));
+        if (present) TRY(check_same_access(*found, *present, context));
+        if (!present || present->oid == found->oid) return present;
+        found = std::move(present);
+    }
 }
 
 }  // namespace
@@ -287,13 +308,9 @@ void skip_notice(std::string_view word, std::string_view name, StatementContext&
 
 Result<RelationPtr> lock_table_or_view(const ast::RelationName& name, RelationLockMode mode,
                                        StatementContext& context) {
-    for (Oid locked = kInvalidOid;;) {
-        const RelationPtr view = TRY(find_relation(name, context));
-        if (view->kind != RelationKind::kView) return lock_table(name, mode, context);
-        if (std::exchange(locked, view->oid) == view->oid) return view;
-        TRY(context.transaction().lock_relation(locked, mode));
-        TRY(context.refresh_catalog());
-    }
+    const RelationPtr view = TRY(find_relation(name, context));
+    return view->kind == RelationKind::kView ? lock_found(view, name, mode, context, false)
+                                             : lock_table(name, mode, context);
 }
 
 }  // namespace aerolith

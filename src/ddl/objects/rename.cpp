@@ -141,15 +141,17 @@ Status rename_with_descendants(const RelationPtr& relation, const ast::RenameSta
 /// NOTICE and returns nullptr.
 Result<RelationPtr> lock_owned(const ast::RelationName& name, bool if_exists,
                                StatementContext& context) {
-    const RelationPtr relation = TRY(find_relation(name, context, if_exists));
-    if (!relation) {
-        skip_notice("relation", name.name, context);
-        return relation;
+    for (Oid locked = kInvalidOid;;) {
+        RelationPtr relation = TRY(find_relation(name, context, if_exists));
+        if (!relation) {
+            skip_notice("relation", name.name, context);
+            return relation;
+        }
+        TRY(require_owner(*relation, context));
+        if (std::exchange(locked, relation->oid) == relation->oid) return relation;
+        TRY(context.transaction().lock_relation(locked, RelationLockMode::kAccessExclusive));
+        TRY(context.refresh_catalog());
     }
-    TRY(require_owner(*relation, context));
-    TRY(context.transaction().lock_relation(relation->oid, RelationLockMode::kAccessExclusive));
-    TRY(context.refresh_catalog());
-    return find_relation(name, context);
 }
 
 Status rename_schema(const ast::RenameStatement& statement, StatementContext& context) {

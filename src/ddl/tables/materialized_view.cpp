@@ -42,9 +42,13 @@ Result<RelationPtr> lock_view(const ast::RelationName& name, RelationLockMode mo
         return error(SqlState::kWrongObjectType, "\"{}\" is not a table or materialized view",
                      view->name);
     TRY(require_maintain(*view, context));
-    TRY(context.transaction().lock_relation(view->oid, mode));
-    TRY(context.refresh_catalog());
-    view = TRY(find_relation(name, context));
+    for (Oid locked = kInvalidOid; locked != view->oid;) {
+        locked = view->oid;
+        TRY(context.transaction().lock_relation(locked, mode));
+        TRY(context.refresh_catalog());
+        view = TRY(find_relation(name, context));
+        TRY(require_maintain(*view, context));
+    }
     if (view->kind != RelationKind::kMaterializedView)
         return error(SqlState::kFeatureNotSupported, "\"{}\" is not a materialized view",
                      view->name);

@@ -130,8 +130,7 @@ class ProgressOfCopy final : public ForwardingClient {
     CommandProgress progress_;
 };
 
-Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
-                              Backend& session, Client& peer, CopyFile* file, Job& job) {
+Result<RelationPtr> find_copy_target(const ast::CopyStatement& statement, Backend& session) {
     RelationPtr table = TRY(find_relation(statement.relation, session));
     if (table->kind == RelationKind::kView && !(table->instead_of() & TriggerDescriptor::kInsert))
         return error(SqlState::kWrongObjectType, "cannot copy to view \"{}\"", table->name)
@@ -139,6 +138,12 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     if (table->kind != RelationKind::kTable && table->kind != RelationKind::kView)
         return error(SqlState::kWrongObjectType, "cannot copy to {} \"{}\"",
                      relation_kind_name(table->kind), table->name);
+    return table;
+}
+
+Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
+                              Backend& session, Client& peer, CopyFile* file, Job& job) {
+    RelationPtr table = TRY(find_copy_target(statement, session));
     if (session.transaction().read_only())
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute COPY FROM in a read-only transaction");
@@ -148,7 +153,7 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(session.storage().disk_space().check_room(0));
     std::vector<std::int16_t> numbers;
     const auto bind = [&]() -> Result<BoundStatement> {
-        table = TRY(find_relation(statement.relation, session));
+        table = TRY(find_copy_target(statement, session));
         TRY(check_force_columns("FORCE_NULL", statement.columns, *table, options.force_null));
         TRY(check_force_columns("FORCE_NOT_NULL", statement.columns, *table,
                                 options.force_not_null));
