@@ -276,18 +276,24 @@ Status TableAlteration::attach_partition(const ast::AlterTableCommand& command) 
 
 Status attach_index_partition(const ast::AlterTableStatement& statement,
                               StatementContext& context) {
+    std::set<Oid> locked;
     const auto lock = [&](const ast::RelationName& name) -> Status {
         const Catalog::IndexLocation place = TRY(find_index(name, context, true));
         if (!place.index)
             return error(SqlState::kWrongObjectType, "\"{}\" is not an index",
                          TRY(find_relation(name, context))->name);
         TRY(require_owner(place, context));
+        if (!locked.insert(place.table->oid).second) return {};
         TRY(context.transaction().lock_relation(place.table->oid,
                                                 RelationLockMode::kShareUpdateExclusive));
         return context.refresh_catalog();
     };
-    TRY(lock(statement.relation));
-    TRY(lock(statement.commands[0].relation));
+    // Repeat until stable: after a lock wait, either name may denote another index.
+    for (std::size_t known = 0;; known = locked.size()) {
+        TRY(lock(statement.relation));
+        TRY(lock(statement.commands[0].relation));
+        if (locked.size() == known) break;
+    }
     const auto [parent, index] = TRY(find_index(statement.relation, context));
     const auto [table, own] = TRY(find_index(statement.commands[0].relation, context));
     if (own->parent == index->oid) return validate_upwards(index->oid, context);
