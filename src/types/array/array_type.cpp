@@ -184,6 +184,21 @@ Result<Datum> apply_to_elements(const TypeInfo& type, Datum value, std::int32_t 
     return Datum();
 }
 
+/// An int2vector or oidvector has one dimension that starts at 0, and no NULLs.
+Result<Datum> receive_number_vector(const TypeInfo& type, std::string_view wire, std::int32_t,
+                                    std::string& bytes) {
+    std::string stored;
+    TRY(receive_array(wire, type.element, -1, stored));
+    const ArrayView array(stored);
+    bool is_valid = array.dimension_count() == 0 ||
+                    (array.dimension_count() == 1 && array.dimensions()[0].lower == 0);
+    for (ArrayView::Cursor at = array.elements(); is_valid && at.next();) is_valid = !at.is_null();
+    if (!is_valid)
+        return error(SqlState::kInvalidBinaryRepresentation, "invalid {} data", type.name);
+    bytes += stored;
+    return Datum();
+}
+
 Result<Datum> parse_vector(const TypeInfo& type, std::string_view text, std::int32_t,
                            const FormatSettings& settings, std::string& bytes) {
     TRY(parse_number_vector(text, type.element, type.element == type_oid::kOid ? "oid" : "smallint",
@@ -210,7 +225,7 @@ void describe_array(TypeInfo& type, const TypeInfo& element) {
 void describe_number_vector(TypeInfo& type) {
     type.physical = Physical::kBytes;
     type.parse = parse_vector;
-    type.receive = receive_array_datum;
+    type.receive = receive_number_vector;
     type.print = print_number_vector;
     type.send = send_array;
     type.compare = compare_array_datums;
