@@ -46,32 +46,59 @@ class ReturnedRows final : public SetSource {
     ReturnedRows(std::vector<RowTypeField> fields, TempSpace& temp, std::size_t memory)
         : fields(std::move(fields)), spool(types(), temp, memory) {}
 
-    Status next(EvalContext&, Chunk& out) override {
+    Status next(EvalContext& context, Chunk& out) override {
         if (page_ == spool.pages()) {
             out.size = 0;
             return {};
         }
         const RowPagePtr page = TRY(spool.page(page_++));
+        if (row_domain != kInvalidOid) {
+            Vector records(Type{row_domain});
+            pack(page->rows, records);
+            TRY(context.check_domain(row_domain, records, page->rows.size));
+        }
         // In a select list a row is one value.
-        const bool whole = out.columns.size() == 1 && is_row(out.columns[0].type().oid) &&
+        const bool whole = out.columns.size() == 1 &&
+                           is_row(base_type(out.columns[0].type()).oid) &&
                            !(fields.size() == 1 && fields[0].type.oid == out.columns[0].type().oid);
         if (!whole) {
+            TRY(check_columns(out));
             out = page->rows;
             return {};
         }
         out.size = page->rows.size;
-        for (std::size_t at = 0; at < out.size; ++at) {
-            std::vector<Value> row;
-            for (const Vector& column : page->rows.columns) row.push_back(column.value(at));
-            out.columns[0].set_value(at, record_of(fields, row, out.columns[0].type()));
-        }
+        pack(page->rows, out.columns[0]);
         return {};
     }
 
     std::vector<RowTypeField> fields;
     RowSpool spool;
+    /// The domain over a composite type whose constraints each row must satisfy, if any.
+    Oid row_domain = kInvalidOid;
 
   private:
+    void pack(const Chunk& rows, Vector& records) const {
+        for (std::size_t at = 0; at < rows.size; ++at) {
+            std::vector<Value> row;
+            for (const Vector& column : rows.columns) row.push_back(column.value(at));
+            records.set_value(at, record_of(fields, row, records.type()));
+        }
+    }
+    /// The function's row type can be altered between the planning of the query and the call.
+    Status check_columns(const Chunk& wanted) const {
+        if (wanted.columns.size() != fields.size())
+            return Error(SqlState::kDatatypeMismatch,
+                         "function return row and query-specified return row do not match")
+                .detail(fmt::format("Returned row contains {} attribute{}, but query expects {}.",
+                                    fields.size(), fields.size() == 1 ? "" : "s",
+                                    wanted.columns.size()));
+        for (std::size_t i = 0; i < fields.size(); ++i) {
+            RecordField field{fields[i].name, fields[i].type.oid};
+            field.is_null = false;
+            TRY(check_field_type(field, wanted.columns[i].type().oid, i));
+        }
+        return {};
+    }
     std::vector<Type> types() const {
         std::vector<Type> all;
         all.reserve(fields.size());
@@ -295,6 +322,9 @@ Result<std::unique_ptr<SetSource>> RoutineCalls::rows_of(const Routine& routine,
     function.result_type = {result};
     function.result_columns = rows->fields;
     if (routine.descriptor.returns_set) function.rows = &rows->spool;
+    if (function.rows && !is_row(result) && is_row(base_type({result}).oid) &&
+        rows->fields[0].type.oid != result)
+        rows->row_domain = result;
     TRY(assign_arguments(function, arguments));
     TRY(run(*program, routine, function));
     if (!routine.descriptor.returns_set) {
