@@ -9,6 +9,7 @@
 #include "ddl/tables/table_builder.h"
 #include "executor/expression/evaluator.h"
 #include "executor/overflow/stored_pieces.h"
+#include "executor/rows/current_layout.h"
 #include "parser/ast/alter_table.h"
 #include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
@@ -57,7 +58,10 @@ Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
     } else {
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
         Value now = TRY(evaluate_scalar(*value, *exec));
-        if (!now.is_null()) column.missing_value = value_bytes(now);
+        if (!now.is_null()) {
+            TRY(check_current_layout(column.type.oid, now.datum()));
+            column.missing_value = value_bytes(now);
+        }
         // Stored as the missing value, these bytes would be mistaken for a ValueReference.
         if (may_be_large(column.type) &&
             ValueReference::matches(column.missing_value.value_or(""))) {

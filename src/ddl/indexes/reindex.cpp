@@ -240,6 +240,7 @@ class Reindexing {
         for (Oid index : indexes) {
             const RelationPtr now = TRY(lock(table.oid, RelationLockMode::kShareUpdateExclusive));
             if (!now || !now->find_index(index)) continue;
+            TRY(require_unused(*now, "REINDEX INDEX", context_));
             const IndexDescriptor twin = TRY(add_duplicate_index(*now, *now->find_index(index)));
             const RelationPtr with_twin = context_.catalog().relation(table.oid);
             TRY(context_.next_transaction());

@@ -4,40 +4,16 @@
 
 #include "executor/counts/transaction_counts.h"
 #include "executor/foreign_keys/foreign_keys.h"
+#include "executor/rows/current_layout.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/triggers/trigger_batch.h"
 #include "planner/logical/comparisons.h"
-#include "types/array/array.h"
 #include "types/large_value.h"
-#include "types/record/record.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
-
-/// Fails with 42804 if `value` contains a composite value whose fields differ from those of its type.
-Status check_current_layout(Oid type, Datum value) {
-    if (type < kFirstUserOid) return {};
-    const TypeInfo& info = type_info(base_type({type}).oid);
-    if (info.is_array()) {
-        const ArrayView array(value.as<std::string_view>());
-        for (ArrayView::Cursor element = array.elements(); element.next();)
-            if (!element.is_null()) TRY(check_current_layout(info.element, element.datum()));
-    }
-    if (info.kind != 'c') return {};
-    const std::vector<RecordField> fields = read_record(value.as<std::string_view>());
-    const std::vector<RowTypeField>& declared = row_type_fields(info);
-    if (fields.size() != declared.size())
-        return error(SqlState::kDatatypeMismatch,
-                     "cannot store a value of type {} that was created before the type was altered",
-                     info.sql_name);
-    for (std::size_t i = 0; i < fields.size(); ++i) {
-        TRY(check_field_type(fields[i], declared[i].type.oid, i));
-        if (!fields[i].is_null) TRY(check_current_layout(declared[i].type.oid, fields[i].value));
-    }
-    return {};
-}
 
 /// A variable or a cursor can hold a composite value across ALTER TYPE. Once stored, that value could not be read.
 Status check_composite_columns(const TableFormat& format, const IndexedRow& row) {
@@ -46,7 +22,9 @@ Status check_composite_columns(const TableFormat& format, const IndexedRow& row)
         if (type < kFirstUserOid || !column.position) continue;
         const TypeInfo& info = type_info(base_type({type}).oid);
         const Vector& values = row.rows.columns[*column.position];
-        if ((info.kind != 'c' && !info.is_array()) || values.is_null(row.row)) continue;
+        if ((info.kind != 'c' && !info.is_array() && info.category != 'R') ||
+            values.is_null(row.row))
+            continue;
         const Datum value = values.at(row.row);
         if (!ValueReference::matches(value.as<std::string_view>()))
             TRY(check_current_layout(type, value));
