@@ -194,7 +194,11 @@ void push_free(LogicalPtr& op, Conditions conditions, Depth depth) {
     hold_back_failing(below, above);
     if (op->kind == LogicalKind::kLockRows) {
         auto& recheck = static_cast<LogicalLockRows&>(*op).recheck;
-        for (const PushedCondition& condition : below) recheck.push_back(condition.expr->clone());
+        // The conditions of a view must also hide a newer row version from those of the enclosing query.
+        Conditions copies;
+        for (const PushedCondition& condition : below)
+            copies.push_back({condition.expr->clone(), condition.level});
+        std::ranges::move(in_order(std::move(copies)), std::back_inserter(recheck));
     }
     push(op->children.front(), std::move(below), depth);
     place_filter(op, std::move(above));
