@@ -3,6 +3,7 @@
 #include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -68,11 +69,22 @@ bool is_comparison(const OperatorSpec* op) {
     return op && op->kind != OperatorSpec::Kind::kOther && op->kind != OperatorSpec::Kind::kLike;
 }
 
+/// Comparing records fails when it reaches fields that differ in type or have no ordering.
+bool compares_records(const Expr& comparison) {
+    return std::ranges::any_of(comparison.children, [](const ExprPtr& operand) {
+        const TypeInfo* type = find_type(base_type(operand->type).oid);
+        while (type && type->is_array()) type = find_type(base_type({type->element}).oid);
+        return type && (type->kind == 'c' || type->oid == type_oid::kRecord ||
+                        type->element == type_oid::kRecord);
+    });
+}
+
 bool call_is_total(const Expr& expr) {
     const FunctionCall& call = expr.call();
     if (call.op && call.op->kind == OperatorSpec::Kind::kLike)
         return is_valid_pattern(*expr.children[1]);
-    return is_comparison(call.op) || call.function->spec->oid == collation_function::kKey ||
+    if (is_comparison(call.op)) return !compares_records(expr);
+    return call.function->spec->oid == collation_function::kKey ||
            std::ranges::count(kTotalFunctions, call.function->spec->oid) > 0;
 }
 
@@ -85,7 +97,7 @@ bool node_is_total(const Expr& expr) {
         case ExprKind::kTypmod:
             return expr.get<bool>() && type_info(expr.type.oid).category == 'S';
         case ExprKind::kAnyAll:
-            return is_comparison(expr.get<AnyAllCall>().op);
+            return is_comparison(expr.get<AnyAllCall>().op) && !compares_records(expr);
         case ExprKind::kArray:  // the dimensions of nested arrays have to match
             return std::ranges::none_of(expr.children, [](const ExprPtr& element) {
                 return type_info(element->type.oid).is_array();
