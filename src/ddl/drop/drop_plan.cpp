@@ -33,6 +33,17 @@ bool has_part(const RelationPtr& relation, Oid oid, std::int16_t column) {
     return is_in(relation->constraints) || is_in(relation->indexes);
 }
 
+/// Like has_part(), for an attribute of a composite type or a check of a domain.
+bool has_type_part(const Catalog& catalog, Oid oid, std::int16_t attribute) {
+    for (const auto& [number, type] : catalog.types()) {
+        if (std::ranges::count(type->checks, oid, &DomainCheck::oid) > 0) return true;
+        if (type->relation != oid) continue;
+        for (const ColumnDescriptor& each : type->attributes)
+            if (each.number == attribute) return !each.dropped;
+    }
+    return false;
+}
+
 }  // namespace
 
 Status erase_schema(const SchemaDescriptor& schema, StatementContext& context) {
@@ -120,7 +131,7 @@ void DropPlan::visit(Item item) {
         }
         std::vector<Item> users;
         if (item.is_standalone()) find_users(*item.object, users);
-        if (item.column != 0) find_column_users(item.relation, item.column, users);
+        if (item.relation && item.column != 0) find_column_users(item.relation, item.column, users);
         visit_all(std::move(users));
         items_.push_back(std::move(item));
         return;
@@ -263,7 +274,7 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
             if (!is_used(attribute.type.oid) && user_collation_oid(attribute.collation) != type)
                 continue;
             const std::string name = quoted_name(attribute.name);
-            found.push_back({nullptr, 0, other->relation, false,
+            found.push_back({nullptr, attribute.number, other->relation, false,
                              fmt::format("column {} of composite type {}", name, of_type), on,
                              std::nullopt,
                              fmt::format("ALTER TYPE {} DROP ATTRIBUTE IF EXISTS {} CASCADE",
@@ -431,22 +442,34 @@ Status DropPlan::execute_parts() {
     std::ranges::stable_sort(items_, {}, [&](const Item& item) {
         return item.relation ? inheritance_depth(*item.relation, context_.catalog()) : 0;
     });
+    const auto remains = [&](const Item& item) {
+        if (!item.relation) return has_type_part(context_.catalog(), item.oid, item.column);
+        return has_part(context_.catalog().relation(item.relation->oid), item.oid, item.column);
+    };
     for (const Item& item : items_) {
         if (item.relation && seen_.contains({item.relation->oid, 0})) continue;
         if (item.object)
             TRY(item.relation ? erase_table_object(*item.object, context_)
                               : prepare_drop(item.oid, context_));
         if (item.removal.empty()) continue;
-        // The CASCADE of an earlier removal may have taken it.
-        if (item.relation &&
-            !has_part(context_.catalog().relation(item.relation->oid), item.oid, item.column))
-            continue;
+        if (item.relation) {
+            TRY(context_.transaction().lock_relation(item.relation->oid,
+                                                     RelationLockMode::kAccessExclusive));
+            TRY(context_.refresh_catalog());
+        }
+        // Another transaction, or the CASCADE of an earlier removal, may have taken it.
+        if (!remains(item)) continue;
         const std::vector<RawStatement> parsed = TRY(Parser().parse(item.removal));
         const ast::Statement& statement = *parsed[0].statement;
         // CASCADE requires no privileges on the dependent objects.
         const Oid role = item.relation ? item.relation->owner : item.owner;
         const ScopedRoleSwitch owner(role, context_, kCascadedDrop);
         TRY(find_utility(statement.kind)(statement, context_));
+        // The statement has the names from before the lock wait, which may now denote something else.
+        if (remains(item))
+            return Error(SqlState::kSerializationFailure,
+                         "could not serialize access due to concurrent update")
+                .detail(fmt::format("Another transaction concurrently renamed {}.", item.text));
     }
     for (const Item& item : items_)
         if (item.is_standalone()) TRY(erase_object(*item.object, context_.store()));
