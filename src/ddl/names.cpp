@@ -3,6 +3,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/dependency_lock.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/extensions/membership.h"
 #include "executor/foreign_keys/foreign_keys.h"
@@ -23,6 +24,16 @@ bool installs_in_catalog(StatementContext& context) {
     const ExtensionDescriptor* extension =
         script ? find_extension(script->extension, context) : nullptr;
     return extension && extension->schema == kPgCatalogSchema;
+}
+
+/// Keeps other transactions from dropping the schema. A statement that creates a relation may wait for locks and then
+/// read a newer catalog, in which the relation must still have its schema.
+Status hold_creation_schema(Oid schema, StatementContext& context) {
+    TRY(lock_for_dependency(schema, false, context));
+    const std::string key = context.store().descriptor_key(ObjectClass::kSchema, schema);
+    RowBuffer row;
+    if (TRY(context.transaction().latest(key, row)).exists()) return {};
+    return Error(SqlState::kUndefinedObject, "referenced schema was concurrently dropped");
 }
 
 }  // namespace
@@ -89,6 +100,7 @@ Result<Oid> creation_schema(const ast::RelationName& name, ast::Persistence pers
     if (persistence != ast::Persistence::kTemporary) {
         const Oid schema = TRY(creation_schema(name, context));
         if (schema == kPgCatalogSchema) return system_schema_denied("pg_catalog", name.name);
+        TRY(hold_creation_schema(schema, context));
         return schema;
     }
     if (!name.schema.empty() && name.schema != "pg_temp" &&

@@ -8,6 +8,7 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/names.h"
+#include "ddl/tables/stored_type.h"
 #include "planner/physical/division.h"
 
 namespace aerolith {
@@ -51,13 +52,18 @@ Error altered_meanwhile(std::string_view table) {
                  "table \"{}\" was altered while its rows were being copied", table);
 }
 
+/// Returns whether this is a permanent table that is not part of a hierarchy.
+bool is_lone_table(const RelationDescriptor& table, const Catalog& catalog) {
+    return table.kind == RelationKind::kTable && !table.temporary && table.parents.empty() &&
+           !table.partition_key && catalog.children(table.oid).empty();
+}
+
 }  // namespace
 
 bool may_alter_online(const ast::AlterTableStatement& statement, const RelationDescriptor& table,
                       StatementContext& context) {
     return context.is_sole_statement() && !context.planned_rewrites() &&
-           table.kind == RelationKind::kTable && !table.temporary && table.parents.empty() &&
-           !table.partition_key && context.catalog().children(table.oid).empty() &&
+           is_lone_table(table, context.catalog()) &&
            std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,
                               &ast::AlterTableCommand::kind) == 0 &&
            context.transaction().isolation() == IsolationLevel::kReadCommitted &&
@@ -73,7 +79,9 @@ Result<bool> OnlineAlterTable::run() {
     const SavepointId before = transaction.savepoint();
     table_ =
         TRY(lock_table(statement_.relation, RelationLockMode::kShareUpdateExclusive, context_));
-    if (!TRY(plan())) {
+    // The table may have changed during the lock wait.
+    if (!is_lone_table(*table_, context_.catalog()) ||
+        !column_storing(table_->row_type, context_.catalog()).empty() || !TRY(plan())) {
         // Release the lock: upgrading it later would block other transactions and risk deadlock.
         transaction.rollback_to(before);
         transaction.release(before);

@@ -112,6 +112,9 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
         return error(SqlState::kWrongObjectType, "referenced relation \"{}\" is not a table",
                      referenced->name);
     }
+    if (referenced->partition_key)
+        TRY(lock_with_descendants(referenced->oid, RelationLockMode::kShareRowExclusive, context_));
+    referenced = TRY(lock_other_table(name, RelationLockMode::kShareRowExclusive, context_));
     if (table_.temporary != referenced->temporary) {
         return error(SqlState::kInvalidTableDefinition,
                      "constraints on {} tables may reference only {} tables",
@@ -121,9 +124,7 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
     if (referenced->unlogged && !table_.unlogged)
         return Error(SqlState::kInvalidTableDefinition,
                      "constraints on permanent tables may reference only permanent tables");
-    if (referenced->partition_key)
-        TRY(lock_with_descendants(referenced->oid, RelationLockMode::kShareRowExclusive, context_));
-    return lock_other_table(name, RelationLockMode::kShareRowExclusive, context_);
+    return referenced;
 }
 
 namespace {

@@ -278,6 +278,9 @@ Status ChildTableBuilder::become_partition(const ast::RelationName& name,
     TRY(check_same_persistence(table_, *parent, "create"));
     TRY(require_unused(*parent, "CREATE TABLE .. PARTITION OF", context_));
     table_.partition_bound = TRY(validate_partition_bound(bound, table_.name, *parent, context_));
+    // A function in the bound may have run DDL.
+    if (!context_.catalog().schema(table_.schema))
+        return Error(SqlState::kUndefinedObject, "referenced schema was concurrently dropped");
     return add_columns(*parent);
 }
 
