@@ -112,7 +112,8 @@ Status SessionEval::sleep(double seconds) {
 
 std::string SessionEval::role_name(Oid oid) {
     const RoleDescriptor* role = session_.catalog().role(oid);
-    return role ? role->name : session_.process().options.user;
+    // The login name would make a dropped role pass the policies of another role.
+    return role ? role->name : fmt::format("unknown (OID={})", oid);
 }
 
 std::string SessionEval::current_user() {
