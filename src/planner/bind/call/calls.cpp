@@ -72,7 +72,14 @@ const TypeInfo* type_named_like(BindContext& context, const ast::FunctionCall& c
     ast::TypeName written{};
     written.name = call.name;
     const Result<Type> type = context.names.bind_type_name(written, is_used);
-    return type.ok() ? &type_info(type->oid) : nullptr;
+    if (!type.ok()) return nullptr;
+    const TypeInfo& info = type_info(type->oid);
+    if (call.name.qualified()) return &info;
+    // Any role can create a temporary domain, whose checks would run in place of the function.
+    const Catalog& catalog = context.environment.catalog;
+    const TypePtr defined = catalog.types().find(info.is_array() ? info.element : info.oid);
+    const SchemaDescriptor* schema = defined ? catalog.schema(defined->schema) : nullptr;
+    return schema && !schema->name.starts_with(kTemporarySchema) ? &info : nullptr;
 }
 
 /// Binds field(row) as row.field, or type(value) as a cast, if no function of that name accepts the argument. Returns
