@@ -74,7 +74,6 @@ const TypeInfo* type_named_like(BindContext& context, const ast::FunctionCall& c
     const Result<Type> type = context.names.bind_type_name(written, is_used);
     if (!type.ok()) return nullptr;
     const TypeInfo& info = type_info(type->oid);
-    if (call.name.qualified()) return &info;
     // Any role can create a temporary domain, whose checks would run in place of the function.
     const Catalog& catalog = context.environment.catalog;
     const TypePtr defined = catalog.types().find(info.is_array() ? info.element : info.oid);
