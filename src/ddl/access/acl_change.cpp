@@ -100,6 +100,11 @@ Status apply_change(const AclChange& change, Oid owner, const AccessChecker& aut
 
 Oid best_grantor(const AccessChecker& authority, const Catalog& catalog, Oid role, const Acl& acl,
                  Oid owner, Privileges wanted, Privileges& allowed, AclKind kind) {
+    // As in PostgreSQL, a role's own grant options come before those that it inherits from the owner.
+    allowed = options_of(acl, role, owner) & valid_privileges(kind);
+    if (wanted != 0 && (allowed & wanted) == wanted && role != owner &&
+        !authority.is_superuser(role))
+        return role;
     if (authority.owns(role, owner)) {
         allowed = valid_privileges(kind);
         return owner;
