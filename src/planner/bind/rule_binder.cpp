@@ -111,7 +111,8 @@ bool has_base_default(const LogicalModify& insert, const ColumnDescriptor& colum
                       const Catalog& catalog) {
     return insert.table->kind == RelationKind::kView && (column.default_value || column.identity) &&
            std::ranges::count(insert.given, column.number) == 0 &&
-           !catalog.relation(insert.table->oid)->column(column.number).default_value;
+           !has_declared_default(catalog.relation(insert.table->oid)->column(column.number),
+                                 catalog);
 }
 
 /// Returns the kind of rule, for the error message, if `rule` is not allowed for a statement in WITH; otherwise an

@@ -80,6 +80,13 @@ Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax,
     return context.coercer.resolve_unknown(std::move(bound));
 }
 
+bool has_declared_default(const ColumnDescriptor& column, const Catalog& catalog) {
+    const TypePtr domain = catalog.types().find(column.type.oid);
+    const TypePtr base = catalog.types().find(base_type(column.type).oid);
+    return column.default_value || (domain && domain->default_value) ||
+           (base && base->default_text);
+}
+
 Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& column) {
     if (column.default_value && column.default_value->kind == BoundTree::Kind::kIdentity) {
         std::vector<ExprPtr> sequence;

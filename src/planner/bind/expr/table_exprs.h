@@ -28,6 +28,8 @@ Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax,
 ScopeTable& add_row_to_scope(BindContext& context, const std::vector<ScanColumn>& row, Oid owner,
                              std::string_view alias, bool is_unqualified, Scope& scope);
 
+/// Returns whether `column` or its type has a default. For a column of a view, either overrides the base column's default.
+bool has_declared_default(const ColumnDescriptor& column, const Catalog& catalog);
 /// Returns the default value of `column`, coerced to the column's type: its DEFAULT expression, its next identity
 /// value, or NULL.
 Result<ExprPtr> bind_default(BindContext& context, const ColumnDescriptor& column);

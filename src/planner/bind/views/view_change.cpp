@@ -60,7 +60,8 @@ Result<RelationPtr> ViewChange::as_target(const RelationPtr& relation, std::uint
         const ColumnDescriptor& source = base->column(simple.source_of(column.number));
         column.identity = source.identity;
         column.generated = source.generated;
-        if (!column.default_value && event == TriggerDescriptor::kInsert)
+        if (event == TriggerDescriptor::kInsert &&
+            !has_declared_default(column, environment.catalog))
             column.default_value = source.default_value;
     }
     return RelationPtr(view);
@@ -180,11 +181,18 @@ Status ViewChange::move_assignments(std::vector<AssignmentTarget>& assignments) 
     return {};
 }
 
+bool ViewChange::has_view_default(std::int16_t number) const {
+    const ColumnDescriptor& column = view_->column(number);
+    // The default of its type does not make an INSERT assign to a computed column.
+    return column.default_value || (simple_.source_of(number) != 0 &&
+                                    has_declared_default(column, context_.environment.catalog));
+}
+
 /// A view can expose one base column twice. DEFAULT for one of them then does not count as an assignment.
 void ViewChange::drop_repeated_defaults(std::vector<AssignmentTarget>& values) {
     for (const std::int16_t number : std::exchange(defaulted_, {})) {
         const std::int16_t source = simple_.source_of(number);
-        if (source == 0 || view_->column(number).default_value) continue;
+        if (source == 0 || has_view_default(number)) continue;
         const auto assignments = std::ranges::count_if(values, [&](const AssignmentTarget& value) {
             return simple_.source_of(value.number) == source;
         });
@@ -199,7 +207,7 @@ Status ViewChange::move_values(LogicalInsert& insert) {
     std::vector<AssignmentTarget> values = std::exchange(insert.values, {});
     std::erase_if(values, [&](const AssignmentTarget& value) {
         return std::ranges::count(insert.given, value.number) == 0 &&
-               !view_->column(value.number).default_value;
+               !has_view_default(value.number);
     });
     insert.given.clear();
     for (const AssignmentTarget& value : values) insert.given.push_back(value.number);

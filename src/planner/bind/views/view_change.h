@@ -49,6 +49,8 @@ class ViewChange {
     Status descend();
     Result<std::int16_t> written_column(std::int16_t number) const;
     Status move_assignments(std::vector<AssignmentTarget>& assignments);
+    /// Returns whether the view, and not its base relation, supplies the default of this column.
+    bool has_view_default(std::int16_t number) const;
     void drop_repeated_defaults(std::vector<AssignmentTarget>& values);
     Status move_values(LogicalInsert& insert);
     Status move_arbiters();

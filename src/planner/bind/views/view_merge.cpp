@@ -79,7 +79,7 @@ Status ViewChange::descend_merge(LogicalMerge& merge) {
 Status ViewChange::add_view_defaults(MergeAction& action) {
     if (action.kind != MergeAction::Kind::kInsert) return {};
     for (const ColumnDescriptor& column : view_->columns)
-        if (column.default_value &&
+        if (has_view_default(column.number) &&
             std::ranges::count(action.values, column.number, &AssignmentTarget::number) == 0)
             action.values.push_back({column.number, TRY(bind_default(context_, column))});
     return {};
