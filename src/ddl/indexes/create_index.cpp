@@ -14,10 +14,18 @@
 namespace aerolith {
 namespace {
 
-/// Evaluates constant predicates, so that their errors are raised now and not on the first insert.
+/// Evaluates constant predicates, so that their errors are raised now and not on the first insert. For a
+/// partitioned table, evaluates those of the attached indexes, each as the owner of its partition.
 Status try_constant_conditions(const RelationDescriptor& table, const IndexDescriptor& index,
                                StatementContext& context) {
     if (!index.predicate) return {};
+    if (table.partition_key) {
+        for (const RelationPtr& partition : descendants_of(table.oid, context.catalog()))
+            for (const IndexDescriptor& attached : partition->indexes)
+                if (attached.parent == index.oid)
+                    TRY(try_constant_conditions(*partition, attached, context));
+        return {};
+    }
     const ScopedRoleSwitch owner(table.owner, context);
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : table.columns)
@@ -64,7 +72,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
     RelationDescriptor changed = *table;
     TableBuilder builder(changed, context);
     IndexDescriptor index = TRY(builder.make_index(statement));
-    TRY(try_constant_conditions(*table, index, context));
+    if (!table->partition_key) TRY(try_constant_conditions(*table, index, context));
     // A temporary table has no concurrent writers, so it needs no concurrent build.
     index.valid = !statement.concurrently || table->temporary;
     if (statement.only && table->partition_key)
@@ -90,6 +98,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
         if (!statement.only)
             TRY(TableAlteration::propagate_to_partitions(*indexed, RelationLockMode::kShare,
                                                          context));
+        TRY(try_constant_conditions(*indexed, index, context));
     } else {
         TRY(build_index(indexed, index, context));
     }
