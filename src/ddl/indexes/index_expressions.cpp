@@ -2,6 +2,7 @@
 #include "catalog/index_methods.h"
 #include "catalog/key_forms.h"
 #include "ddl/access/authorize.h"
+#include "ddl/indexes/generated_names.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "functions/text/collation_key.h"
@@ -108,9 +109,14 @@ Result<std::vector<std::int16_t>> TableBuilder::columns_read_by(const IndexDescr
 Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows) {
     BindEnvironment environment = expression_environment();
     ParameterTypes parameters({}, false);
+    const auto has_retyped = [&](const std::vector<std::int16_t>& numbers) {
+        return std::ranges::find_first_of(numbers, columns) != numbers.end();
+    };
+    std::vector<IndexDescriptor*> affected;
     for (IndexDescriptor& index : table_.indexes) {
-        const std::vector<std::int16_t> read = TRY(columns_read_by(index));
-        if (std::ranges::find_first_of(read, columns) == read.end()) continue;
+        const bool reads_retyped = has_retyped(TRY(columns_read_by(index)));
+        if (reads_retyped || has_retyped(index.included)) affected.push_back(&index);
+        if (!reads_retyped) continue;
         const IndexExpressions bound =
             TRY(Binder(environment, parameters).bind_index(table_, index, table_columns(table_)));
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
@@ -137,7 +143,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
             place_rows();
         }
     }
-    return {};
+    return regenerate_index_names(affected, table_, context_);
 }
 
 Status TableBuilder::add_predicate(IndexDescriptor& index, const ast::Expr& where) {

@@ -9,6 +9,7 @@
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/indexes/generated_names.h"
 #include "ddl/indexes/user_classes.h"
 #include "ddl/indexes/vector_index.h"
 #include "ddl/objects/definitions.h"
@@ -17,20 +18,12 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "planner/bind/binder.h"
-#include "planner/bind/expr/column_names.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
-
-/// Returns the element's part of a generated index name: its column or function name, or "expr".
-std::string index_part_name(const ast::IndexElement& element) {
-    if (!element.expr) return std::string(element.column);
-    const std::string name = column_name_of(*element.expr);
-    return name == "?column?" ? "expr" : name;
-}
 
 std::string joined_names(const IndexDescriptor& index) {
     return fmt::to_string(fmt::join(index.attribute_names, "_"));

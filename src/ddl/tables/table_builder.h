@@ -61,7 +61,7 @@ class TableBuilder {
     /// Returns the numbers of the columns that the index's keys, expressions and predicate read, in ascending order.
     Result<std::vector<std::int16_t>> columns_read_by(const IndexDescriptor& index);
     /// Validates, as CREATE INDEX would, the indexes that read `columns` after their types have changed. If
-    /// `rewrites_rows` is true, also chooses the indexes' key encodings again.
+    /// `rewrites_rows` is true, also chooses the indexes' key encodings again. Ends with regenerate_index_names().
     Status retype_indexes(std::span<const std::int16_t> columns, bool rewrites_rows);
     /// Creates the sequence of a serial or identity column, owned by that column, and makes it the column's default.
     Result<RelationPtr> add_owned_sequence(ColumnDescriptor& column,

@@ -5,6 +5,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
 #include "ddl/alter_table/alter_identity.h"
+#include "ddl/indexes/generated_names.h"
 #include "ddl/objects/statistics_object.h"
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
@@ -157,13 +158,9 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
     const auto key =
         std::ranges::find(model_->constraints, index.constraint, &ConstraintDescriptor::oid);
     const bool is_key = key != model_->constraints.end();
-    const char* label = index.primary                         ? "pkey"
-                        : !is_key                             ? "idx"
-                        : key->kind == 'x' || key->has_period ? "excl"
-                                                              : "key";
-    index.name =
-        choose_name(table_.name, index.primary ? "" : fmt::to_string(fmt::join(parts, "_")), label,
-                    table_.schema, context_, builder.own_names());
+    index.name = choose_name(
+        table_.name, index.primary ? "" : fmt::to_string(fmt::join(parts, "_")),
+        index_name_suffix(index, *model_), table_.schema, context_, builder.own_names());
     TRY(claim_relation_name(table_.schema, index.name, index.oid, context_));
     if (is_key) {
         ConstraintDescriptor& constraint = table_.constraints.emplace_back(TRY(copy_of(*key)));
