@@ -33,6 +33,11 @@ std::optional<CastSpec> cast_between(Oid from, Oid to, const Catalog& catalog, S
     return cast ? std::optional(*cast) : std::nullopt;
 }
 
+/// A stored tree records such a cast under this key, so that it outlives NO INHERIT, DETACH PARTITION and NOT OF.
+std::string ancestor_cast_key(const Symbols& symbols, Oid from, Oid to) {
+    return symbols.key(Symbols::Kind::kAncestorRow, {}, std::array{from, to});
+}
+
 /// PostgreSQL's find_coercion_pathway: the cast table, then I/O conversion to and from string
 /// types.
 CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalog& catalog,
@@ -55,7 +60,9 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
     const TypeInfo* target = find_type(to);
     if (!source || !target) return {};
     if (source->kind == 'c' && to == type_oid::kRecord) return {Pathway::kRelabel};
-    if (source->kind == 'c' && target->kind == 'c' && is_row_of_descendant(from, to, catalog))
+    if (source->kind == 'c' && target->kind == 'c' &&
+        (is_row_of_descendant(from, to, catalog) ||
+         (symbols && symbols->find(ancestor_cast_key(*symbols, from, to)) == to)))
         return {Pathway::kAncestorRow};
     // The fields of an anonymous record are known only at run time.
     if (from == type_oid::kRecord && target->kind == 'c') return {Pathway::kInOut};
@@ -353,6 +360,8 @@ Result<ExprPtr> Coercer::coerce(ExprPtr expr, Type to, CastContext context, int 
                          format_type({to.oid}))
                 .at(location);
         case Pathway::kAncestorRow:
+            if (scope_.symbols)
+                scope_.symbols->note(ancestor_cast_key(*scope_.symbols, from, to.oid), to.oid);
             if (!keep_form_) return as_row_of_ancestor(std::move(child[0]), to.oid);
             [[fallthrough]];  // deparsed like any other cast
         case Pathway::kRelabel:

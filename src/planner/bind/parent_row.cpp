@@ -25,7 +25,7 @@ bool is_row_of_descendant(Oid type, Oid ancestor_type, const Catalog& catalog) {
     return false;
 }
 
-ExprPtr as_row_of_ancestor(ExprPtr row, Oid ancestor_type) {
+Result<ExprPtr> as_row_of_ancestor(ExprPtr row, Oid ancestor_type) {
     const std::vector<RowTypeField> own = row_type_fields(type_info(row->type.oid));
     const int location = row->location;
     Let let;
@@ -34,6 +34,13 @@ ExprPtr as_row_of_ancestor(ExprPtr row, Oid ancestor_type) {
     RowCall call;
     for (const RowTypeField& field : row_type_fields(type_info(ancestor_type))) {
         const auto position = std::ranges::find(own, field.name, &RowTypeField::name) - own.begin();
+        const bool is_missing = position == std::ssize(own);
+        if (is_missing || own.begin()[position].type != field.type)
+            return Error(SqlState::kDatatypeMismatch, "could not convert row type")
+                .detail(fmt::format("Attribute \"{}\" of type {} does not {} type {}.", field.name,
+                                    format_type({ancestor_type}),
+                                    is_missing ? "exist in" : "match corresponding attribute of",
+                                    format_type(row->type)));
         children.push_back(field_of(row->clone(), static_cast<std::size_t>(position),
                                     {field.name, field.type}, location));
         call.names.push_back(field.name);

@@ -11,7 +11,7 @@ namespace aerolith {
 bool is_row_of_descendant(Oid type, Oid ancestor_type, const Catalog& catalog);
 
 /// Converts `row` to the row type of an ancestor table, matching columns by name.
-/// REQUIRES: is_row_of_descendant() holds for the two types.
-ExprPtr as_row_of_ancestor(ExprPtr row, Oid ancestor_type);
+/// Fails with 42804 if a column is missing or has another type, which is possible once the types are unrelated.
+Result<ExprPtr> as_row_of_ancestor(ExprPtr row, Oid ancestor_type);
 
 }  // namespace aerolith

@@ -42,6 +42,7 @@ class Symbols {
         kOperator = 'o',
         kConstraint = 'c',
         kCollation = 'l',
+        kAncestorRow = 'a',  ///< the target of a cast to an ancestor's row type
     };
     /// Returns the symbol table key for a name as written, including the operand `types` if the name is overloaded.
     /// Returns an empty string unless recording or replaying, so that ordinary statements allocate nothing.
