@@ -11,6 +11,7 @@
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
 #include "parser/ast/alter_table.h"
 #include "planner/bind/binder.h"
@@ -92,7 +93,7 @@ Status TableAlteration::finish_types() {
     TRY(TableBuilder(changed, context_).retype_indexes(columns, writes_rows_));
     TRY(save(changed));
     for (const std::int16_t column : columns) TRY(check_references(column));
-    return {};
+    return drop_row_type_statistics(table_->row_type, context_);
 }
 
 std::vector<ForeignKeyUse> TableAlteration::foreign_keys_with(std::int16_t column) {

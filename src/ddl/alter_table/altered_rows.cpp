@@ -18,8 +18,19 @@ bool is_never_null(const ColumnDescriptor& column, const RelationDescriptor& bef
     return is_same && before.column(column.number).not_null;
 }
 
+/// A check of the whole row lists the columns that existed when it was defined, but also reads those added later.
+bool reads_whole_row(const ConstraintDescriptor& constraint) {
+    return std::ranges::count_if(constraint.columns, [](std::int16_t column) {
+               return column > 0;
+           }) > std::ssize(own_columns(constraint.check));
+}
+
 bool was_checked(const RelationDescriptor& before, const NewValues& values,
                  const ConstraintDescriptor& constraint) {
+    const auto is_converted = [&](const auto& value) {
+        return value.first < before.next_column && !value.second.is_old;
+    };
+    if (std::ranges::any_of(values, is_converted) && reads_whole_row(constraint)) return false;
     const auto old =
         std::ranges::find(before.constraints, constraint.oid, &ConstraintDescriptor::oid);
     return old != before.constraints.end() && old->validated &&

@@ -285,7 +285,7 @@ class TypeChange {
         found->type = TRY(type_named(*action.definition.type, context_));
         found->collation =
             TRY(stored_collation(action.definition.collation, found->type, context_));
-        return {};
+        return drop_row_type_statistics(type_.oid, context_);
     }
 
     /// The attribute keeps its place, because stored trees refer to attributes by number.

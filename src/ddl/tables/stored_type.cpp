@@ -179,11 +179,29 @@ std::string column_blocking_reshape(Oid type, const Catalog& catalog) {
     return index_expression_storing(type, catalog);
 }
 
+Status drop_row_type_statistics(Oid type, StatementContext& context) {
+    const auto has_rows = [&](const ExpressionStatistics::value_type& entry) {
+        const ColumnStatistics& of = entry.second;
+        const std::vector<Value>& values =
+            of.common_values.empty() ? of.histogram : of.common_values;
+        return !values.empty() && type_contains(values.front().type().oid, type);
+    };
+    std::vector<Oid> tables;
+    for (const auto& [oid, table] : context.catalog().relations())
+        if (const TableStatisticsPtr known = context.catalog().statistics(oid);
+            known && std::ranges::any_of(known->expressions, has_rows))
+            tables.push_back(oid);
+    constexpr std::int16_t kNoColumn = 0;
+    for (const Oid table : tables) TRY(drop_column_statistics(table, kNoColumn, context));
+    return tables.empty() ? Status() : context.catalog_changed();
+}
+
 Status reshape_stored_values(Oid type, std::span<const ColumnDescriptor> before,
                              std::span<const ColumnDescriptor> after, StatementContext& context) {
     if (std::ranges::equal(before, after, {}, &ColumnDescriptor::dropped,
                            &ColumnDescriptor::dropped))
         return {};
+    TRY(drop_row_type_statistics(type, context));
     std::set<Oid> tables;
     // Repeat until stable: a table may have gained a child during a lock wait.
     for (std::size_t locked = 0;; locked = tables.size()) {

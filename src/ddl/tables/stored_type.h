@@ -16,5 +16,7 @@ std::string column_blocking_reshape(Oid type, const Catalog& catalog);
 /// the catalog. Removes the dropped fields from the values, and sets the added ones to NULL.
 Status reshape_stored_values(Oid type, std::span<const ColumnDescriptor> before,
                              std::span<const ColumnDescriptor> after, StatementContext& context);
+/// Removes from all tables the statistics of expressions that have values of the row type `type`, whose fields change.
+Status drop_row_type_statistics(Oid type, StatementContext& context);
 
 }  // namespace aerolith
