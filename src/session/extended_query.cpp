@@ -1,3 +1,4 @@
+#include "catalog/system_row_types.h"
 #include "common/scoped_value.h"
 #include "portal/delaying_client.h"
 #include "session/backend/traced_request.h"
@@ -66,6 +67,27 @@ Status check_types_exist(std::span<const Oid> types) {
             return error(SqlState::kInternalError, "cache lookup failed for type {}", type);
     }
     return {};
+}
+
+/// The row types of a few catalogs have fixed OIDs in PostgreSQL, which drivers know without a lookup. Returns `types`
+/// with this server's OIDs for them, or an empty list if there is nothing to replace.
+std::vector<Oid> with_own_row_types(std::span<const Oid> types) {
+    struct Fixed {
+        Oid table, row, array = kInvalidOid;
+    };
+    constexpr Fixed kFixed[] = {{1247, 71, 210}, {1249, 75, 270}, {1255, 81, 272},
+                                {1259, 83, 273}, {1260, 2842},    {1261, 2843},
+                                {1262, 1248},    {3592, 4066},    {6100, 6101}};
+    std::vector<Oid> own;
+    for (std::size_t i = 0; i < types.size(); ++i) {
+        if (types[i] == kInvalidOid || find_type(types[i])) continue;
+        if (own.empty()) own.assign(types.begin(), types.end());
+        for (const Fixed& fixed : kFixed) {
+            if (types[i] == fixed.row) own[i] = system_row_type(fixed.table);
+            if (types[i] == fixed.array) own[i] = type_info(system_row_type(fixed.table)).array;
+        }
+    }
+    return own;
 }
 
 /// The cursor of a FETCH or the statement of an EXECUTE can be replaced after Bind has fixed one format per column.
@@ -195,6 +217,8 @@ Status SessionImpl::parse(std::string_view name, std::string_view sql,
     cancel_token().clear_statement();
     auto add = [&]() -> Status {
         TRY(backend_.prepared_statements().check_unused(name));
+        const std::vector<Oid> replaced = with_own_row_types(parameter_types);
+        if (!replaced.empty()) parameter_types = replaced;
         PreparedPtr prepared = TRY(prepare_text(sql, parameter_types, name.empty()));
         prepared->name = name;
         prepared->fixed_result = true;
