@@ -8,7 +8,13 @@ setup
   CREATE SCHEMA name_swapper AUTHORIZATION name_swapper CREATE TABLE t (a int) PARTITION BY LIST (a) CREATE TABLE p (a int) PARTITION BY LIST (a)
   CREATE MATERIALIZED VIEW name_swapper.m AS SELECT 1 AS a
   ALTER MATERIALIZED VIEW name_swapper.m OWNER TO name_swapper
+  CREATE INDEX i ON t (a)
+  CREATE INDEX i ON name_swapper.t (a)
+  CREATE INDEX p_index ON name_swapper.p (a)
+  GRANT pg_read_server_files TO name_swapper
 session a
+  a_rename_index: ALTER INDEX name_swapper.i RENAME TO old_i
+  a_view: CREATE MATERIALIZED VIEW name_swapper.t AS SELECT 1 AS a; ALTER TABLE name_swapper.t OWNER TO name_swapper
   a_rename: BEGIN; ALTER TABLE name_swapper.t RENAME TO old_t; ALTER TABLE name_swapper.m RENAME TO old_m
   a_replace: CREATE TABLE name_swapper.t (a int); ALTER TABLE name_swapper.t OWNER TO name_swapper
   a_commit: COMMIT
@@ -22,6 +28,8 @@ session b
   b_partition: CREATE TABLE part PARTITION OF t DEFAULT
   b_rename: ALTER TABLE t RENAME TO taken
   b_refresh: REFRESH MATERIALIZED VIEW m WITH NO DATA
+  b_attach_to_index: ALTER INDEX i ATTACH PARTITION p_index
+  b_copy: COPY t FROM '/dev/null'
   b_end: RESET ROLE; DROP OWNED BY name_swapper CASCADE; DROP ROLE name_swapper
 permutation a_rename b_policy a_commit b_end
 ----
@@ -86,4 +94,30 @@ b_policy: waits
 a_replace: ALTER TABLE
 a_commit: COMMIT
 b_policy: CREATE POLICY
+b_end: DROP ROLE
+
+permutation a_rename a_rename_index b_attach_to_index a_commit b_end
+----
+a_rename: ALTER TABLE
+a_rename_index: ALTER INDEX
+b_attach_to_index: waits
+a_commit: COMMIT
+b_attach_to_index: ERROR 42501 must be owner of index i
+b_end: DROP ROLE
+
+permutation a_rename b_copy a_commit b_end
+----
+a_rename: ALTER TABLE
+b_copy: waits
+a_commit: COMMIT
+b_copy: ERROR 42501 permission denied for table t
+b_end: DROP ROLE
+
+permutation a_rename b_copy a_view a_commit b_end
+----
+a_rename: ALTER TABLE
+b_copy: waits
+a_view: ALTER TABLE
+a_commit: COMMIT
+b_copy: ERROR 42809 cannot copy to materialized view "t"
 b_end: DROP ROLE
