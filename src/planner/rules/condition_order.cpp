@@ -109,6 +109,34 @@ bool node_is_total(const Expr& expr) {
     }
 }
 
+/// Returns whether a node that node_is_total() accepts fails for operands that are crafted to probe hidden rows. No
+/// ordinary query has to guard against these errors.
+bool fails_if_crafted(const Expr& node) {
+    constexpr Oid kConcatenate = 1258, kJsonPath = 4072;
+    const auto has_operand_of = [&](std::string_view categories) {
+        return std::ranges::any_of(node.children, [&](const ExprPtr& operand) {
+            return categories.find(type_info(operand->type.oid).category) != categories.npos;
+        });
+    };
+    // The text of a row or array doubles the quotes in its parts, so a few nested casts exceed the size limit.
+    if (node.kind == ExprKind::kInOut) return has_operand_of("ACP");
+    if (node.kind == ExprKind::kMinMax) return compares_records(node);
+    const OperatorSpec* op = nullptr;
+    if (node.kind == ExprKind::kAnyAll) op = node.get<AnyAllCall>().op;
+    if (node.kind == ExprKind::kFunction) {
+        if (node.call().function->spec->oid == kConcatenate) return true;  // the size limit
+        op = node.call().op;
+    }
+    if (!op) return false;
+    // Regular expressions and JSON paths can be invalid, and geometric computations can overflow.
+    if (op->kind == OperatorSpec::Kind::kLike) return op->name.find("~~") == op->name.npos;
+    return op->right == kJsonPath || has_operand_of("G");
+}
+
+bool never_raises(const Expr& node) {
+    return node_is_total(node) && !fails_if_crafted(node);
+}
+
 /// An element or a shared value may come from a column.
 bool reads_columns(const Expr& expr) {
     std::set<ColumnId> columns;
@@ -171,12 +199,12 @@ bool may_fail(const Expr& condition) {
 
 bool may_raise(const Expr& condition) {
     bool raises = false;
-    walk(condition, [&](const Expr& node) { raises = raises || !node_is_total(node); });
+    walk(condition, [&](const Expr& node) { raises = raises || !never_raises(node); });
     return raises;
 }
 
 bool is_harmless_node(const Expr& node) {
-    return node_is_total(node) &&
+    return never_raises(node) &&
            (node.kind != ExprKind::kFunction || !node.call().function->routine) &&
            (node.kind != ExprKind::kAnyAll || !node.get<AnyAllCall>().comparison->routine);
 }

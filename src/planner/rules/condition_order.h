@@ -18,6 +18,7 @@ bool may_fail(const Expr& condition);
 
 /// Returns whether evaluating the condition may raise any error. Unlike may_fail(), also counts subexpressions that
 /// read no column: their error depends on no row, but reveals that some row has passed the earlier conditions.
+/// It also counts errors that only an attacker would provoke, such as a concatenation that exceeds the size limit.
 bool may_raise(const Expr& condition);
 
 /// Returns whether the expression can be evaluated anywhere and for any row with no effect other than its value: it
