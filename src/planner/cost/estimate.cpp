@@ -9,6 +9,7 @@
 #include "planner/cost/joint_selectivity.h"
 #include "planner/cost/term_selectivity.h"
 #include "planner/logical/comparisons.h"
+#include "planner/logical/filtered_scan.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -166,6 +167,14 @@ void Estimator::learn(const LogicalOp& op, bool is_grouped) {
                   (op.kind == LogicalKind::kAggregate &&
                    !static_cast<const LogicalAggregate&>(op).groups.empty());
     for (const LogicalPtr& child : op.children) learn(*child, is_grouped);
+    if (is_barrier_filter(op)) {
+        // These statistics would confirm guesses about parts of hidden values.
+        for (const ColumnId id : output_columns(op)) {
+            if (const auto known = columns_.find(id); known != columns_.end())
+                known->second.terms = nullptr;
+            expressions_.erase(id);
+        }
+    }
     if (is_grouped && op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan)
         register_filtered_rows(static_cast<const LogicalFilter&>(op));
     if (op.kind == LogicalKind::kSetOperation) {

@@ -1,3 +1,4 @@
+#include "planner/logical/filtered_scan.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/join_inputs.h"
 #include "planner/physical/partition.h"
@@ -18,11 +19,10 @@ ExprPtr bound_parameter(std::uint32_t parameter, Type type) {
 
 /// Returns whether the operator is a scan that can run once for each chunk of the left side.
 bool is_plain_scan(const LogicalOp& op) {
-    if ((op.kind == LogicalKind::kFilter ? op.child() : op).kind != LogicalKind::kScan)
-        return false;
-    bool has_subquery = false;
-    for_each_expr(
-        op, [&](const Expr& each) { has_subquery |= contains_kind(each, ExprKind::kSubquery); });
+    if (below_filters(op).kind != LogicalKind::kScan) return false;
+    const bool has_subquery = std::ranges::any_of(filter_conditions(op).all, [](const Expr* each) {
+        return contains_kind(*each, ExprKind::kSubquery);
+    });
     return !has_subquery && is_repeatable(op);
 }
 

@@ -2,6 +2,7 @@
 // side, which passes them down to its scans. So any table of a join tree can drive the whole tree.
 #include <cmath>
 
+#include "planner/logical/filtered_scan.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/join_inputs.h"
@@ -27,7 +28,7 @@ constexpr double kAggregateRerunFactor = 4;
 constexpr double kMaxCostOfOrder = 1.2;
 
 bool is_table_scan(const LogicalOp& op) {
-    const LogicalKind kind = (op.kind == LogicalKind::kFilter ? op.child() : op).kind;
+    const LogicalKind kind = below_filters(op).kind;
     return kind == LogicalKind::kScan || kind == LogicalKind::kVirtualScan;
 }
 

@@ -1,13 +1,14 @@
 #pragma once
 
+#include "planner/logical/filtered_scan.h"
 #include "planner/physical/path_search.h"
 
 // Path generation for each kind of logical operator. path_search.cpp dispatches to these functions.
 namespace aerolith {
 
-/// Returns the paths of a table scan. `own` holds the conditions of a filter directly above the scan, which are
+/// Returns the paths of a table scan. `own` holds the conditions of the filters directly above the scan, which are
 /// evaluated before those of the goal.
-PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGoal& goal,
+PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const PathGoal& goal,
                    PathSearch& search);
 PathSet system_table_paths(const LogicalVirtualScan& op, const ConditionList& own,
                            const PathGoal& goal, PathSearch& search);

@@ -67,14 +67,13 @@ PathSet find_paths(const LogicalOp& op, const PathGoal& goal, PathSearch& search
         exact.order[0].precision = OrderKey::Precision::kExact;
         return search.paths(op, exact);
     }
-    const bool is_filter = op.kind == LogicalKind::kFilter;
-    const LogicalOp& source = is_filter ? op.child() : op;
+    const LogicalOp& source = below_filters(op);
     if (source.kind == LogicalKind::kScan || source.kind == LogicalKind::kVirtualScan) {
-        const ConditionList own =
-            is_filter ? condition_list(operator_as<LogicalFilter>(op).conditions) : ConditionList();
+        const FilterConditions own = filter_conditions(op);
         return source.kind == LogicalKind::kScan
                    ? scan_paths(operator_as<LogicalScan>(source), own, goal, search)
-                   : system_table_paths(operator_as<LogicalVirtualScan>(source), own, goal, search);
+                   : system_table_paths(operator_as<LogicalVirtualScan>(source), own.all, goal,
+                                        search);
     }
     switch (op.kind) {
         case LogicalKind::kFilter:

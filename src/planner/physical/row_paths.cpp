@@ -103,15 +103,25 @@ PathSet filtered_paths(PathSet paths, const ConditionList& conditions, const Pat
 
 PathSet filter_paths(const LogicalFilter& op, const PathGoal& goal, PathSearch& search) {
     const double selectivity = search.estimator.selectivity(op);
+    PathGoal below = without_limit(goal);
+    ConditionList kept;
+    if (op.is_barrier) {
+        const std::vector<ColumnId> ids = output_columns(op);
+        const std::set<ColumnId> columns(ids.begin(), ids.end());
+        below.conditions.clear();
+        for (const Expr* condition : goal.conditions)
+            (is_plain_comparison(*condition, columns) ? below.conditions : kept)
+                .push_back(condition);
+    }
     PathSet set(goal);
-    for (const PlanPath* input : search.paths(op.child(), without_limit(goal))) {
+    for (const PlanPath* input : search.paths(op.child(), below)) {
         PathProperties path = input->plus(input->rows * PhysicalFilter::kRowCost);
         path.rows = std::max(1.0, input->rows * selectivity);
         search.offer(set, path, [&op, input, rows = path.rows](PhysicalBuilder& builder, double f) {
             return builder.filtered(input->build(builder, f), condition_list(op.conditions), rows);
         });
     }
-    return set;
+    return filtered_paths(std::move(set), kept, goal, search);
 }
 
 PathSet project_paths(const LogicalProject& op, const PathGoal& goal, PathSearch& search) {

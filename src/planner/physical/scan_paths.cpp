@@ -40,14 +40,26 @@ struct ScanCandidates {
     PathSearch& search;
     std::optional<OrderKey> first_key = {};  // of the wanted order, if the parent stops early
     std::vector<AccessPath> paths = {};
-    double lookup_factor = 1;  // see match_factor(); for the last condition
+    double lookup_factor = 1;   // see match_factor(); for the last condition
+    ConditionList masked = {};  // under row security: see mask_after_barrier()
+
+    /// Hides from the indexes the conditions that must not select among hidden rows. TRUE takes their positions.
+    void mask_after_barrier(std::size_t barrier_size) {
+        std::set<ColumnId> columns;
+        for (const ScanColumn& column : op.columns) columns.insert(column.id);
+        masked = conditions;
+        for (const Expr*& condition : std::span(masked).subspan(barrier_size))
+            if (!is_plain_comparison(*condition, columns))
+                condition = search.keep(make_constant(Value::boolean(true)));
+    }
 
     void find_paths() {
-        paths = access_paths(op, conditions, search.estimator);
+        const ConditionList& searchable = masked.empty() ? conditions : masked;
+        paths = access_paths(op, searchable, search.estimator);
         for (AccessPath& path : paths)
             if (std::ranges::count(path.consumed, conditions.size() - 1) > 0)
                 path.selectivity = std::min(1.0, path.selectivity * lookup_factor);
-        if (first_key) add_nearest_paths(op, conditions, *first_key, search.estimator, paths);
+        if (first_key) add_nearest_paths(op, searchable, *first_key, search.estimator, paths);
         if (search.methods.index_scan) return;
         std::erase_if(paths, [](const AccessPath& path) { return !path.search; });
         std::ranges::move(access_paths(op, {}, search.estimator),
@@ -285,14 +297,15 @@ PhysicalPtr scan_node(ScanCandidates& candidates, const ScanChoice& choice,
 
 }  // namespace
 
-PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGoal& goal,
+PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const PathGoal& goal,
                    PathSearch& search) {
-    const auto candidates = std::make_shared<ScanCandidates>(op, own, search);
+    const auto candidates = std::make_shared<ScanCandidates>(op, own.all, search);
     ConditionList& conditions = candidates->conditions;
     conditions.insert(conditions.end(), goal.conditions.begin(), goal.conditions.end());
     if (goal.stops_early && !goal.order.empty()) candidates->first_key = goal.order[0];
     if (goal.conditions.size() == 1)
         candidates->lookup_factor = match_factor(op, *goal.conditions[0], search.estimator);
+    if (own.barrier_size) candidates->mask_after_barrier(*own.barrier_size);
     candidates->find_paths();
     const std::vector<AccessPath>& paths = candidates->paths;
 
@@ -319,7 +332,7 @@ PathSet scan_paths(const LogicalScan& op, const ConditionList& own, const PathGo
             .rows = std::max(1.0, table_rows * selectivity),
             .sorted_keys = order.sorted_keys,
             .is_parameterized = std::ranges::any_of(
-                path.consumed, [&](std::size_t position) { return position >= own.size(); }),
+                path.consumed, [&](std::size_t position) { return position >= own.all.size(); }),
             .remote_scans = may_be_remote(*op.table) ? 1.0 : 0.0,
             .is_key_lookup = path.unique_lookup,
             .has_open_range = order.has_open_range};

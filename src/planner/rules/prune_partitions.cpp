@@ -4,6 +4,7 @@
 #include "functions/registry.h"
 #include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
+#include "planner/logical/filtered_scan.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
@@ -238,11 +239,11 @@ ExprPtr gate_of(const Expr& bound, std::span<const ExprPtr> conditions,
 
 /// Returns true if the operator produces no rows and has no side effects.
 bool prune(LogicalOp& op, EvalContext& eval) {
-    if (op.kind == LogicalKind::kFilter && op.child().kind == LogicalKind::kScan) {
-        const auto& scan = static_cast<const LogicalScan&>(op.child());
+    if (op.kind == LogicalKind::kFilter && below_filters(op).kind == LogicalKind::kScan) {
+        const auto& scan = static_cast<const LogicalScan&>(below_filters(op));
         if (!scan.partition_condition) return false;
         // The value of a subquery is known only when the scan's gate runs.
-        ConditionList conditions = condition_list(static_cast<LogicalFilter&>(op).conditions);
+        ConditionList conditions = filter_conditions(op).all;
         std::erase_if(conditions, [](const Expr* condition) {
             return condition->kind != ExprKind::kOr &&
                    contains_kind(*condition, ExprKind::kSubquery);

@@ -1,4 +1,5 @@
 #include "planner/logical/comparisons.h"
+#include "planner/logical/filtered_scan.h"
 #include "planner/logical/parameters.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/rule.h"
@@ -18,9 +19,16 @@ using Conditions = std::vector<PushedCondition>;
 /// How deep into the statement the conditions have been pushed.
 struct Depth {
     int level = 0;  ///< see PushedCondition
-    bool has_barrier_view = false;
+    bool has_barrier_view = false, hides_rows = false;
+    int barrier_level =
+        0;  ///< the level of the innermost barrier filter so far; 0 if there is none
 
-    Depth inner() const { return {level + 1, has_barrier_view}; }
+    Depth inner() const { return {level + 1, has_barrier_view, hides_rows, barrier_level}; }
+    /// Returns whether the condition comes from outside a barrier, and must not run before it on `columns`.
+    bool follows_barrier(const PushedCondition& condition,
+                         const std::set<ColumnId>& columns) const {
+        return condition.level < barrier_level && !is_plain_comparison(*condition.expr, columns);
+    }
     /// Returns whether the condition must not see the rows that a subquery filters out.
     bool is_unsafe(const Expr& condition) const {
         return has_barrier_view ? may_raise(condition) : may_fail(condition);
@@ -79,6 +87,21 @@ void hold_back_failing(Conditions& below, Conditions& above) {
         });
     std::ranges::move(waiting, std::back_inserter(above));
     below.erase(waiting.begin(), waiting.end());
+}
+
+/// Places the conditions above a table or the union of its partitions, in the form of filtered_scan.h.
+void place_table_filters(LogicalPtr& op, Conditions conditions, Depth depth) {
+    if (depth.barrier_level == 0) return place_filter(op, std::move(conditions));
+    const std::set<ColumnId> columns = columns_of(*op);
+    Conditions below, above;
+    for (PushedCondition& condition : conditions)
+        (depth.follows_barrier(condition, columns) ? above : below).push_back(std::move(condition));
+    hold_back_failing(below, above);
+    if (!below.empty()) {
+        place_filter(op, std::move(below));
+        static_cast<LogicalFilter&>(*op).is_barrier = true;
+    }
+    place_filter(op, std::move(above));
 }
 
 void push(LogicalPtr& op, Conditions conditions, Depth depth);
@@ -239,7 +262,8 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
         const Expr& expr = *condition.expr;
         const bool moves =
             (append.is_append() && all_are_copied) ||
-            (is_copied(condition) && !depth.is_unsafe(expr) && !reads_any(expr, ambiguous));
+            (is_copied(condition) && !depth.is_unsafe(expr) && !reads_any(expr, ambiguous) &&
+             !depth.follows_barrier(condition, columns_of(*op)));
         (moves ? below : above).push_back(std::move(condition));
     }
     hold_back_failing(below, above);
@@ -255,7 +279,7 @@ void push_into_arms(LogicalPtr& op, Conditions conditions, Depth depth) {
         }
         push(op->children[arm], std::move(own), depth);
     }
-    place_filter(op, std::move(above));
+    place_table_filters(op, std::move(above), depth);
 }
 
 void push(LogicalPtr& op, Conditions conditions, Depth depth) {
@@ -264,12 +288,16 @@ void push(LogicalPtr& op, Conditions conditions, Depth depth) {
             // Treat a barrier as a subquery: the enclosing query must not see the rows that it removes.
             auto& filter = static_cast<LogicalFilter&>(*op);
             depth.level += filter.is_barrier;
+            if (filter.is_barrier && depth.hides_rows && !filter.conditions.empty())
+                depth.barrier_level = depth.level;
             for (ExprPtr& condition : filter.conditions)
                 conditions.push_back({std::move(condition), depth.level});
             LogicalPtr child = std::move(op->children.front());
             op = std::move(child);
             return push(op, std::move(conditions), depth);
         }
+        case LogicalKind::kScan:
+            return place_table_filters(op, std::move(conditions), depth);
         case LogicalKind::kJoin:
             return push_into_join(op, std::move(conditions), depth);
         case LogicalKind::kProject:
@@ -303,7 +331,7 @@ void push(LogicalPtr& op, Conditions conditions, Depth depth) {
 }  // namespace
 
 void push_filters(LogicalPtr& root, RuleContext& context) {
-    push(root, {}, {0, context.has_barrier_view});
+    push(root, {}, {0, context.has_barrier_view, context.hides_rows});
 }
 
 }  // namespace aerolith

@@ -1,3 +1,4 @@
+#include "planner/logical/filtered_scan.h"
 #include "planner/logical/make.h"
 #include "planner/physical/path_search.h"
 #include "planner/rules/condition_order.h"
@@ -74,6 +75,9 @@ struct JoinConditions {
     std::vector<ExprPtr*> with_subqueries;  ///< those that can move above the whole tree
     bool others_may_fail = false, others_may_raise = false;
     std::vector<LogicalPtr*> inputs;
+    std::set<ColumnId>
+        hidden;  ///< the columns of the barriers that have conditions in `with_subqueries`
+    bool needs_barrier = false;  ///< a later condition must not run before those
 
     void collect(LogicalPtr& op) {
         const auto* join =
@@ -84,13 +88,17 @@ struct JoinConditions {
         const bool is_inner = !join || join->join == JoinKind::kInner;
         collect(op->children[0]);
         if (join) is_inner ? collect(op->children[1]) : inputs.push_back(&op->children[1]);
+        const std::size_t movable = with_subqueries.size();
         for_each_expr(*op, [&](ExprPtr& condition) {
+            needs_barrier |= !hidden.empty() && !is_plain_comparison(*condition, hidden);
             if (is_inner && has_joinable_subquery(*condition) &&
                 volatility_of(*condition) != Volatility::kVolatile)
                 return with_subqueries.push_back(&condition);
             others_may_fail |= may_fail(*condition);
             others_may_raise |= may_raise(*condition);
         });
+        if (is_barrier_filter(*op) && with_subqueries.size() > movable)
+            for (const ColumnId id : output_columns(*op)) hidden.insert(id);
     }
 };
 
@@ -143,7 +151,8 @@ class AggregateUnnester {
     void unnest_conditions(LogicalPtr& op, const JoinConditions& tree, bool wants_all) {
         for (LogicalPtr* input : tree.inputs) unnest(*input, wants_all);
         if (!wants_all || tree.with_subqueries.empty() || tree.others_may_fail ||
-            (tree.others_may_raise && context_.hides_rows) || !is_join_tree(*op))
+            tree.needs_barrier || (tree.others_may_raise && context_.hides_rows) ||
+            !is_join_tree(*op))
             return;
         const double rows = rows_of(*op) * 2;  // undo the assumed selectivity of 0.5
         std::vector<Join> joins;
@@ -151,6 +160,7 @@ class AggregateUnnester {
             take_subqueries(*condition, false, *op, rows, joins);
         if (joins.empty()) return;
         auto filter = std::make_unique<LogicalFilter>();
+        filter->is_barrier = !tree.hidden.empty();
         for (ExprPtr* condition : tree.with_subqueries)
             filter->conditions.push_back(std::move(*condition));
         remove_taken(op);
