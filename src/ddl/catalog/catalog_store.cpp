@@ -125,7 +125,10 @@ Result<DescriptorKey> parse_descriptor_key(std::string_view key) {
 }
 
 Status decode_foreign_catalog_row(std::string_view key, std::string_view row, Catalog& catalog) {
-    switch (TRY(parse_descriptor_key(key)).object_class) {
+    const ObjectClass object_class = TRY(parse_descriptor_key(key)).object_class;
+    if (static_cast<char>(object_class) == ForeignServerDescriptor::kClass)
+        return add_row(key, row, catalog);
+    switch (object_class) {
         case ObjectClass::kFunction: {
             const FunctionDescriptor function = TRY(decode_object<FunctionDescriptor>(row));
             const auto is_built_in = [](Oid type) { return type < kFirstUserOid; };

@@ -56,7 +56,7 @@ struct DescriptorKey {
 Result<DescriptorKey> parse_descriptor_key(std::string_view key);
 
 /// Decodes a catalog row into `catalog` if a table definition can refer to the object (a database, role, schema,
-/// relation, type, collation, or function over built-in types), and ignores other rows.
+/// relation, type, collation, server, or function over built-in types), and ignores other rows.
 /// `catalog` may describe another cluster, so its types
 /// are not registered in this process, where the same OIDs may denote other types. Statements cannot be bound against
 /// such a catalog.

@@ -41,6 +41,10 @@ Status check_name_not_hijacked(Oid object, const PastTables& past, const Catalog
     const SchemaDescriptor* schema = old_schema ? now.find_schema(old_schema->name) : nullptr;
     if (!schema) return {};
     const RoleDescriptor* owner = past.role_now(old->owner, now);
+    // By renaming a schema, its owner can give the name to a superuser's object.
+    const RoleDescriptor* schema_owner = now.role(schema->owner);
+    const bool trusts_superusers = !past.is_of_this_cluster || schema->oid == old->schema ||
+                                   (schema_owner && schema_owner->superuser);
     bool is_foreign = false;
     for_each_named(now, [&](const NamedObject& each) {
         if (each.oid == kInvalidOid || each.schema != schema->oid || each.kind != old->kind ||
@@ -49,7 +53,8 @@ Status check_name_not_hijacked(Oid object, const PastTables& past, const Catalog
         const RoleDescriptor* holder = now.role(each.owner);
         // Beside the function itself, an overload can fit the call better.
         const bool is_itself = past.is_of_this_cluster && each.descriptor == old->descriptor;
-        is_foreign |= !is_itself && (!holder || (holder != owner && !holder->superuser));
+        is_foreign |= !is_itself &&
+                      (!holder || (holder != owner && !(holder->superuser && trusts_superusers)));
     });
     if (!is_foreign) return {};
     return error(SqlState::kInsufficientPrivilege,

@@ -88,7 +88,8 @@ Status PastTables::add(const RelationPtr& table, const ast::TableAs& asked,
     names[table->oid] = asked.new_name.name.empty() ? table->name : asked.new_name.name;
     if (!has(table->oid)) tables.push_back(table);
     for (RelationPtr& child : descendants_of(table->oid, *catalog))
-        if (is_ordinary(*child) && is_wanted(*child) && !has(child->oid))
+        if ((is_ordinary(*child) || (child->server && !child->temporary)) && is_wanted(*child) &&
+            !has(child->oid))
             tables.push_back(std::move(child));
     return {};
 }

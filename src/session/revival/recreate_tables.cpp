@@ -1,6 +1,8 @@
 #include "catalog/partitions.h"
+#include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/names.h"
+#include "ddl/objects/foreign_data.h"
 #include "executor/rows/table_writer.h"
 #include "session/backend/backend.h"
 #include "session/revival/table_script.h"
@@ -46,6 +48,8 @@ class Revival {
         : past_(past), contents_(contents), session_(session), client_(client) {}
 
     Status run() {
+        skip_tables_without_server();
+        sequences_ = past_.sequences();
         TRY(check_types_still_compatible(past_, session_.catalog()));
         script_ = TRY(write_table_script(past_, session_));
         // Keep ALTER TABLE from running online, which would commit midway.
@@ -69,6 +73,39 @@ class Revival {
     }
 
   private:
+    /// A foreign table has no rows, so it must not keep the other tables from being restored.
+    void skip_tables_without_server() {
+        std::erase_if(past_.tables, [&](const RelationPtr& table) {
+            const auto old = past_.catalog->objects<ForeignServerDescriptor>().find(table->server);
+            if (!old) return false;
+            const Result<Oid> server =
+                usable_foreign_object(ast::ObjectType::kForeignServer, old->name, session_);
+            if (server.ok()) return false;
+            warn(fmt::format("foreign table \"{}\" was not restored: {}", table->name,
+                             server.error().message()),
+                 {});
+            return true;
+        });
+    }
+
+    static Error replaced_meanwhile(std::string_view kind, std::string_view name) {
+        return error(SqlState::kObjectInUse,
+                     "{} \"{}\" was replaced while the table was being restored", kind, name);
+    }
+
+    /// Another session, or a function in a check or index, can rename schemas. The names in the script would then denote
+    /// the objects of other roles.
+    Status check_schemas_not_replaced() const {
+        for (const auto& [oid, schema] : session_.catalog().schemas()) {
+            const SchemaDescriptor* before = initial_->schema(oid);
+            if ((!before || before->name != schema->name) &&
+                !schema->name.starts_with(kTemporarySchema) &&
+                past_.catalog->find_schema(schema->name))
+                return replaced_meanwhile("schema", schema->name);
+        }
+        return {};
+    }
+
     Status execute(const std::string& sql) {
         for (const RawStatement& raw : TRY(Parser().parse(sql)))
             TRY(run_utility(raw, sql, client_, session_));
@@ -81,7 +118,7 @@ class Revival {
             return {};
         }
         Status done = session_.transaction_state().attempt([&] { return execute(step.sql); }, true);
-        if (done.ok()) return {};
+        if (done.ok()) return check_schemas_not_replaced();
         if (step.part.empty() || !is_misfit(done.error()))
             return without_position(done.take_error());
         warn(fmt::format("{} was not restored: {}", step.part, done.error().message()),
@@ -102,7 +139,13 @@ class Revival {
     Result<RelationPtr> made_for(Oid old) {
         const RelationPtr named = script_.named->relation(old);
         const std::string& schema = script_.named->schema(named->schema)->name;
-        return find_relation({.schema = schema, .name = named->name}, session_);
+        RelationPtr made = TRY(find_relation({.schema = schema, .name = named->name}, session_));
+        if (initial_->relation(made->oid) || made->kind != named->kind ||
+            made_.try_emplace(old, made->oid).first->second != made->oid)
+            return replaced_meanwhile("relation", named->name);
+        // The callers write its descriptor and rows without further checks.
+        TRY(require_owner(*made, session_));
+        return made;
     }
 
     Status give_back(const RelationDescriptor& old) {
@@ -127,7 +170,7 @@ class Revival {
     }
 
     Status load(const RelationPtr& old) {
-        if (old->partition_key) return {};
+        if (old->partition_key || old->server) return {};
         const RelationPtr table = TRY(made_for(old->oid));
         const auto types_of = [](const RelationDescriptor& relation) {
             std::vector<Type> types;
@@ -245,11 +288,13 @@ class Revival {
         return session_.store().put(made);
     }
 
-    const PastTables& past_;
+    PastTables past_;
     const PastContents& contents_;
     Backend& session_;
     Client& client_;
-    const std::vector<RelationPtr> sequences_ = past_.sequences();
+    const CatalogPtr initial_ = session_.catalog_state().current();
+    std::vector<RelationPtr> sequences_;
+    std::map<Oid, Oid> made_;  // the new relations, by their past OIDs
     TableScript script_;
     std::map<Oid, std::int64_t> last_values_;  // by sequence
 };

@@ -6,6 +6,7 @@
 #include "catalog/table_options.h"
 #include "ddl/names.h"
 #include "ddl/tables/expiry_options.h"
+#include "functions/text/text_functions.h"
 #include "planner/deparse/catalog_names.h"
 #include "planner/deparse/node_simplicity.h"
 #include "session/backend/backend.h"
@@ -60,6 +61,17 @@ Result<CatalogPtr> with_free_names(const PastTables& past, Backend& session) {
         named->add(std::move(relation));
     }
     return CatalogPtr(std::move(named));
+}
+
+/// Formats "name=value" options as the OPTIONS clause of a foreign table or column.
+std::string foreign_options_sql(const std::vector<std::string>& options) {
+    std::string sql;
+    for (const std::string& option : options) {
+        const std::size_t equals = option.find('=');
+        sql += (sql.empty() ? " OPTIONS (" : ", ") + quoted_name(option.substr(0, equals)) + " ";
+        quote_literal(option.substr(equals + 1), sql);
+    }
+    return sql.empty() ? sql : sql + ")";
 }
 
 /// REQUIRES: the session's current catalog is the script's, and its search path is empty.
@@ -135,6 +147,7 @@ class ScriptWriter {
             quoted_name(column.name) + " " +
             (column.type.oid < kFirstCatalogType ? type_text(column.type)
                                                  : CatalogNames{now_, {}}.type(column.type));
+        sql += foreign_options_sql(column.foreign_options);
         TRY(check_name_not_hijacked(user_collation_oid(column.collation), past_, now_));
         if (!column.collation.empty())
             sql += " COLLATE " + CatalogNames{named_, {}}.collation(column.collation);
@@ -150,6 +163,12 @@ class ScriptWriter {
             if (!column.dropped) elements.push_back(TRY(column_sql(table, column)));
         for (const ConstraintDescriptor& constraint : table.constraints)
             if (constraint.kind == 'p') elements.push_back(TRY(constraint_sql(table, constraint)));
+        if (const auto server = named_.objects<ForeignServerDescriptor>().find(table.server)) {
+            add_first(fmt::format("CREATE FOREIGN TABLE {} ({}) SERVER {}{}", name_of(table.oid),
+                                  fmt::join(elements, ", "), quoted_name(server->name),
+                                  foreign_options_sql(table.options)));
+            return {};
+        }
         std::string sql = fmt::format("CREATE {}TABLE {} ({})", table.unlogged ? "UNLOGGED " : "",
                                       name_of(table.oid), fmt::join(elements, ", "));
         if (table.partition_key)
