@@ -11,7 +11,10 @@ namespace {
 
 Result<RelationPtr> lock_partition(const ast::RelationName& name, const RelationDescriptor& parent,
                                    RelationLockMode mode, StatementContext& context) {
-    RelationPtr table = TRY(lock_table_or_foreign(name, mode, context));
+    // The role owns only the parent, so it must not queue for the lock of an unrelated table.
+    RelationPtr table = TRY(find_relation(name, context));
+    if (table->parents == std::vector{parent.oid})
+        table = TRY(lock_table_or_foreign(name, mode, context));
     if (table->parents == std::vector{parent.oid}) return table;
     return error(SqlState::kUndefinedTable, "relation \"{}\" is not a partition of relation \"{}\"",
                  table->name, parent.name);

@@ -38,15 +38,22 @@ Status set_index_target(const ast::AlterTableCommand& command, IndexDescriptor& 
                  command.name, index.name);
 }
 
+/// Checks ownership before each lock request, and repeats if the name denotes another table's index after the wait.
+Result<Catalog::IndexLocation> lock_altered_index(const ast::RelationName& name,
+                                                  StatementContext& context) {
+    for (Oid locked = kInvalidOid;;) {
+        Catalog::IndexLocation place = TRY(find_index(name, context));
+        TRY(require_owner(place, context));
+        if (std::exchange(locked, place.table->oid) == place.table->oid) return place;
+        TRY(context.transaction().lock_relation(locked, RelationLockMode::kShareUpdateExclusive));
+        TRY(context.refresh_catalog());
+    }
+}
+
 }  // namespace
 
 Status set_index_options(const ast::AlterTableStatement& statement, StatementContext& context) {
-    const Catalog::IndexLocation found = TRY(find_index(statement.relation, context));
-    TRY(context.transaction().lock_relation(found.table->oid,
-                                            RelationLockMode::kShareUpdateExclusive));
-    TRY(context.refresh_catalog());
-    const Catalog::IndexLocation place = TRY(find_index(statement.relation, context));
-    TRY(require_owner(place, context));
+    const Catalog::IndexLocation place = TRY(lock_altered_index(statement.relation, context));
     RelationDescriptor changed = *place.table;
     IndexDescriptor& index =
         *std::ranges::find(changed.indexes, place.index->oid, &IndexDescriptor::oid);

@@ -78,6 +78,17 @@ Status refuse_deferrable_key(const RelationDescriptor& table, std::vector<std::i
     return {};
 }
 
+/// Returns whether the role has REFERENCES on the table or on any of its columns.
+bool may_reference_part_of(const RelationDescriptor& table, StatementContext& context) {
+    const AccessChecker authority = authority_of(context);
+    const Oid role = context.current_role();
+    return (authority.on(role, table) & privilege::kReferences) ||
+           std::ranges::any_of(table.columns, [&](const ColumnDescriptor& column) {
+               return !column.dropped &&
+                      (authority.on_column(role, table, column.number) & privilege::kReferences);
+           });
+}
+
 }  // namespace
 
 Result<std::vector<std::int16_t>> TableBuilder::key_columns(const RelationDescriptor& table,
@@ -112,6 +123,8 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
         return error(SqlState::kWrongObjectType, "referenced relation \"{}\" is not a table",
                      referenced->name);
     }
+    // Check before a lock request can block others. The key's columns are checked once they are known.
+    if (!may_reference_part_of(*referenced, context_)) return permission_denied(*referenced);
     if (referenced->partition_key)
         TRY(lock_with_descendants(referenced->oid, RelationLockMode::kShareRowExclusive, context_));
     referenced = TRY(lock_other_table(name, RelationLockMode::kShareRowExclusive, context_));

@@ -67,9 +67,9 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
             }
             context.notice(Severity::kNotice,
                            fmt::format("truncate cascades to table \"{}\"", use.table->name));
+            TRY(require_privilege(*use.table, privilege::kTruncate, context));
             TRY(context.transaction().lock_relation(use.table->oid,
                                                     RelationLockMode::kAccessExclusive));
-            TRY(require_privilege(*use.table, privilege::kTruncate, context));
             tables.push_back(use.table);
         }
     }
@@ -102,7 +102,10 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
     const auto& statement = syntax.as<ast::TruncateStatement>();
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
     TRY(fire_triggers(tables, &Triggers::before_statement, context));
-    for (const RelationPtr& table : tables) {
+    for (const RelationPtr& locked : tables) {
+        // A trigger can have renamed the table or changed its privileges.
+        const RelationPtr table = context.catalog().relation(locked->oid);
+        if (!table) continue;
         const TableStatisticsPtr known = context.catalog().statistics(table->oid);
         context.counts().truncated(table->oid, known ? static_cast<std::int64_t>(known->rows) : 0);
         drop_storage(*table, context);
