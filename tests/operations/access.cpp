@@ -209,6 +209,22 @@ void views_show_no_keys(Client& admin, Client& app) {
     app.expect_rows(shows_place, "f");
 }
 
+/// Three tables, because only two of one owner are analyzed at a time.
+void automatic_analyze_has_no_search_path(const std::string& binary) {
+    const auto server = start_server(
+        {.binary = binary, .options = {"-c", "autovacuum=on", "-c", "autovacuum_naptime=1"}});
+    Client admin(server->conninfo());
+    admin.ask(R"(
+        CREATE SEQUENCE calls;
+        CREATE FUNCTION lower(varchar) RETURNS text RETURN nextval('calls')::text;
+        CREATE FUNCTION folded(int) RETURNS text IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN lower($1::varchar); END';
+        CREATE TABLE a (n int); CREATE STATISTICS ON (folded(n)) FROM a;
+        CREATE TABLE b (LIKE a INCLUDING ALL); CREATE TABLE c (LIKE a INCLUDING ALL);
+        INSERT INTO a SELECT generate_series(1, 60); INSERT INTO b TABLE a; INSERT INTO c TABLE a)");
+    admin.await_rows("SELECT count(last_autoanalyze) FROM pg_stat_user_tables", "3");
+    admin.expect_rows("SELECT is_called FROM calls", "f");
+}
+
 void on_three_nodes(const std::string& binary) {
     Cluster cluster(binary, 3, {kStableLeader});
     const int leader = cluster.await_leader(1);
@@ -225,6 +241,7 @@ void on_three_nodes(const std::string& binary) {
 
 void access_control(const std::string& binary, const std::string&) {
     on_one_node(binary);
+    automatic_analyze_has_no_search_path(binary);
     on_three_nodes(binary);
 }
 

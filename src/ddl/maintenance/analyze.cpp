@@ -80,6 +80,8 @@ Status analyze_automatically(Oid oid, Job& job, StatementContext& context) {
     TRY(context.refresh_catalog());
     const RelationPtr table = context.catalog().relation(oid);
     if (!table) return {};
+    // The owner of the database controls the default search path and the schema public.
+    TRY(context.eval().set_setting("search_path", "pg_catalog, pg_temp", true));
     const TableStatistics statistics = TRY(learn(table, context, &job, nullptr));
     TRY(context.store().put(oid, statistics));
     context.counts().analyzed(oid, true);

@@ -20,7 +20,7 @@ std::shared_ptr<JobScheduler> start_job_scheduler(
                               std::span<const StoredJob> stored, CancelToken& cancel) {
         auto due = expiry->due_jobs(stored, cancel);
         if (due.ok()) cron->add_due_jobs(*due, cancel);
-        if (due.ok()) parts.analyzer->add_due_jobs(*due);
+        if (due.ok()) parts.analyzer->add_due_jobs(stored, *due);
         return due;
     };
     return std::make_shared<JobScheduler>(JobScheduler::Host{

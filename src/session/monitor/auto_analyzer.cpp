@@ -161,12 +161,23 @@ Status AutoAnalyzer::analyze(Oid database, const RelationPtr& table) {
     return done;
 }
 
-void AutoAnalyzer::add_due_jobs(std::vector<std::unique_ptr<DurableJob>>& due) {
+void AutoAnalyzer::add_due_jobs(std::span<const StoredJob> stored,
+                                std::vector<std::unique_ptr<DurableJob>>& due) {
+    constexpr int kMaxRunningPerOwner = 2;  // each job takes a thread and a session
+    std::map<Oid, int> running;
+    for (const StoredJob& job : stored)
+        if (job.record.kind == kJob && !job.record.has_ended() &&
+            job.record.state != JobState::kPaused)
+            ++running[job.origin.role];
     const std::lock_guard lock(due_mutex_);
-    for (const auto& [key, table] : std::exchange(due_, {}))
-        due.push_back(std::make_unique<DurableJob>(*node_.storage, std::string(kJob), table->name,
-                                                   JobOrigin{key.first, table->owner, table->owner},
-                                                   table->oid));
+    for (const auto& [key, table] : std::exchange(due_, {})) {
+        if (++running[table->owner] > kMaxRunningPerOwner)
+            due_[key] = table;
+        else
+            due.push_back(std::make_unique<DurableJob>(
+                *node_.storage, std::string(kJob), table->name,
+                JobOrigin{key.first, table->owner, table->owner}, table->oid));
+    }
 }
 
 Status AutoAnalyzer::run(DurableJob& job, CancelToken& cancel) {

@@ -13,6 +13,7 @@ namespace aerolith {
 
 class Job;
 class DurableJob;
+struct StoredJob;
 
 /// Analyzes tables that have changed enough, using the thresholds and settings of PostgreSQL's autovacuum (manual,
 /// 25.1.6). In a cluster, only the leader analyzes. A table is scanned without a lock, so no statement waits for the
@@ -30,8 +31,10 @@ class AutoAnalyzer {
     /// Runs or resumes the durable job that analyzes one large table. May be called on any thread, and blocks it.
     Status run(DurableJob& job, CancelToken& cancel);
     /// Appends a job for each due table that has statistics on expressions. Those can run user-defined code, so they need
-    /// a session and must not delay other tables. Thread-safe.
-    void add_due_jobs(std::vector<std::unique_ptr<DurableJob>>& due);
+    /// a session and must not delay other tables. A table waits while two jobs in `stored` run for its owner.
+    /// Thread-safe.
+    void add_due_jobs(std::span<const StoredJob> stored,
+                      std::vector<std::unique_ptr<DurableJob>>& due);
 
   private:
     bool step();
