@@ -4,6 +4,7 @@
 
 #include "catalog/descriptor_codec.h"
 #include "ddl/access/authorize.h"
+#include "ddl/alter_table/copy_signature.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -88,7 +89,8 @@ Result<bool> OnlineAlterTable::run() {
         return false;
     }
     DurableJob job(context_.storage(), std::string(kJob), table_->name, context_.job_origin(),
-                   shape_of(*table_), table_->oid);
+                   shape_of(*table_) + copy_signature(*rewritten_, context_.catalog()),
+                   table_->oid);
     job_ = &job;
     TRY(job.run(
         context_.cancel_token(), [&] { return begin_copy(); }, [&] { abandon_copy(); }));
@@ -117,7 +119,10 @@ Status OnlineAlterTable::continue_copy(const std::string& shape) {
     TRY(context_.refresh_catalog());
     table_ = context_.catalog().relation(job.table);
     if (table_ && table_->storage == progress_.storage) return {};
-    if (!table_ || shape_of(*table_) != shape || !TRY(plan()))
+    if (table_) TRY(require_unused(*table_, "ALTER TABLE", context_));
+    if (!table_ || !shape.starts_with(shape_of(*table_)) ||
+        !is_lone_table(*table_, context_.catalog()) || !TRY(plan()) ||
+        shape != shape_of(*table_) + copy_signature(*rewritten_, context_.catalog()))
         return altered_meanwhile(job.record.target);
     if (!is_ours(table_)) return begin_copy();
     rewritten_ =
@@ -230,10 +235,18 @@ Result<std::size_t> OnlineAlterTable::catch_up(TableCopy& copy) {
 Status OnlineAlterTable::swap() {
     TRY(context_.refresh_catalog());
     const RelationPtr now = context_.catalog().relation(table_->oid);
+    if (!now || !is_lone_table(*now, context_.catalog())) return altered_meanwhile(table_->name);
+    TRY(require_owner(*now, context_));
     auto table = std::make_shared<RelationDescriptor>(*now);
     table->copy.reset();
     TableAlteration alteration(table, context_);
     TRY(alteration.define(statement_));
+    std::string shape;
+    TRY(job_->read_task(shape));
+    if (!shape.ends_with(
+            copy_signature(*context_.catalog().relation(table->oid), context_.catalog())))
+        return altered_meanwhile(table->name)
+            .detail("A type, collation or function that the new definition uses has changed.");
     TRY(alteration.adopt(*rewritten_));
     drop_storage(*table, context_);
     Transaction& transaction = context_.transaction();

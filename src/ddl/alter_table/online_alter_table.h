@@ -39,7 +39,8 @@ class OnlineAlterTable {
     Result<bool> plan();
     Status begin_copy();
     /// Continues the copy from the last checkpoint and the state in the table's descriptor. `shape` is the encoded
-    /// definition that the table had when the job began, and must still have.
+    /// definition that the table had when the job began, followed by the copy_signature() of its new definition.
+    /// Both must be unchanged.
     Status continue_copy(const std::string& shape);
     /// Returns true if a new column gets a sequence, which cannot be used until the statement commits.
     bool makes_sequence() const;

@@ -211,6 +211,8 @@ double Backend::segment_bytes() {
 JobOrigin Backend::job_origin() {
     JobOrigin origin{
         database(), session_role(), current_role(), {}, std::string(frame_.utility_text)};
+    // Even the default is recorded: the owner of the database can store another path before the job resumes.
+    origin.settings.push_back({"search_path", settings_.value("search_path")});
     for (const SettingSpec* spec : settings_.chosen())
         if (spec->context == SettingContext::kUser && is_session_scoped(*spec))
             origin.settings.push_back({std::string(spec->name), settings_.value(spec->name)});

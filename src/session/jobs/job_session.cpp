@@ -45,6 +45,7 @@ Status resume_in(Backend& session, DurableJob& job) {
     session.become(origin.role);
     session.eval().set_statement_time(job.stored().record.started - kUnixMicrosAt2000);
     const SessionEval::Away away = session.away();
+    const TablesInUse::DdlScope statement(session.tables_in_use());
     return resume_job(job, session);
 }
 

@@ -15,7 +15,10 @@ Status resume_alteration(DurableJob& job, Backend& session) {
     Parser parser;
     const std::vector<RawStatement> parsed = TRY(
         parser.parse(job.stored().origin.statement, session.settings().hot().strings_have_escapes));
-    ASSERT(parsed.size() == 1);
+    // The client can have changed standard_conforming_strings between parsing and executing the statement.
+    if (parsed.size() != 1 || parsed[0].kind != ast::StatementKind::kAlterTable)
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot resume job: its text is not a single ALTER TABLE statement");
     return OnlineAlterTable(parsed[0].statement->as<ast::AlterTableStatement>(), session)
         .resume(job);
 }
