@@ -27,6 +27,8 @@ inline Status check_unrestricted(std::string_view action, StatementContext& cont
 ///
 /// Through search_path, the caller could choose the functions that such code calls. Unless the caller has the privileges
 /// of `role`, the switch therefore also calls use_safe_search_path().
+///
+/// REQUIRES: the transaction does not commit meanwhile, which would make the setting changes permanent.
 class ScopedRoleSwitch {
   public:
     /// kKept is for a switch back to the role that set the path, and for code that is responsible for its own path.
@@ -45,10 +47,6 @@ class ScopedRoleSwitch {
     Status use_safe_search_path() const {
         TRY(context_.eval().set_setting("search_path", "pg_catalog, pg_temp", true));
         return {};
-    }
-    /// Repeats the constructor's change of search_path, which lasts only for one transaction.
-    Status continue_in_new_transaction() const {
-        return guard_search_path(context_.current_role());
     }
 
   private:

@@ -12,6 +12,7 @@
 #include "ddl/indexes/inverted_build.h"
 #include "ddl/indexes/vector_index.h"
 #include "ddl/maintenance/table_job.h"
+#include "ddl/names.h"
 #include "executor/inverted/pending_merge.h"
 #include "executor/inverted/run_builder.h"
 #include "executor/rows/ordered_writer.h"
@@ -53,8 +54,6 @@ class ConcurrentBuild {
         CommandProgress::follow(job_.shown(), *table_, context_);
         set_estimated_row_total(*table_, context_.catalog(), context_.storage(),
                                 context_.cancel_token(), job_.shown());
-        const ScopedRoleSwitch owner(table_->owner, context_);
-        const ScopedValue switched(owner_, &owner);
         if (!index_.valid) TRY(kind_of(index_) == IndexKind::kInverted ? fill_inverted() : fill());
         return task_.replaced ? in_transaction([&] { return exchange_entries(); }) : Status();
     }
@@ -83,6 +82,7 @@ class ConcurrentBuild {
         const KeySpan all = KeySpan::of_prefix(index_prefix(table_->storage));
         if (progress_.storage != index_.storage) {
             if (runs_for(all) == 1) {
+                const ScopedRoleSwitch owner(table_->owner, context_);
                 TRY(rebuild_inverted(table_, index_, context_, job_.shown()));
                 return Next();
             }
@@ -99,6 +99,7 @@ class ConcurrentBuild {
         const KeySpan rest{all.contains(progress_.position) ? progress_.position : all.start,
                            all.end};
         const KeySpan span = TRY(context_.transaction().divide(rest, runs_for(rest))).front();
+        const ScopedRoleSwitch owner(table_->owner, context_);
         TRY(add_inverted_run(table_, index_, span, context_, job_.shown()));
         return Next({index_.storage, span.end});
     }
@@ -140,7 +141,6 @@ class ConcurrentBuild {
     Status in_transaction(Work work) {
         constexpr int kMaxRuns = 50;
         for (int runs = 1;; ++runs) {
-            if (owner_) TRY(owner_->continue_in_new_transaction());
             Status done = work();
             if (done.ok()) done = context_.next_transaction();
             if (done.ok() || runs == kMaxRuns) return done;
@@ -223,6 +223,7 @@ class ConcurrentBuild {
     Status add_entries(const Keys& keys, WaitPolicy policy) {
         const auto locked = TRY(lock_rows(keys, policy));
         TRY(context_.transaction().begin_statement());
+        const ScopedRoleSwitch owner(table_->owner, context_);
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
         IndexKeys computed(table_, *exec);
         const TableFormatPtr format = table_format(table_);
@@ -266,7 +267,6 @@ class ConcurrentBuild {
     const BuildTask task_;
     StatementContext& context_;
     DurableJob& job_;
-    const ScopedRoleSwitch* owner_ = nullptr;  // while the build runs as the table's owner
     BuildProgress progress_;
     RelationPtr table_;
     IndexDescriptor index_;
@@ -287,6 +287,8 @@ Status resume_index_build(DurableJob& job, StatementContext& context) {
     return job.run(context.cancel_token(), [&]() -> Status {
         BuildTask task;
         TRY(job.read_task(task));
+        if (const RelationPtr table = context.catalog().relation(task.table))
+            TRY(require_unused(*table, "CREATE INDEX", context));
         TRY(ConcurrentBuild(task, context, job).run());
         if (!task.replaced) return {};
         TRY(drop_unread_indexes(task.table, {task.index}, context));
