@@ -14,6 +14,16 @@
 namespace aerolith {
 namespace {
 
+/// Checking a cleartext password against a verifier cannot be cancelled, and blocks a thread that other clients share.
+Status check_scram_iterations(std::string_view password) {
+    constexpr int kMaxIterations = 1'000'000;
+    const std::optional<ScramVerifier> verifier = ScramVerifier::parse(password);
+    if (!verifier || verifier->iterations <= kMaxIterations) return {};
+    return error(SqlState::kProgramLimitExceeded,
+                 "cannot set password: its SCRAM verifier has more than {} iterations",
+                 kMaxIterations);
+}
+
 Result<const RoleDescriptor*> role_named(const ast::RoleSpec& spec, StatementContext& context) {
     if (spec.type == ast::RoleSpec::Type::kPublic)
         return error(SqlState::kReservedName, "role name \"public\" is reserved");
@@ -79,6 +89,7 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
                                     .parse(option.text, -1, context.eval().format(), bytes));
         role.valid_until = until.as<std::int64_t>();
     } else if (option.name == "password") {
+        TRY(check_scram_iterations(option.text));
         if (option.type == ast::Option::Type::kNone) {
             role.password.clear();
         } else if (option.text.empty() ||
