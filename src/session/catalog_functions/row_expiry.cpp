@@ -1,6 +1,7 @@
 #include "session/expiry/row_expiry.h"
 
 #include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/jobs/job_session.h"
@@ -20,7 +21,8 @@ Status check_may_run_job(Backend& session) {
             SqlState::kActiveSqlTransaction,
             "aerolith.expire_rows() cannot run inside a transaction block, a function or a "
             "statement that writes");
-    return {};
+    // An expiration expression that calls the function would open sessions without end.
+    return check_unrestricted("execute aerolith.expire_rows()", session);
 }
 
 Result<Value> expire_rows(Backend& session, const std::vector<Value>& arguments) {

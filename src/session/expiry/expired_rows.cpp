@@ -116,6 +116,7 @@ bool is_row_failure(const Error& failure) {
 Result<ExpiryCandidates> find_expired_rows(const RelationDescriptor& table, const RelationPtr& leaf,
                                            const std::string& start, std::size_t max_rows,
                                            Backend& session) {
+    const TablesInUse::Hold scanned(session.tables_in_use(), leaf->oid);
     ExpiryFilter filter(leaf, session);
     TRY(filter.bind(*renumbered(table.expiry, table, *leaf)));
     const std::unique_ptr<ScanCursor> cursor = TRY(session.transaction().scan(

@@ -94,6 +94,7 @@ class RoutineCalls {
     void set_trigger_variables(const TriggerCall& call, plpgsql::Activation& function);
     /// Evaluates the trigger's WHEN condition. Returns true if it has none.
     Result<bool> holds(const TriggerCall& call);
+    Result<bool> evaluate_condition(const TriggerCall& call);
     Result<bool> holds(const TriggerCall& call, const Chunk* before, const Chunk& after,
                        std::size_t row);
 

@@ -64,6 +64,20 @@ Result<bool> RoutineCalls::holds(const TriggerCall& call, const Chunk* before, c
 
 Result<bool> RoutineCalls::holds(const TriggerCall& call) {
     if (!call.trigger->when) return true;
+    // A foreign key's action runs as the table's owner, so its caller must not choose the functions that are called.
+    const auto is_column = [](const ObjectUse& use) { return use.object == kOwnRow; };
+    if (session_.roles().viewer() == kInvalidOid ||
+        std::ranges::all_of(call.trigger->when->uses, is_column))
+        return evaluate_condition(call);
+    bool truth = false;
+    TRY(session_.constraints().with_safe_search_path([&]() -> Status {
+        truth = TRY(evaluate_condition(call));
+        return {};
+    }));
+    return truth;
+}
+
+Result<bool> RoutineCalls::evaluate_condition(const TriggerCall& call) {
     const std::uint64_t catalog = session_.catalog().number();
     Condition& known = conditions_[call.trigger->oid];
     if (!known.when.expression || known.catalog != catalog || known.role != session_.current_role())
