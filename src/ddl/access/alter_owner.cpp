@@ -6,16 +6,7 @@
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
-namespace {
-
-Status require_database_owner_change(StatementContext& context) {
-    if (authority_of(context).has_attribute(context.current_role(),
-                                            &RoleDescriptor::create_database))
-        return {};
-    return Error(SqlState::kInsufficientPrivilege, "permission denied to change owner of database");
-}
-
-}  // namespace
+namespace {}  // namespace
 
 /// Does not handle relations, whose owner is changed by ALTER TABLE.
 Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementContext& context) {

@@ -143,4 +143,11 @@ Status require_usage(Oid type, StatementContext& context) {
     return authority_of(context).require(context.current_role(), AclKind::kType, type);
 }
 
+Status require_database_owner_change(StatementContext& context) {
+    if (authority_of(context).has_attribute(context.current_role(),
+                                            &RoleDescriptor::create_database))
+        return {};
+    return Error(SqlState::kInsufficientPrivilege, "permission denied to change owner of database");
+}
+
 }  // namespace aerolith

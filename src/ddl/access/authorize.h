@@ -15,6 +15,8 @@ Status require_owner(const DatabaseDescriptor& database, StatementContext& conte
 Status require_create(Oid schema, StatementContext& context);
 /// Fails with 42501 unless the current role has the CREATE privilege on the current database.
 Status require_create_in_database(StatementContext& context);
+/// Fails with 42501 unless the current role has CREATEDB, which it needs to give a database to another role.
+Status require_database_owner_change(StatementContext& context);
 /// Fails with 42501 unless the current role has the USAGE privilege on `schema`. Succeeds if `schema` is empty or does
 /// not exist.
 Status require_schema_usage(std::string_view schema, CatalogView& context);

@@ -54,6 +54,8 @@ class Owned {
     /// PostgreSQL makes the checks of ALTER ... OWNER TO, except for relations and types.
     Status check_may_reassign(Oid heir) const {
         const auto moves = [&](Oid owner) { return owner != heir && roles_.contains(owner); };
+        for (const auto& [oid, database] : context_.catalog().databases())
+            if (moves(database->owner)) TRY(require_database_owner_change(context_));
         for (const auto& [oid, schema] : context_.catalog().schemas())
             if (moves(schema->owner)) TRY(require_create_in_database(context_));
         for (const SchemaObject& object : all_objects(context_))
@@ -69,9 +71,27 @@ class Owned {
         });
     }
 
+    /// Without this check, a role could free itself from a restrictive policy.
+    bool may_change_policies(const RelationDescriptor& table) const {
+        return authority_of(context_).owns(context_.current_role(), table.owner);
+    }
+
+    void warn_of_kept_policies(const RelationDescriptor& table) const {
+        for (const PolicyDescriptor& policy : table.policies)
+            for (Oid oid : roles_)
+                if (const RoleDescriptor* role = context_.catalog().role(oid);
+                    role && std::ranges::count(policy.roles, oid) > 0)
+                    context_.notice(
+                        Severity::kWarning,
+                        fmt::format(
+                            "role \"{}\" could not be removed from policy \"{}\" for table \"{}\"",
+                            role->name, policy.name, table.name));
+    }
+
     Status lock_relations() {
         for (const RelationDescriptor& relation : all(context_.catalog().relations())) {
-            if (roles_.contains(relation.owner) || has_policy_for_roles(relation))
+            if (roles_.contains(relation.owner) ||
+                (has_policy_for_roles(relation) && may_change_policies(relation)))
                 TRY(context_.transaction().lock_relation(relation.oid,
                                                          RelationLockMode::kAccessExclusive));
         }
@@ -82,6 +102,10 @@ class Owned {
     Status leave_policies() {
         for (RelationDescriptor& table : all(context_.catalog().relations())) {
             if (!has_policy_for_roles(table)) continue;
+            if (!may_change_policies(table)) {
+                warn_of_kept_policies(table);
+                continue;
+            }
             for (PolicyDescriptor& policy : std::exchange(table.policies, {})) {
                 const bool is_public = policy.roles.empty();
                 std::erase_if(policy.roles, [&](Oid role) { return roles_.contains(role); });
