@@ -8,6 +8,7 @@
 #include "ddl/tables/parents.h"
 #include "ddl/tables/partition_bound.h"
 #include "ddl/tables/partition_parts.h"
+#include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 
@@ -212,7 +213,8 @@ Status TableAlteration::sync_with_parent() {
     return save(changed);
 }
 
-Status TableAlteration::follow_triggers(const ast::AlterTableCommand& command) {
+Status TableAlteration::follow_triggers(const ast::AlterTableCommand& command,
+                                        const RelationDescriptor& named) {
     const RelationPtr parent = context_.catalog().relation(table_->parents[0]);
     RelationDescriptor changed = *table_;
     for (TriggerDescriptor& own : changed.triggers) {
@@ -221,6 +223,11 @@ Status TableAlteration::follow_triggers(const ast::AlterTableCommand& command) {
             own.enabled =
                 std::ranges::find(parent->triggers, own.parent, &TriggerDescriptor::oid)->enabled;
     }
+    // enable_triggers() has required a superuser if the named table has foreign keys to pass on.
+    if (command.name == "all" &&
+        (std::ranges::count(named.constraints, 'f', &ConstraintDescriptor::kind) > 0 ||
+         !references_to_rows(named, context_.catalog()).empty()))
+        changed.triggers_disabled = named.triggers_disabled;
     return save(changed);
 }
 

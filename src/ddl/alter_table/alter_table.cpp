@@ -163,7 +163,7 @@ Status TableAlteration::apply(const ast::AlterTableStatement& statement) {
             if (!is_partitioned) continue;
             TRY(descendant.sync_with_parent());
             if (switches_triggers(*command) && !statement.only)
-                TRY(descendant.follow_triggers(*command));
+                TRY(descendant.follow_triggers(*command, *table_));
         }
         if (descendants.empty()) continue;
         report_merges(family, context_);

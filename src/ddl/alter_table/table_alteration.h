@@ -133,7 +133,7 @@ class TableAlteration {
     Status leave_indexes_invalid();
     /// Synchronizes this partition's indexes, constraints and triggers with those of its parent.
     Status sync_with_parent();
-    Status follow_triggers(const ast::AlterTableCommand& command);
+    Status follow_triggers(const ast::AlterTableCommand& command, const RelationDescriptor& named);
     Status attach_partition(const ast::AlterTableCommand& command);
     Status detach_partition(const ast::AlterTableCommand& command);
     Status detach_concurrently(const ast::RelationName& name);
