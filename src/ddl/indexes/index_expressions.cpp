@@ -5,7 +5,9 @@
 #include "ddl/indexes/generated_names.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
+#include "functions/misc/domain_value.h"
 #include "functions/text/collation_key.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/expr/column_names.h"
 #include "planner/bind/stored/key_rules.h"
 #include "types/type_info.h"
@@ -14,8 +16,19 @@
 namespace aerolith {
 namespace {
 
+/// A cast to a domain is only stable, because the domain's constraints can change, but it never alters its argument.
+bool has_immutable_value(const Expr& expr) {
+    ExprPtr unchecked = expr.clone();
+    rewrite(unchecked, [](ExprPtr& node) {
+        if (node->kind == ExprKind::kFunction &&
+            node->call().function->spec->oid == kDomainValueFunction)
+            node = ExprPtr(std::move(node->children[0]));
+    });
+    return volatility_of(*unchecked) == Volatility::kImmutable;
+}
+
 Status check_immutable(const Expr& expr, std::string_view part) {
-    if (volatility_of(expr) == Volatility::kImmutable) return {};
+    if (has_immutable_value(expr)) return {};
     return error(SqlState::kInvalidObjectDefinition,
                  "functions in index {} must be marked IMMUTABLE", part);
 }
@@ -176,7 +189,7 @@ Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constra
                 .at(node.location);
     });
     TRY(std::move(status));
-    if (volatility_of(*bound) != Volatility::kImmutable)
+    if (!has_immutable_value(*bound))
         return Error(SqlState::kInvalidObjectDefinition, "generation expression is not immutable");
     if (!binder.coercer().can_coerce(bound->type.oid, column.type.oid, CastContext::kAssignment)) {
         return error(SqlState::kDatatypeMismatch,

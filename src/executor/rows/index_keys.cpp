@@ -1,15 +1,16 @@
 #include "executor/rows/index_keys.h"
 
 #include "catalog/key_forms.h"
+#include "functions/misc/domain_value.h"
 #include "planner/bind/binder.h"
 #include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 namespace {
 
-/// Returns whether the error is caused by a value, a name or a RAISE, and not by the transaction.
+/// Returns whether the error is caused by a value, a domain, a name or a RAISE, and not by the transaction.
 bool is_error_of_expression(const Error& failure) {
-    constexpr std::string_view kClasses[] = {"22", "3F", "42", "P0"};
+    constexpr std::string_view kClasses[] = {"22", "23", "3F", "42", "P0"};
     return std::ranges::count(kClasses, sqlstate_code(failure.state()).substr(0, 2)) > 0;
 }
 
@@ -50,8 +51,11 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
     made->oid = index.oid;
     auto evaluator = [&](ExprPtr expr) {
         rewrite(expr, [&](ExprPtr& node) {
+            // The constraints of a domain may call routines too.
             made->calls_routines |=
-                (node->kind == ExprKind::kFunction && node->call().function->routine) ||
+                (node->kind == ExprKind::kFunction &&
+                 (node->call().function->routine ||
+                  node->call().function->spec->oid == kDomainValueFunction)) ||
                 (node->kind == ExprKind::kAnyAll && node->get<AnyAllCall>().comparison->routine);
             if (node->kind != ExprKind::kColumn) return;
             node->kind = ExprKind::kSlot;
