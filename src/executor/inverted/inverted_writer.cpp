@@ -7,6 +7,7 @@
 #include "executor/inverted/posting_keys.h"
 #include "executor/inverted/row_terms.h"
 #include "executor/inverted/run_builder.h"
+#include "executor/rows/temporary_writes.h"
 #include "txn/session_slot.h"
 #include "types/boolean/boolean.h"
 
@@ -30,6 +31,7 @@ class InvertedWriter final : public IndexWriter {
         TRY(read_terms(before, old_terms_));
         TRY(read_terms(after, new_terms_));
         if (!before && TRY(add_pending(posted_row(after->key)))) return {};
+        const TemporaryWrites allowed(context_.transaction, table_);
         const Terms had = old_terms_.sorted(), has = new_terms_.sorted();
         // Postings that are only in a run are not erased. Checking the tail is cheaper than erasing, unless the table
         // is remote. A row with one posting in the tail usually has all of them there.
@@ -52,6 +54,7 @@ class InvertedWriter final : public IndexWriter {
         loaded_rows_.reset();
         const std::unique_ptr<RunBuilder> gathered = std::move(gathered_);
         if (!gathered) return {};
+        const TemporaryWrites allowed(context_.transaction, table_);
         constexpr double kBytesInTail = 64;
         if (static_cast<double>(gathered->postings()) * kBytesInTail <= pending_limit())
             return gathered->write_tail(index_.storage, context_.transaction);

@@ -1,6 +1,7 @@
 #include "executor/rows/ordered_writer.h"
 
 #include "executor/rows/error_places.h"
+#include "executor/rows/temporary_writes.h"
 #include "planner/deparse/print_tree.h"
 
 namespace aerolith {
@@ -100,6 +101,7 @@ Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
     std::string other;
     if (entry.unique && TRY(claims_.entry_taken(entry.key, other)))
         return duplicate(row, entry.computed);
+    const TemporaryWrites allowed(table_.context.transaction, table_.format.table());
     return table_.context.transaction.put(entry.key, entry.value, PutKind::kInsertNew);
 }
 
@@ -112,11 +114,15 @@ Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) 
     if (before && !(stays && index_.valid)) old = TRY(stored_entry(std::move(old), *before));
     if (old.key == fresh.key) {
         if (old.value == fresh.value) return {};
+        const TemporaryWrites allowed(transaction, table_.format.table());
         return transaction.put(fresh.key, fresh.value, PutKind::kReplace);
     }
     // A concurrent transaction that reuses the freed key must follow this one in the serial order.
     if (old.unique) transaction.note_key_read(old.key);
-    if (!old.key.empty()) TRY(transaction.erase(old.key));
+    if (!old.key.empty()) {
+        const TemporaryWrites allowed(transaction, table_.format.table());
+        TRY(transaction.erase(old.key));
+    }
     return fresh.key.empty() ? Status() : add(fresh, *after);
 }
 

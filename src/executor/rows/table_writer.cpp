@@ -7,6 +7,7 @@
 #include "executor/rows/current_layout.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
+#include "executor/rows/temporary_writes.h"
 #include "executor/triggers/trigger_batch.h"
 #include "planner/logical/comparisons.h"
 #include "types/large_value.h"
@@ -376,8 +377,11 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.row_taken(keys[row]))) return duplicate_row(after);
         TRY(check_composite_columns(*format_, after));
-        TRY(overflow_.encode_row(nullptr, after, row_bytes_));
-        TRY(transaction.put(keys[row], row_bytes_, PutKind::kInsertNew));
+        {
+            const TemporaryWrites allowed(context_.transaction, format_->table());
+            TRY(overflow_.encode_row(nullptr, after, row_bytes_));
+            TRY(transaction.put(keys[row], row_bytes_, PutKind::kInsertNew));
+        }
         if (written_) written_->push_back({std::string(keys[row]), row_bytes_});
         TRY(note_change(keys[row]));
         TRY(change_entries(nullptr, &after));
@@ -412,9 +416,12 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     bool moved = key_ != old_key;
     if (moved && TRY(claims_.row_taken(key_))) return duplicate_row(after);
     TRY(check_composite_columns(*format_, after));
-    TRY(overflow_.encode_row(&before, after, row_bytes_));
-    if (moved) TRY(transaction.erase(old_key, key_));
-    TRY(transaction.put(key_, row_bytes_, moved ? PutKind::kInsertNew : PutKind::kReplace));
+    {
+        const TemporaryWrites allowed(context_.transaction, format_->table());
+        TRY(overflow_.encode_row(&before, after, row_bytes_));
+        if (moved) TRY(transaction.erase(old_key, key_));
+        TRY(transaction.put(key_, row_bytes_, moved ? PutKind::kInsertNew : PutKind::kReplace));
+    }
     if (written_) written_->push_back({key_, row_bytes_});
     TRY(note_change(old_key));
     if (moved) TRY(note_change(key_));
@@ -425,8 +432,11 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
 Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t row,
                           std::string_view moved_to) {
     const IndexedRow before{rows, row, key};
-    TRY(overflow_.erase(before));
-    TRY(context_.transaction.erase(key, moved_to));
+    {
+        const TemporaryWrites allowed(context_.transaction, format_->table());
+        TRY(overflow_.erase(before));
+        TRY(context_.transaction.erase(key, moved_to));
+    }
     TRY(note_change(key));
     if (counts_) counts_->wrote(format_->table().oid, Count::kDeleted, 1);
     const auto deleted = index_keys_.for_deleted_row();

@@ -47,6 +47,16 @@ Result<Timestamp> system_time(const Prepared& prepared, const std::vector<Value>
     return parse_system_time(text, backend.format());
 }
 
+bool writes_only_temporary_tables(const Prepared& prepared) {
+    bool writes = false;
+    for (const TableUse& use : prepared.tables) {
+        if (use.access == TableAccess::kRead) continue;
+        if (!use.table->temporary) return false;
+        writes = true;
+    }
+    return writes;
+}
+
 }  // namespace
 
 Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
@@ -64,7 +74,8 @@ Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
     if (const std::optional<Timestamp> snapshot = backend.transaction().fixed_snapshot())
         TRY(check_snapshot_access(prepared.accesses, *snapshot, backend));
     if (prepared.plan->constant_error) return prepared.plan->constant_error->clone();
-    if (backend.transaction().read_only() && !prepared.plan->read_only) {
+    if (backend.transaction().read_only() && !prepared.plan->read_only &&
+        !writes_only_temporary_tables(prepared)) {
         return error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute {} in a read-only transaction", command_name(prepared.kind));
     }

@@ -144,7 +144,7 @@ Result<RelationPtr> find_copy_target(const ast::CopyStatement& statement, Backen
 Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
                               Backend& session, Client& peer, CopyFile* file, Job& job) {
     RelationPtr table = TRY(find_copy_target(statement, session));
-    if (session.transaction().read_only())
+    if (session.transaction().read_only() && !table->temporary)
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute COPY FROM in a read-only transaction");
     if (options.freeze && table->partition_key)
