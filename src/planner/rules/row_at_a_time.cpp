@@ -8,6 +8,7 @@ struct Effects {
     int triggers = 0;  // among the calls
     bool runs_statements = false;
     bool changes_data = false;
+    bool changes_settings = false, reads_settings = false;
 };
 
 /// Returns whether the operator itself processes its rows one at a time when it has row triggers.
@@ -35,6 +36,10 @@ void collect(const LogicalOp& op, Effects& effects) {
             !function.spec->kernel && function.spec->volatility == Volatility::kVolatile;
         effects.calls += is_program || function.spec->in_turn;
         effects.runs_statements |= is_program;
+        effects.changes_settings |= function.signature.name == "set_config";
+        // The body of a user-defined function may call current_setting().
+        effects.reads_settings |=
+            !function.spec->kernel || function.signature.name == "current_setting";
     };
     for_each_expr(op, [&](const Expr& expr) {
         walk(expr, [&](const Expr& node) {
@@ -65,7 +70,8 @@ bool needs_row_at_a_time(const LogicalOp& plan) {
     if (only_triggers && is_modify(plan.kind) &&
         is_row_at_a_time_itself(static_cast<const LogicalModify&>(plan)))
         return false;
-    return effects.calls > 1 || (effects.runs_statements && effects.changes_data);
+    return effects.calls > 1 || (effects.runs_statements && effects.changes_data) ||
+           (effects.changes_settings && effects.reads_settings);
 }
 
 }  // namespace aerolith
