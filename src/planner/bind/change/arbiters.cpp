@@ -3,6 +3,7 @@
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/physical/implication.h"
 
 namespace aerolith {
 namespace {
@@ -29,7 +30,7 @@ Result<bool> has_named_collations(BindContext& context, const ast::OnConflict& s
 }
 
 /// Selects the unique indexes on exactly the listed columns and expressions. A partial index qualifies only if the
-/// conflict target repeats its predicate.
+/// conflict target implies its predicate.
 Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {
     const RelationDescriptor& table = *insert.table;
     std::set<std::int16_t> wanted;
@@ -48,6 +49,8 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
         wanted.insert(column->number);
     }
     if (syntax.arbiter_where) split_conjunction(std::move(target->conditions.back()), conditions);
+    ConditionList given;
+    for (const ExprPtr& condition : conditions) given.push_back(condition.get());
     auto among = [](const std::vector<ExprPtr>& list, const Expr& expr) {
         return std::ranges::any_of(list,
                                    [&](const ExprPtr& known) { return same_expr(*known, expr); });
@@ -63,7 +66,8 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
             else
                 fits = fits && among(exprs, *bound.columns[i]);
         }
-        for (const ExprPtr& part : bound.predicate) fits = fits && among(conditions, *part);
+        for (const ExprPtr& part : bound.predicate)
+            fits = fits && (among(conditions, *part) || implies(given, *part));
         std::erase(bound.columns, nullptr);
         for (const ExprPtr& expr : exprs) fits = fits && among(bound.columns, *expr);
         if (fits && has == wanted) insert.conflict.arbiters.push_back(index.oid);
