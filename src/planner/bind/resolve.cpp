@@ -2,6 +2,7 @@
 
 #include "functions/registry.h"
 #include "planner/bind/context/symbols.h"
+#include "types/range/range_type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -150,6 +151,15 @@ Status resolve_call_types(ResolvedCall& call, CandidateSignature chosen, const S
     call.argument_types = std::move(chosen.arguments);
     call.result = signature.result;
     if (!resolve_polymorphic(call.argument_types, call.result, actual)) {
+        for (std::size_t i = 0; i < std::min(actual.size(), signature.arguments.size()); ++i) {
+            const Oid declared = signature.arguments[i];
+            if (actual[i] == type_oid::kUnknown &&
+                (declared == kAnyCompatibleRange || declared == kAnyCompatibleMultirange))
+                return error(
+                    SqlState::kDatatypeMismatch,
+                    "could not determine polymorphic type {} because input has type unknown",
+                    format_type({declared}));
+        }
         for (Oid type : actual) {
             if (type == type_oid::kUnknown) {
                 return error(SqlState::kDatatypeMismatch,
