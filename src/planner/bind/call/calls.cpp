@@ -63,7 +63,9 @@ std::string types_of(const std::vector<ExprPtr>& arguments) {
 /// Returns the type with the name of the called function, or null. `is_used` records the
 /// dependency on it.
 const TypeInfo* type_named_like(BindContext& context, const ast::FunctionCall& call, bool is_used) {
-    if (const TypeInfo* built_in = find_type_by_name(call.name.base())) return built_in;
+    if (!call.name.qualified() || call.name.parts[0] == "pg_catalog") {
+        if (const TypeInfo* built_in = find_type_by_name(call.name.base())) return built_in;
+    }
     if (context.environment.catalog.types().empty()) return nullptr;
     // A type that is newer than a stored tree must not change its meaning.
     const Symbols& symbols = context.symbols;
@@ -74,6 +76,7 @@ const TypeInfo* type_named_like(BindContext& context, const ast::FunctionCall& c
     const Result<Type> type = context.names.bind_type_name(written, is_used);
     if (!type.ok()) return nullptr;
     const TypeInfo& info = type_info(type->oid);
+    if (call.name.qualified()) return &info;
     // Any role can create a temporary domain, whose checks would run in place of the function.
     const Catalog& catalog = context.environment.catalog;
     const TypePtr defined = catalog.types().find(info.is_array() ? info.element : info.oid);
@@ -88,7 +91,7 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
     const std::string_view name = call.name.base();
     const TypeInfo* type = type_named_like(context, call, false);
     const std::vector<RowField> fields = context.row_types.fields_of_row(*arguments.front());
-    if (!fields.empty() &&
+    if (!fields.empty() && !call.name.qualified() &&
         !resolve_call(context, call.name, arguments, false, call.location).ok() &&
         std::ranges::count(fields, context.symbols.field_name(arguments.front()->type.oid, name),
                            &RowField::name) > 0)
@@ -212,7 +215,7 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     TRY(order_named_arguments(context, call, arguments));
     bool plain = !call.over && !call.within_group && !call.star && !call.distinct && !call.filter &&
                  call.order_by.empty();
-    if (plain && arguments.size() == 1 && !call.name.qualified()) {
+    if (plain && arguments.size() == 1 && !(call.sql_syntax && call.name.qualified())) {
         if (ExprPtr other = TRY(bind_field_or_cast(context, call, arguments))) return other;
     }
     if (call.star && TRY(resolve_call(context, call.name, arguments, false, call.location)).kind !=
@@ -250,6 +253,29 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (resolved.kind == CallKind::kSet) TRY(check_set_place(call, place));
     return std::move(let).around(
         TRY(make_call(context, call, resolved, std::move(arguments), known_routines)));
+}
+
+Result<ExprPtr> bind_field_or_call(BindContext& context, ExprPtr value, std::string_view name,
+                                   ExprPlace place, int location) {
+    if (std::ranges::count(context.row_types.fields_of_row(*value),
+                           context.symbols.field_name(value->type.oid, name), &RowField::name) > 0)
+        return select_field(context, std::move(value), name, location);
+    ast::FunctionCall call;
+    call.location = location;
+    call.name.parts = {&name, 1};
+    const std::size_t known_routines = context.uses.routines().size();
+    Result<ResolvedCall> resolved = resolve_call(context, call.name, {&value, 1}, false, location);
+    if (!resolved.ok() && resolved.error().state() == SqlState::kInsufficientPrivilege)
+        return resolved.take_error();
+    const bool is_function =
+        resolved.ok() && (resolved->kind == CallKind::kSet ||
+                          (resolved->scalar && !(resolved->scalar->routine &&
+                                                 resolved->scalar->routine->is_procedure())));
+    if (!is_function) return select_field(context, std::move(value), name, location);
+    if (resolved->kind == CallKind::kSet) TRY(check_set_place(call, place));
+    std::vector<ExprPtr> arguments;
+    arguments.push_back(std::move(value));
+    return make_call(context, call, *resolved, std::move(arguments), known_routines);
 }
 
 Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call) {

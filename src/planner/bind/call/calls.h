@@ -18,6 +18,9 @@ Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& n
                                   int location, bool is_syntax = false);
 Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& call,
                               const Scope& scope, ExprPlace place);
+/// Binds (value).name as a field of `value` or, if there is no such field, as the call name(value).
+Result<ExprPtr> bind_field_or_call(BindContext& context, ExprPtr value, std::string_view name,
+                                   ExprPlace place, int location);
 /// Binds a CALL statement. Fails with 42809 if the routine is not a procedure.
 Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call);
 /// Returns a call of the built-in scalar function pg_catalog.`name` with the already bound `arguments`.

@@ -12,7 +12,7 @@ namespace {
 
 /// Binds the attribute notation t.f as the call f(t).
 Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef& ref,
-                                     const Scope& scope) {
+                                     const Scope& scope, ExprPlace place) {
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
     if (!context.symbols.is_replaying() && routines.named("", ref.parts.back()).empty())
         return Error(SqlState::kUndefinedFunction, "no such function");
@@ -25,7 +25,7 @@ Result<ExprPtr> bind_computed_column(BindContext& context, const ast::ColumnRef&
     call.location = ref.location;
     call.name.parts = ref.parts.last(1);
     call.arguments = {&argument, 1};
-    return bind_function(context, call, scope, ExprPlace::kWhere);
+    return bind_function(context, call, scope, place);
 }
 
 /// Returns the error for a qualifier that names no table in scope.
@@ -54,7 +54,7 @@ Error missing_table(const BindContext& context, std::string_view alias, const Sc
 }
 
 Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& ref,
-                                  const Scope& scope) {
+                                  const Scope& scope, ExprPlace place) {
     if (ref.star && !ref.parts.empty())
         return bind_row_star(context, ref, scope, ExprPlace::kOther, true);
     if (ref.star)
@@ -111,8 +111,9 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
     if (system && found.table->has_system_columns())
         return bind_system_column(context, *found.table, *system, ref.location);
     if (!match) {
-        Result<ExprPtr> computed = bind_computed_column(context, ref, scope);
-        if (computed.ok() || computed.error().state() == SqlState::kInsufficientPrivilege)
+        Result<ExprPtr> computed = bind_computed_column(context, ref, scope, place);
+        if (computed.ok() || computed.error().state() == SqlState::kInsufficientPrivilege ||
+            computed.error().state() == SqlState::kFeatureNotSupported)
             return computed;
         return no_such_column(alias, column, scope, ref.location);
     }
@@ -132,8 +133,8 @@ ExprPtr composite_argument(BindContext& context, ast::List<std::string_view> nam
 
 /// Binds `ref` as a column, or failing that as a field of a composite function argument.
 Result<ExprPtr> bind_column_or_field(BindContext& context, const ast::ColumnRef& ref,
-                                     const Scope& scope) {
-    Result<ExprPtr> column = bind_query_column(context, ref, scope);
+                                     const Scope& scope, ExprPlace place) {
+    Result<ExprPtr> column = bind_query_column(context, ref, scope, place);
     if (column.ok() || ref.parts.size() < 2) return column;
     ExprPtr row = composite_argument(context, ref.parts.first(ref.parts.size() - 1), ref.location);
     if (!row) return column;
@@ -142,17 +143,17 @@ Result<ExprPtr> bind_column_or_field(BindContext& context, const ast::ColumnRef&
 
 }  // namespace
 
-Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
-                                const Scope& scope) {
+Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,
+                                ExprPlace place) {
     Variables* variables = context.environment.variables;
-    if (!variables || ref.star) return bind_query_column(context, ref, scope);
+    if (!variables || ref.star) return bind_query_column(context, ref, scope, place);
     const std::optional<Variables::Variable> variable = TRY(variables->find(ref.parts));
-    if (!variable) return bind_column_or_field(context, ref, scope);
+    if (!variable) return bind_column_or_field(context, ref, scope, place);
     if (std::ranges::any_of(variable->places, &Variables::Place::collation))
         context.uses.note_collation();
     if (variables->conflict() == Variables::Conflict::kVariable)
         return variable_value(*variable, ref.location, !ref.star);
-    Result<ExprPtr> column = bind_query_column(context, ref, scope);
+    Result<ExprPtr> column = bind_query_column(context, ref, scope, place);
     if (column.ok()) {
         if (variables->conflict() == Variables::Conflict::kColumn) return column;
         std::string name;

@@ -2,6 +2,7 @@
 
 #include "catalog/system_columns.h"
 #include "parser/ast/expressions.h"
+#include "planner/bind/expr_place.h"
 #include "planner/bind/variables.h"
 #include "planner/logical/operators.h"
 
@@ -13,8 +14,9 @@ class BindContext;
 class Scope;
 struct ScopeTable;
 
-Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref,
-                                const Scope& scope);
+/// Binds a possibly qualified name. t.f may mean the call f(t); `place` decides whether that may return a set.
+Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,
+                                ExprPlace place = ExprPlace::kWhere);
 /// Binds a column reference in a WHEN condition of MERGE. Fails with 42P10 for system columns other than tableoid.
 Result<ExprPtr> bind_merge_column(BindContext& context, const ast::ColumnRef& ref,
                                   const Scope& scope);

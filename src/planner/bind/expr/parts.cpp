@@ -54,11 +54,10 @@ Result<ExprPtr> bind_steps(BindContext& context, ExprPtr value,
         const std::size_t count = leading_subscripts(steps);
         if (count == 0 && JsonBinder::is_json(value->type.oid))
             return JsonBinder(context, scope, place).bind_accessors(std::move(value), steps);
-        value =
-            count == 0
-                ? TRY(select_field(context, std::move(value), steps[0].field, steps[0].location))
-                : TRY(bind_subscripts(context, std::move(value), steps.first(count), scope, place,
-                                      location));
+        value = count == 0 ? TRY(bind_field_or_call(context, std::move(value), steps[0].field,
+                                                    place, steps[0].location))
+                           : TRY(bind_subscripts(context, std::move(value), steps.first(count),
+                                                 scope, place, location));
         steps = steps.subspan(std::max<std::size_t>(count, 1));
     }
     return value;
@@ -137,8 +136,8 @@ Result<ExprPtr> bind_indirection(BindContext& context, const ast::Expr& operand,
                                  ExprPlace place, int location) {
     const bool has_own_rules = place == ExprPlace::kDefault || place == ExprPlace::kMergeWhen;
     const auto* name = has_own_rules ? nullptr : operand.try_as<ast::ColumnRef>();
-    Result<ExprPtr> value =
-        name ? bind_column_ref(context, *name, scope) : bind_expr(context, operand, scope, place);
+    Result<ExprPtr> value = name ? bind_column_ref(context, *name, scope, place)
+                                 : bind_expr(context, operand, scope, place);
     if (name && !value.ok())
         return JsonBinder(context, scope, place).bind_dotted(*name, steps, value.take_error());
     if (ExprPtr column = name && !steps.empty()
