@@ -439,7 +439,7 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
     }
     auto session = std::make_unique<SessionImpl>(*this, std::move(options), database->oid,
                                                  role->oid, executor, parts_->new_process_id());
-    TRY(session->backend().settings().start(*database, *role));
+    TRY(session->backend().settings().start(*database, *role, catalog.get()));
     parts_->enter(session->backend().process(), session->cancel_key());
     // Register before counting, so that two concurrent connections cannot both take the last slot.
     if (Status counted = parts_->check_connection_limits(*role, *database); !counted.ok()) {

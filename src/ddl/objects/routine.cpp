@@ -416,7 +416,6 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
             function.parallel = option.text[0];
             return {};
         case OptionKind::kSetting:
-            if (option.set->name == "role") return not_supported("SET role for a function");
             return change_settings(function.settings, *option.set, context);
         case OptionKind::kTransform:
             return not_supported("TRANSFORM");

@@ -1,5 +1,6 @@
 #include "ddl/objects/stored_settings.h"
 
+#include "catalog/global_settings.h"
 #include "common/wait_event.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/membership_dump.h"
@@ -22,9 +23,26 @@ Status check_may_set(const RoleDescriptor& role, StatementContext& context) {
     return Error(SqlState::kInsufficientPrivilege, "permission denied");
 }
 
+Status store_role_setting(RoleDescriptor role, Oid database, const ast::SetStatement& set,
+                          StatementContext& context) {
+    auto entry = std::ranges::lower_bound(role.settings, database, {}, &RoleSettings::database);
+    if (entry == role.settings.end() || entry->database != database)
+        entry = role.settings.insert(entry, {database, {}});
+    TRY(change_settings(entry->settings, set, context));
+    if (entry->settings.empty()) role.settings.erase(entry);
+    TRY(context.store().put(role));
+    return context.catalog_changed();
+}
+
 /// ALTER ROLE ALL
 Status set_for_all(const ast::AlterRoleSetStatement& statement, StatementContext& context) {
-    if (statement.database.empty()) return not_supported("ALTER ROLE ALL without IN DATABASE");
+    if (statement.database.empty()) {
+        if (!authority_of(context).is_superuser(context.current_role()))
+            return Error(SqlState::kInsufficientPrivilege,
+                         "must be superuser to alter settings globally");
+        return store_role_setting(*context.catalog().role(kBootstrapRole), kGlobalSettings,
+                                  *statement.set, context);
+    }
     ast::AlterDatabaseStatement alter;
     alter.name = statement.database;
     alter.set = statement.set;
@@ -49,13 +67,7 @@ Status set_for_role(const ast::AlterRoleSetStatement& statement, StatementContex
                          statement.database);
         database = named->oid;
     }
-    auto entry = std::ranges::lower_bound(role.settings, database, {}, &RoleSettings::database);
-    if (entry == role.settings.end() || entry->database != database)
-        entry = role.settings.insert(entry, {database, {}});
-    TRY(change_settings(entry->settings, *statement.set, context));
-    if (entry->settings.empty()) role.settings.erase(entry);
-    TRY(context.store().put(role));
-    return context.catalog_changed();
+    return store_role_setting(std::move(role), database, *statement.set, context);
 }
 
 }  // namespace

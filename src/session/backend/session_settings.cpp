@@ -2,6 +2,8 @@
 
 #include <algorithm>
 
+#include "catalog/global_settings.h"
+
 namespace aerolith {
 
 namespace {
@@ -30,7 +32,8 @@ SessionSettings::SessionSettings(BackendProcess& process)
     };
 }
 
-Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDescriptor& role) {
+Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDescriptor& role,
+                              const Catalog* catalog) {
     TRY(set_initial("session_authorization", process_.options.user));
     set_internal("is_superuser", role.superuser ? "on" : "off");
     if (database.locale) {
@@ -52,6 +55,10 @@ Status SessionSettings::start(const DatabaseDescriptor& database, const RoleDesc
             (void)set_initial(setting.substr(0, equals), setting.substr(equals + 1), source);
         }
     };
+    if (const RoleDescriptor* holder = catalog ? catalog->role(kBootstrapRole) : nullptr) {
+        for (const auto& [in, settings] : holder->settings)
+            if (in == kGlobalSettings) take(settings, SettingSource::kAllRoles);
+    }
     take(database.settings, SettingSource::kDatabase);
     for (const auto& [in, settings] : role.settings) {
         if (in == kInvalidOid) take(settings, SettingSource::kRole);

@@ -51,8 +51,10 @@ class SessionSettings final : public Settings {
     explicit SessionSettings(BackendProcess& process);
     SessionSettings(const SessionSettings&) = delete;
 
-    /// Loads the initial values from the configuration files, the database, the role and the startup packet.
-    Status start(const DatabaseDescriptor& database, const RoleDescriptor& role);
+    /// Loads the initial values from the configuration files, the database, the role and the startup packet. If
+    /// `catalog` is given, its settings for all roles apply too; internal sessions omit it.
+    Status start(const DatabaseDescriptor& database, const RoleDescriptor& role,
+                 const Catalog* catalog = nullptr);
     /// Applies the configuration files if they have been reloaded.
     /// REQUIRES: no transaction is open.
     void apply_reloaded_files();

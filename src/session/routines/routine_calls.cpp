@@ -125,7 +125,8 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine
     auto& entry = *compiled_.try_emplace({function.oid, types, routine.collation}).first;
     Compiled& known = entry.second;
     if (!known.program || known.catalog != catalog || !is_same(known.source, function)) {
-        const Caller caller(session_, function);  // its SET clauses may affect the compiler
+        Caller caller(session_, function);  // its SET clauses may affect the compiler
+        TRY(caller.enter());
         known.program = TRY(compile(function, {types.begin(), types.end()}, sql_, false));
         known.program->collation = routine.collation;
         known.source = function;
@@ -163,7 +164,8 @@ Status RoutineCalls::assign_arguments(Activation& function, std::span<Value> arg
 Status RoutineCalls::run(Program& program, const Routine& routine, Activation& function) {
     TRY(check_stack_depth());
     TRY(sql_.check_not_speculative());
-    const Caller caller(session_, routine.descriptor);
+    Caller caller(session_, routine.descriptor);
+    TRY(caller.enter());
     function.reads_as_caller = routine.descriptor.volatility != 'v';
     const ScopedValue depth(depth_, depth_ + 1);
     const ScopedValue may_end(may_end_transaction_, function.in_procedure);
@@ -424,7 +426,8 @@ Status RoutineCalls::fire(const Routine& routine, const DdlEvent& event) {
 }
 
 Status RoutineCalls::check(const FunctionDescriptor& function) {
-    const Caller caller(session_, function);
+    Caller caller(session_, function);
+    TRY(caller.enter());
     TRY(compile(function, function.input_types(), sql_, true));
     return {};
 }

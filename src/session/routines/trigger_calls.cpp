@@ -239,7 +239,8 @@ Chunk RoutineCalls::fire_batched(const TriggerCall& call, const Chunk* before, c
         new_rows.assign(row, function.values);
         if (old_rows) old_rows->assign(row, function.values);
         if (TRY(holds(call, before, after, row))) {
-            const Caller caller(session_, routine->descriptor);
+            Caller caller(session_, routine->descriptor);
+            TRY(caller.enter());
             const ScopedValue depth(trigger_depth_, trigger_depth_ + 1);
             const auto start = session_.statistics().begin_call(routine->descriptor.oid, true);
             TRY(function.program.body->run(function));

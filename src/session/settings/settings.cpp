@@ -215,6 +215,13 @@ Status Settings::set(const SettingSpec& spec, std::string_view value, bool is_lo
     return spec.name == "session_authorization" ? set(*find("role"), "none", is_local) : Status();
 }
 
+void Settings::revert_local(const SettingSpec& spec, std::string value) {
+    std::string before = this->value(spec.name);
+    assign_earlier(spec, std::move(value));
+    if (in_transaction_)
+        history_.push_back({&spec, std::move(before), true, set_by_session_.contains(&spec)});
+}
+
 Status Settings::reset(const SettingSpec& spec) {
     if (spec.name == "seed") return {};  // restoring the default would seed the generator with it
     TRY(check_may_set(spec));

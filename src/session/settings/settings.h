@@ -63,6 +63,7 @@ Status check_setting(const SettingSpec& spec, std::string_view value);
 enum class SettingSource : std::uint8_t {
     kDefault,
     kFile,
+    kAllRoles,
     kDatabase,
     kRole,
     kRoleInDatabase,
@@ -93,6 +94,8 @@ class Settings {
     /// Checks the privilege and the value, and sets it. If `is_local`, the value lasts until the end of the
     /// transaction.
     Status set(const SettingSpec& spec, std::string_view value, bool is_local);
+    /// Returns to an earlier `value` as SET LOCAL would, even if the session may no longer set it.
+    void revert_local(const SettingSpec& spec, std::string value);
     Status reset(const SettingSpec& spec);
     void reset_all();
     /// Sets the value that RESET restores. It also becomes the current value unless the session has set another. Does

@@ -6,8 +6,8 @@
 namespace aerolith {
 namespace {
 
-constexpr std::string_view kSources[] = {
-    "default", "configuration file", "database", "user", "database user", "client", "session"};
+constexpr std::string_view kSources[] = {"default", "configuration file", "global", "database",
+                                         "user",    "database user",      "client", "session"};
 
 std::string_view type_word(SettingType type) {
     switch (type) {

@@ -1,3 +1,4 @@
+#include "catalog/global_settings.h"
 #include "catalog/tablespaces.h"
 #include "ddl/access/membership_dump.h"
 #include "session/system_view_context.h"
@@ -51,7 +52,9 @@ Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable
             all.front().settings.push_back(fmt::format("{}={}", kMembershipsSetting, grants));
         }
         for (const auto& [database, settings] : all) {
-            row.set("setdatabase", database).set("setrole", oid);
+            const bool is_global = database == kGlobalSettings;
+            row.set("setdatabase", is_global ? kInvalidOid : database)
+                .set("setrole", is_global ? kInvalidOid : oid);
             TRY(row.set("setconfig", array_text(settings)).emit());
         }
     }
