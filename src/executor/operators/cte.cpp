@@ -1,3 +1,4 @@
+#include "executor/operators/modifying_cte.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/row_spool.h"
 
@@ -18,10 +19,14 @@ class CteOperator final : public Operator {
         Definition definition(*this);
         CteSource*& entry = context_.statement.ctes[node_.cte];
         CteSource* outer = std::exchange(entry, &definition);
+        const bool is_first_modifying =
+            node_.changes_data &&
+            context_.statement.ctes.emplace(kModifyingCte, &definition).second;
         Status status = body_->run(target);
         if (status.ok() && node_.changes_data) {
             if (auto ran = definition.all(); !ran.ok()) status = ran.take_error();
         }
+        if (is_first_modifying) context_.statement.ctes.erase(kModifyingCte);
         if (outer)
             context_.statement.ctes[node_.cte] = outer;
         else

@@ -1,6 +1,7 @@
 #include "executor/operators/modify.h"
 
 #include "catalog/system_columns.h"
+#include "executor/operators/modifying_cte.h"
 #include "executor/operators/partition_router.h"
 #include "executor/rows/row_locker.h"
 
@@ -140,7 +141,7 @@ Result<bool> ModifyBase::admit_change(Triggers::Operation operation, std::string
 Status ModifyBase::check_not_self_modified(std::string_view key, CommandId seen_at,
                                            std::string_view change) {
     // A data-changing WITH query writes under the statement's own command, whenever it is first read.
-    const CommandId first_foreign = context_.statement.ctes.empty() ? seen_at + 1 : seen_at;
+    const CommandId first_foreign = has_modifying_cte(context_.statement) ? seen_at : seen_at + 1;
     if (context_.transaction.command() < first_foreign) [[likely]]
         return {};
     const LatestVersion latest = TRY(context_.transaction.latest(key, latest_));

@@ -1,5 +1,6 @@
 #include "executor/expression/slices.h"
 #include "executor/operators/modify.h"
+#include "executor/operators/modifying_cte.h"
 #include "executor/operators/operators.h"
 #include "executor/rows/key_columns.h"
 #include "executor/rows/row_locker.h"
@@ -88,7 +89,8 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         if (chunk.size == 0) return true;
         Chunk old_rows = old_rows_of(chunk, node_.mark, node_.row);
         Chunk new_rows = TRY(assigned(chunk, old_rows));
-        if (!context_.statement.ctes.empty()) TRY(drop_written_by_cte(chunk, old_rows, new_rows));
+        if (has_modifying_cte(context_.statement))
+            TRY(drop_written_by_cte(chunk, old_rows, new_rows));
         if (chunk.size == 0) return true;
         if (!router_ || TRY(checks_.belong(new_rows)))
             return check_and_write(chunk, old_rows, new_rows, target);

@@ -1,4 +1,5 @@
 #include "executor/rows/row_locker.h"
+#include "executor/operators/modifying_cte.h"
 #include "executor/overflow/overflow_reader.h"
 
 namespace aerolith {
@@ -35,6 +36,8 @@ Result<RowLocker::Fate> RowLocker::lock_one(std::string& key, RowLockStrength st
 
 Result<bool> RowLocker::written_by_cte(std::string_view key) {
     if (context_.statement.ctes.empty() || !context_.transaction.has_writes()) return false;
+    // A locking clause also skips a row that a function has changed, whereas modifying that row is an error.
+    if (purpose_ != For::kSelect && !has_modifying_cte(context_.statement)) return false;
     LatestVersion latest = TRY(context_.transaction.latest(key, buffer_));
     return latest.source == LatestVersion::Source::kOwn &&
            latest.command >= context_.snapshot.visible_before;
