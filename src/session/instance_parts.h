@@ -71,6 +71,7 @@ struct Instance::Parts {
     FragmentService fragments;
     NodeCounters counters;
     CountTable counts;
+    PreparedCounts prepared_counts;
     StatementTable statements;
     SessionHistory history;
     /// Requests from other nodes also arrive during startup and shutdown. Their handlers may access the members below

@@ -64,6 +64,19 @@ void counts_add_up(Cluster& cluster) {
     first.await_rows("SELECT count(*) FROM pg_stat_statements WHERE query LIKE 'INSERT%'", "0");
 }
 
+void prepared_counts_follow_the_outcome(Cluster& cluster) {
+    Client first(cluster.conninfo(1)), second(cluster.conninfo(2));
+    const std::string counts =
+        "SELECT n_live_tup, n_dead_tup FROM pg_stat_user_tables WHERE relname = 'phased'";
+    second.ask("CREATE TABLE phased (id int); INSERT INTO phased VALUES (1), (2), (3)");
+    first.ask("BEGIN; INSERT INTO phased VALUES (4), (5); PREPARE TRANSACTION 'p'");
+    second.ask("ROLLBACK PREPARED 'p'");
+    first.await_rows(counts, "3|2");
+    first.ask("BEGIN; TRUNCATE phased; INSERT INTO phased VALUES (6); PREPARE TRANSACTION 'p'");
+    second.ask("COMMIT PREPARED 'p'");
+    first.await_rows(counts, "1|0");
+}
+
 void statistics_keep_themselves(Cluster& cluster) {
     Client client(cluster.conninfo(1)), holder(cluster.conninfo(2));
     const auto await_known_rows = [&](const char* table, const char* rows) {
@@ -209,6 +222,7 @@ void http_tells_the_truth(Cluster& cluster) {
 void monitoring(const std::string& binary, const std::string&) {
     Cluster cluster(binary, 3, {kStableLeader, "-c", "autovacuum_naptime=1"});
     counts_add_up(cluster);
+    prepared_counts_follow_the_outcome(cluster);
     statistics_keep_themselves(cluster);
     waits_are_seen(cluster);
     jobs_have_totals(cluster);

@@ -42,6 +42,8 @@ enum class Count : std::uint8_t {
     kCalls,
     kTotalNanos,
     kSelfNanos,  ///< excludes the time in other tracked functions
+    // Further per-table counters.
+    kDeadRows,  ///< estimated number of row versions that await garbage collection
     kEnd
 };
 

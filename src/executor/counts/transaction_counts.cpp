@@ -4,15 +4,9 @@
 
 namespace aerolith {
 
-void TransactionCounts::Effect::follow_with(const Effect& later) {
-    resets |= later.resets;
-    growth = later.growth + (later.resets & bit_of(Count::kGrowth) ? 0 : growth);
-    changed = later.changed + (later.resets & bit_of(Count::kChanged) ? 0 : changed);
-}
-
 void TransactionCounts::wrote(Oid table, Count change, std::int64_t rows) {
-    Written& written = written_[table];
-    Effect& effect = effects_[{depth_, table}];
+    TableChanges& effect = effects_[{depth_, table}];
+    WrittenCounts& written = effect.written;
     effect.changed += rows;
     if (change == Count::kInserted) {
         written.inserted += rows;
@@ -26,16 +20,20 @@ void TransactionCounts::wrote(Oid table, Count change, std::int64_t rows) {
 }
 
 std::int64_t TransactionCounts::written(Oid table, Count change) const {
-    const auto found = written_.find(table);
-    if (found == written_.end()) return 0;
-    return change == Count::kInserted  ? found->second.inserted
-           : change == Count::kDeleted ? found->second.deleted
-                                       : found->second.updated;
+    const auto undone = undone_.find(table);
+    WrittenCounts sum = undone == undone_.end() ? WrittenCounts() : undone->second;
+    for (std::size_t depth = 0; depth <= depth_; ++depth)
+        if (const auto found = effects_.find({depth, table}); found != effects_.end())
+            sum.add(found->second.written);
+    return change == Count::kInserted  ? sum.inserted
+           : change == Count::kDeleted ? sum.deleted
+                                       : sum.updated;
 }
 
 std::int64_t TransactionCounts::all_written() const {
     std::int64_t rows = 0;
-    for (const auto& [table, of] : written_) rows += of.inserted + of.updated + of.deleted;
+    for (const auto& [key, effect] : effects_)
+        rows += effect.written.inserted + effect.written.updated + effect.written.deleted;
     return rows;
 }
 
@@ -47,13 +45,17 @@ void TransactionCounts::analyzed(Oid table, bool by_itself) {
 }
 
 void TransactionCounts::vacuumed(Oid table, bool is_counted) {
-    if (is_counted) effects_[{depth_, table}].follow_with({bit_of(Count::kGrowth)});
+    effects_[{depth_, table}].follow_with(
+        {bit_of(Count::kDeadRows) | (is_counted ? bit_of(Count::kGrowth) : 0)});
     node_.add({database_, table},
               {{Count::kVacuums, 1}, {Count::kLastVacuum, system_clock().wall_micros()}});
 }
 
 void TransactionCounts::truncated(Oid table, std::int64_t known_rows) {
-    effects_[{depth_, table}].follow_with({bit_of(Count::kGrowth), -known_rows});
+    effects_[{depth_, table}].follow_with(
+        {.resets = bit_of(Count::kGrowth) | bit_of(Count::kDeadRows),
+         .growth = -known_rows,
+         .truncated = true});
 }
 
 void TransactionCounts::called(Oid function, std::int64_t total_nanos, std::int64_t self_nanos) {
@@ -70,7 +72,14 @@ Counts TransactionCounts::calls(Oid function) const {
 
 void TransactionCounts::roll_back_to(std::size_t position) {
     depth_ = position + 1;
-    effects_.erase(effects_.lower_bound({depth_, kInvalidOid}), effects_.end());
+    undo();
+}
+
+void TransactionCounts::undo() {
+    const auto first = effects_.lower_bound({depth_, kInvalidOid});
+    for (auto at = first; at != effects_.end(); ++at)
+        undone_[at->first.second].add(at->second.written_if_undone());
+    effects_.erase(first, effects_.end());
 }
 
 void TransactionCounts::release(std::size_t position) {
@@ -81,32 +90,34 @@ void TransactionCounts::release(std::size_t position) {
     for (const auto& [key, effect] : inner) effects_[{depth_, key.second}].follow_with(effect);
 }
 
+ChangesByTable TransactionCounts::take_changes() {
+    release(0);
+    ChangesByTable changes;
+    for (const auto& [key, effect] : effects_)
+        changes.emplace_back(CountedObject{database_, key.second}, effect);
+    effects_.clear();
+    return changes;
+}
+
 std::vector<CountReset> TransactionCounts::end(bool committed) {
     std::vector<CountReset> resets;
+    depth_ = 0;
     if (committed)
         release(0);
     else
-        effects_.clear();
-    for (const auto& [table, written] : written_)
-        node_.add({database_, table}, {{Count::kInserted, written.inserted},
-                                       {Count::kUpdated, written.updated},
-                                       {Count::kDeleted, written.deleted}});
+        undo();
+    for (const auto& [table, written] : undone_) written.publish({database_, table}, node_);
     for (const auto& [key, effect] : effects_) {
-        const CountedObject table{database_, key.second};
-        if (effect.resets != 0) {
-            node_.reset(table, effect.resets);
-            resets.push_back({database_, key.second, effect.resets});
-        }
-        node_.add(table, {{Count::kGrowth, effect.growth}, {Count::kChanged, effect.changed}});
+        effect.publish({database_, key.second}, node_);
+        if (effect.resets != 0) resets.push_back({database_, key.second, effect.resets});
     }
     for (const auto& [function, counts] : calls_)
         node_.add({database_, function}, {{Count::kCalls, counts[Count::kCalls]},
                                           {Count::kTotalNanos, counts[Count::kTotalNanos]},
                                           {Count::kSelfNanos, counts[Count::kSelfNanos]}});
     calls_.clear();
-    written_.clear();
+    undone_.clear();
     effects_.clear();
-    depth_ = 0;
     return resets;
 }
 

@@ -2,23 +2,12 @@
 
 #include <boost/container/flat_map.hpp>
 
-#include "executor/counts/count_table.h"
+#include "executor/counts/table_changes.h"
 
 namespace aerolith {
 
-/// A request to zero some counters of a relation on every node.
-struct CountReset {
-    Oid database = kInvalidOid, relation = kInvalidOid;
-    CountSet which = 0;
-
-    template <class Archive>
-    void fields(Archive& archive) {
-        archive(database, relation, which);
-    }
-};
-
 /// Accumulates the statistics counters of a session's current transaction. Inserted, updated and deleted rows count
-/// even if they are rolled back; kGrowth and kChanged count only committed changes. Used by one fiber at a time.
+/// even if they are rolled back; the other counters cover only committed changes. Used by one fiber at a time.
 class TransactionCounts {
   public:
     TransactionCounts(CountTable& node, Oid database) : node_(node), database_(database) {}
@@ -51,25 +40,20 @@ class TransactionCounts {
     /// Adds the transaction's counters to the node's CountTable. Returns the resets that were applied locally, which
     /// the caller must send to the other nodes.
     std::vector<CountReset> end(bool committed);
+    /// Removes and returns the changes that depend on the transaction's outcome, for PREPARE TRANSACTION.
+    ChangesByTable take_changes();
 
   private:
-    struct Written {
-        std::int64_t inserted = 0, updated = 0, deleted = 0;
-    };
-    struct Effect {
-        void follow_with(const Effect& later);
-
-        CountSet resets = 0;  // counters to zero before `growth` and `changed` are added
-        std::int64_t growth = 0, changed = 0;
-    };
+    /// Rolls back the changes at the current savepoint depth and deeper.
+    void undo();
 
     CountTable& node_;
     const Oid database_;
-    std::size_t depth_ = 0;  // number of open savepoints
-    boost::container::flat_map<Oid, Written> written_;
+    std::size_t depth_ = 0;                                  // number of open savepoints
+    boost::container::flat_map<Oid, WrittenCounts> undone_;  // writes that were rolled back
     boost::container::flat_map<Oid, Counts> calls_;
     // Keyed by savepoint depth and table
-    boost::container::flat_map<std::pair<std::size_t, Oid>, Effect> effects_;
+    boost::container::flat_map<std::pair<std::size_t, Oid>, TableChanges> effects_;
 };
 
 }  // namespace aerolith

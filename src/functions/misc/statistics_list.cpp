@@ -1,4 +1,4 @@
-// PostgreSQL's statistics functions (pg_stat_get_*). Counters that have no equivalent here (blocks, dead rows, the
+// PostgreSQL's statistics functions (pg_stat_get_*). Counters that have no equivalent here (blocks, the
 // background writer) are always 0.
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
@@ -86,7 +86,8 @@ constexpr FunctionSpec kStatistics[] = {
     statistic(2859, "pg_stat_get_buf_alloc() -> bigint", vectorise<uncounted_at_all>),
     statistic(2878, "pg_stat_get_live_tuples(oid) -> bigint",
               strict_catalog_kernel<"pg_stat_get_live_tuples">),
-    statistic(2879, "pg_stat_get_dead_tuples(oid) -> bigint", vectorise<uncounted>),
+    statistic(2879, "pg_stat_get_dead_tuples(oid) -> bigint",
+              strict_catalog_kernel<"pg_stat_get_dead_tuples">),
     statistic(2978, "pg_stat_get_function_calls(oid) -> bigint",
               strict_catalog_kernel<"pg_stat_get_function_calls">),
     statistic(2979, "pg_stat_get_function_total_time(oid) -> double precision",

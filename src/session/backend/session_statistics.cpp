@@ -5,7 +5,7 @@
 namespace aerolith {
 
 void SessionStatistics::end_transaction(bool committed) {
-    seen_.reset();
+    clear_cached_counts();
     const TempSpace::Written temp = temp_.take_written();
     process_.node.counts.add({process_.database},
                              {{committed ? Count::kCommits : Count::kRollbacks, 1},
@@ -19,9 +19,17 @@ void SessionStatistics::end_transaction(bool committed) {
     process_.node.cluster_sessions.reset_counts_on_other_nodes(counts_.end(committed));
 }
 
+void SessionStatistics::prepare_transaction(PreparedCounts::Key key) {
+    process_.node.table_sizes->rows_written(counts_.all_written());
+    process_.node.prepared_counts.add(std::move(key), counts_.take_changes());
+}
+
 void SessionStatistics::begin_statement(const StatementShape& shape) {
     process_.activity->fingerprint.store(shape.fingerprint, std::memory_order_relaxed);
-    if (seen_ && settings_.value("stats_fetch_consistency") == "none") seen_.reset();
+    if (accessed_.empty()) return;
+    const std::string consistency(settings_.value("stats_fetch_consistency"));
+    if (consistency != "snapshot") seen_.reset();
+    if (consistency == "none") accessed_.clear();
 }
 
 void SessionStatistics::end_statement(const RawStatement& raw, std::string_view sql,
@@ -61,13 +69,16 @@ void SessionStatistics::end_call(const CallStart& start) {
     counts_.called(start.function, elapsed - std::max<std::int64_t>(recursive, 0), self);
 }
 
-Counts SessionStatistics::seen(const CountedObject& object) {
+const std::optional<Counts>& SessionStatistics::entry(const CountedObject& object) {
+    if (const auto cached = accessed_.find(object); cached != accessed_.end())
+        return cached->second;
     if (!seen_) {
         seen_ = process_.node.cluster_sessions.summed_counts(process_.cancel_token());
         seen_at_ = system_clock().wall_micros();
     }
-    const auto found = seen_->find(object);
-    return found == seen_->end() ? Counts() : found->second;
+    std::optional<Counts>& counts = accessed_[object];
+    if (const auto found = seen_->find(object); found != seen_->end()) counts = found->second;
+    return counts;
 }
 
 void SessionStatistics::reset(Oid relation) {
@@ -78,7 +89,7 @@ void SessionStatistics::reset(Oid relation) {
         {{process_.database, relation, which}});
     process_.node.counts.add({process_.database},
                              {{Count::kLastReset, system_clock().wall_micros()}});
-    seen_.reset();
+    clear_cached_counts();
 }
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 
 #include <optional>
 
+#include "executor/counts/prepared_counts.h"
 #include "executor/counts/transaction_counts.h"
 #include "parser/parser.h"
 #include "runtime/clock.h"
@@ -19,6 +20,8 @@ class SessionStatistics {
     /// Adds the transaction's counters to the node's statistics. Waits for the other nodes if tables were analyzed or
     /// truncated.
     void end_transaction(bool committed);
+    /// Sets the table counters of a prepared transaction aside until it ends. Call before end_transaction().
+    void prepare_transaction(PreparedCounts::Key key);
 
     void begin_statement(const StatementShape& shape);
     /// Records a successful statement in pg_stat_statements. `sql` is the text from which `raw` was parsed.
@@ -45,13 +48,13 @@ class SessionStatistics {
 
     /// Returns the counters of `object`, summed over all nodes. They are cached until the transaction ends, unless
     /// stats_fetch_consistency is none.
-    Counts seen(const CountedObject& object);
+    Counts seen(const CountedObject& object) { return entry(object).value_or(Counts()); }
     /// Returns whether any node has counters for `object`, with the same caching as seen().
-    bool has_entry(const CountedObject& object) {
-        seen(object);
-        return seen_->contains(object);
+    bool has_entry(const CountedObject& object) { return entry(object).has_value(); }
+    void clear_cached_counts() {
+        seen_.reset();
+        accessed_.clear();
     }
-    void clear_cached_counts() { seen_.reset(); }
     /// Returns when the cached counters were read, in microseconds since the Unix epoch, or 0 if none are cached.
     std::int64_t cached_at() const { return seen_ ? seen_at_ : 0; }
     /// Resets the counters of `relation` on all nodes. With kInvalidOid, resets those of the session's database and all
@@ -59,12 +62,17 @@ class SessionStatistics {
     void reset(Oid relation);
 
   private:
+    const std::optional<Counts>& entry(const CountedObject& object);
+
     BackendProcess& process_;
     SessionSettings& settings_;
     TempSpace& temp_;
     TransactionCounts counts_{process_.node.counts, process_.database};
     std::int64_t active_nanos_ = 0;  // not yet added to the node's counters
+    // All counters. They outlive the statement only if stats_fetch_consistency is snapshot.
     std::optional<CountsByObject> seen_;
+    // The counters of each object as of its first access; nullopt if it had none.
+    std::map<CountedObject, std::optional<Counts>> accessed_;
     std::int64_t seen_at_ = 0;
     std::int64_t all_self_nanos_ = 0;  // of all tracked calls in this session
 };

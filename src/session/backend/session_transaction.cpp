@@ -160,7 +160,9 @@ Status SessionTransaction::prepare(std::string_view id) noexcept {
     prepared.prepared_at = system_clock().wall_micros();
     for (const SequenceId& sequence : forgotten_sequences_)
         prepared.forgotten.push_back({sequence.oid, sequence.generation});
+    PreparedCounts::Key key{prepared.prepared_at, prepared.hold.id};
     Status kept = transaction_->prepare(std::move(prepared));
+    if (kept.ok()) backend_.statistics().prepare_transaction(std::move(key));
     finish(kept.ok());
     return kept;
 }

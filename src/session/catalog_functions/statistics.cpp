@@ -94,6 +94,12 @@ Result<Value> live_rows(Backend& session, const std::vector<Value>& arguments) {
     return Value::int8(std::max<std::int64_t>(rows, 0));
 }
 
+Result<Value> dead_rows(Backend& session, const std::vector<Value>& arguments) {
+    // The counter is briefly negative if a reset coincides with the expiry of dead rows.
+    return Value::int8(
+        std::max<std::int64_t>(of_relation(session, arguments)[Count::kDeadRows], 0));
+}
+
 Result<Value> active_time(Backend& session, const std::vector<Value>& arguments) {
     const std::int64_t micros = of_database(session, arguments)[Count::kActiveMicros];
     return Value::of<double>({type_oid::kFloat8}, static_cast<double>(micros) / 1000);
@@ -158,6 +164,7 @@ constexpr CatalogFunction kStatisticsCalls[] = {
     {"pg_stat_get_analyze_count", counted<of_relation, Count::kAnalyses>},
     {"pg_stat_get_autoanalyze_count", counted<of_relation, Count::kAutoAnalyses>},
     {"pg_stat_get_live_tuples", live_rows},
+    {"pg_stat_get_dead_tuples", dead_rows},
     {"pg_stat_get_last_vacuum_time", last_time<of_relation, Count::kLastVacuum>},
     {"pg_stat_get_last_analyze_time", last_time<of_relation, Count::kLastAnalysis>},
     {"pg_stat_get_last_autoanalyze_time", last_time<of_relation, Count::kLastAutoAnalysis>},

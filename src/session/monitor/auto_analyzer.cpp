@@ -59,6 +59,7 @@ bool AutoAnalyzer::step() {
     if (since < std::chrono::seconds(settings.integer("autovacuum_naptime"))) return false;
     last_round_ += since.count();
     Status done = erase_dropped_counts();
+    if (done.ok()) done = expire_dead_rows();
     if (done.ok() && settings.value("autovacuum") == "on" && node_.leads())
         done = analyze_changed();
     if (!done.ok())
@@ -79,6 +80,26 @@ Status AutoAnalyzer::erase_dropped_counts() {
                 continue;
         }
         node_.counts.discard(object);
+    }
+    return {};
+}
+
+Status AutoAnalyzer::expire_dead_rows() {
+    TransactionManager& transactions = node_.storage->transactions();
+    std::map<CountedObject, DeadRows> earlier = std::exchange(dead_rows_, {});
+    for (const auto& [object, counts] : node_.counts.read()) {
+        const std::int64_t rows = counts[Count::kDeadRows];
+        if (rows == 0) continue;
+        const CatalogPtr catalog = TRY(node_.catalog(object.database));
+        const RelationPtr table = catalog->relation(object.relation);
+        if (!table) continue;
+        DeadRows sample = earlier[object];
+        if (sample.at <= transactions.store().horizon_of(table->storage)) {
+            const std::int64_t expired = std::min(sample.rows, rows);
+            node_.counts.add(object, {{Count::kDeadRows, -expired}});
+            sample = {transactions.visible(), rows - expired};
+        }
+        dead_rows_[object] = sample;
     }
     return {};
 }

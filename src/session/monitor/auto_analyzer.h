@@ -8,6 +8,7 @@
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"
 #include "session/instance.h"
+#include "storage/timestamp.h"
 
 namespace aerolith {
 
@@ -18,7 +19,7 @@ struct StoredJob;
 /// Analyzes tables that have changed enough, using the thresholds and settings of PostgreSQL's autovacuum (manual,
 /// 25.1.6). In a cluster, only the leader analyzes. A table is scanned without a lock, so no statement waits for the
 /// scan. It is locked only to store the statistics, which is skipped if the lock is not available. On every node, this
-/// class also removes the activity counters (pg_stat_*) of dropped objects.
+/// class also removes the activity counters (pg_stat_*) of dropped objects, and expires dead row counts.
 class AutoAnalyzer {
   public:
     /// REQUIRES: all other components of `node` are initialized and outlive this object.
@@ -39,6 +40,8 @@ class AutoAnalyzer {
   private:
     bool step();
     Status erase_dropped_counts();
+    /// Subtracts from kDeadRows the row versions that the garbage collection horizon has passed.
+    Status expire_dead_rows();
     Status analyze_changed();
     bool is_due(const RelationDescriptor& table, const TableStatistics* known,
                 const Counts& counts);
@@ -57,7 +60,14 @@ class AutoAnalyzer {
                        const TableStatistics* statistics);
     void report(Severity severity, const std::string& text) const;
 
+    /// The value of a table's kDeadRows on this node at a timestamp.
+    struct DeadRows {
+        Timestamp at;
+        std::int64_t rows = 0;
+    };
+
     Instance::Parts& node_;
+    std::map<CountedObject, DeadRows> dead_rows_;
     CancelToken stop_;
     std::mutex due_mutex_;
     std::map<std::pair<Oid, Oid>, RelationPtr>

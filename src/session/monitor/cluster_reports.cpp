@@ -25,6 +25,11 @@ std::vector<CountRecord> count_records(const CountTable& table) {
     return records;
 }
 
+void apply_count_resets(const std::vector<CountReset>& resets, CountTable& table) {
+    for (const CountReset& reset : resets)
+        table.reset({reset.database, reset.relation}, reset.which);
+}
+
 std::vector<TransactionRecord> transaction_records(NodeStorage& storage) {
     std::vector<TransactionRecord> records;
     for (const TransactionInfo& each : storage.transactions().transactions())
@@ -172,6 +177,31 @@ void ClusterSessions::reset_counts_on_other_nodes(const std::vector<CountReset>&
     if (!resets.empty()) send_to_other_nodes(SessionRequest::kResetCounts, resets);
 }
 
+void ClusterSessions::end_prepared_counts(const PreparedCounts::Key& key, bool committed) {
+    if (const auto resets = parts_.prepared_counts.end(key, committed, parts_.counts)) {
+        reset_counts_on_other_nodes(*resets);
+        return;
+    }
+    const auto send = [&](RaftNode node, const auto&... fields) {
+        FieldWriter request;
+        request(fields...);
+        return ask(*node_, node, request.take(), statement_cancel_token());
+    };
+    for (RaftNode holder : other_nodes()) {
+        const Result<std::string> answer =
+            send(holder, SessionRequest::kEndPrepared, key, committed);
+        if (!answer.ok() || answer->empty()) continue;
+        FieldReader reader(*answer);
+        std::vector<CountReset> resets;
+        reader(resets);
+        if (!reader.finish().ok() || resets.empty()) return;
+        apply_count_resets(resets, parts_.counts);
+        for (RaftNode node : other_nodes())
+            if (node != holder) (void)send(node, SessionRequest::kResetCounts, resets);
+        return;
+    }
+}
+
 void ClusterSessions::reset_statements(const StatementRecord::Key& pattern) {
     parts_.statements.reset(pattern);
     send_to_other_nodes(SessionRequest::kResetStatements, pattern);
@@ -239,8 +269,16 @@ Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
             std::vector<CountReset> resets;
             request(resets);
             TRY(request.finish());
-            for (const CountReset& reset : resets)
-                parts_.counts.reset({reset.database, reset.relation}, reset.which);
+            apply_count_resets(resets, parts_.counts);
+            break;
+        }
+        case SessionRequest::kEndPrepared: {
+            PreparedCounts::Key key;
+            bool committed = false;
+            request(key, committed);
+            TRY(request.finish());
+            if (const auto resets = parts_.prepared_counts.end(key, committed, parts_.counts))
+                answer(*resets);
             break;
         }
         case SessionRequest::kResetStatements: {

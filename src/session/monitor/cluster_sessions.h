@@ -3,6 +3,7 @@
 #include <optional>
 
 #include "ddl/command_progress.h"
+#include "executor/counts/prepared_counts.h"
 #include "executor/counts/transaction_counts.h"
 #include "monitoring/session_history.h"
 #include "monitoring/statement_table.h"
@@ -22,6 +23,7 @@ namespace aerolith {
 // - kCancelJob: job number (u64)
 // - kSteerJob: job number (u64), requested JobState (u8)
 // - kHasExported: database OID (u32), snapshot name
+// - kEndPrepared: PreparedCounts::Key, committed flag (u8); the node that has the key returns CountReset records
 // The response is a found flag (u8) for kCancel, kTerminate, kHasExported, kCancelJob and kSteerJob, empty for the two
 // resets, and a count (u32) and that many records for all other kinds.
 enum class SessionRequest : std::uint8_t {
@@ -41,7 +43,8 @@ enum class SessionRequest : std::uint8_t {
     kSteerJob = 14,
     kTransactions = 15,
     kHasExported = 16,
-    kProgress = 17
+    kProgress = 17,
+    kEndPrepared = 18
 };
 
 struct TransactionRecord : TransactionInfo {
@@ -93,6 +96,8 @@ class ClusterSessions final : public SessionRequests {
     CountsByObject summed_counts(CancelToken& cancel);
     /// Applies `resets` on all other nodes. Ignores nodes that do not respond.
     void reset_counts_on_other_nodes(const std::vector<CountReset>& resets);
+    /// Reports the outcome of a prepared transaction to the node that holds its counters, if that node responds.
+    void end_prepared_counts(const PreparedCounts::Key& key, bool committed);
     /// Resets the pg_stat_statements entries that match `pattern` on all nodes.
     void reset_statements(const StatementRecord::Key& pattern);
 

@@ -75,6 +75,8 @@ Result<std::string> end_prepared_transaction(std::string_view id, bool commits, 
             backend.transaction_state().discard_on_commit({oid, generation});
     }
     TRY(backend.transaction_state().commit());
+    backend.parts().cluster_sessions.end_prepared_counts({prepared->prepared_at, prepared->hold.id},
+                                                         commits);
     return std::string(command);
 }
 
