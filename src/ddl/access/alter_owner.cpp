@@ -6,7 +6,6 @@
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
-namespace {}  // namespace
 
 /// Does not handle relations, whose owner is changed by ALTER TABLE.
 Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementContext& context) {
