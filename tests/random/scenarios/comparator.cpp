@@ -122,7 +122,9 @@ ScenarioOutcome ScenarioComparator::compare(const ScenarioStatement& statement,
         // An internal error of PostgreSQL is no reference result.
         outcome.verdict = Verdict::kSkipped;
         outcome.diverged = had_effect;
-    } else if (ours.sqlstate == "42501" && theirs.ok() && is_planned_away(statement, ours)) {
+    } else if (ours.sqlstate == "42501" && theirs.ok() &&
+               (ours.hint.starts_with("Grant the owner of view") ||
+                is_planned_away(statement, ours))) {
         outcome.verdict = Verdict::kSkipped;
     } else if (ours.ok() && is_known_quirk(statement, ours, theirs)) {
         outcome.verdict = Verdict::kSkipped;

@@ -1,5 +1,6 @@
 #include "planner/bind/views/view_change.h"
 
+#include "catalog/authority.h"
 #include "catalog/system_columns.h"
 #include "common/scoped_value.h"
 #include "planner/bind/change/arbiters.h"
@@ -250,6 +251,30 @@ LogicalPtr& ViewChange::place_of_scan() const {
     return *place;
 }
 
+Status ViewChange::check_condition_readable(LogicalOp& filter,
+                                            const std::vector<ScanColumn>& row) const {
+    if (!context_.uses.is_executable()) return {};
+    const AccessChecker authority(context_.environment.catalog, context_.environment.database_oid);
+    const RelationDescriptor& base = *simple_.base;
+    const auto may_select = [&](Oid role, std::int16_t column) {
+        return ((authority.on(role, base) | authority.on_column(role, base, column)) &
+                privilege::kSelect) != 0;
+    };
+    bool is_readable = true;
+    for_each_column(filter, [&](ExprPtr& read) {
+        const auto column = std::ranges::find(row, read->column(), &ScanColumn::id);
+        if (column == row.end() || column->number <= 0) return;
+        is_readable &= may_select(view_->owner, column->number) ||
+                       may_select(context_.uses.reader(), column->number);
+    });
+    if (is_readable) return {};
+    return error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
+                 base.kind == RelationKind::kView ? "view" : "table", base.name)
+        .hint(fmt::format(
+            "Grant the owner of view \"{}\" SELECT on the columns that its WHERE clause reads.",
+            view_->name));
+}
+
 Status ViewChange::move_scan() {
     Scope scope;
     LogicalPtr rows = TRY(scan_base(scope));
@@ -259,6 +284,7 @@ Status ViewChange::move_scan() {
         filter->is_barrier = true;
         split_conjunction(TRY(simple_.bind_where(base.stored_columns(), context_)),
                           filter->conditions);
+        if (!reads_target_) TRY(check_condition_readable(*filter, base.stored_columns()));
         filter->children.push_back(std::move(rows));
         rows = std::move(filter);
     }

@@ -54,6 +54,9 @@ class ViewChange {
     void drop_repeated_defaults(std::vector<AssignmentTarget>& values);
     Status move_values(LogicalInsert& insert);
     Status move_arbiters();
+    /// Fails with 42501 if `filter`, the view's condition, reads a column of the base `row` that neither the view's owner
+    /// nor the accessing role may select.
+    Status check_condition_readable(LogicalOp& filter, const std::vector<ScanColumn>& row) const;
     Status move_scan();
     /// Replaces references to the view columns `from` with the view's expressions over the base columns `to`.
     Status replace_row(const std::vector<ScanColumn>& from, const std::vector<ScanColumn>& to);
