@@ -92,6 +92,11 @@ void CommitPipeline::finish_commit(const Status& outcome,
 Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(CommitRequest& request) {
     const std::size_t inner = TRY(inner_at(request.entry));
     std::lock_guard lock(mutex_);
+    // A faulty leader can use up the timestamps. One that wrapped around would be evidence against this leader.
+    if (oracle_.last().value == UINT64_MAX) [[unlikely]]
+        return Error(SqlState::kProgramLimitExceeded,
+                     "could not commit: no commit timestamps are left")
+            .hint("Move the data to a new cluster with pg_dump.");
     const bool records = recording();
     RecentCommits::Ended ended;
     if (records || request.read_spans) ended.writes = written_by(request, inner);
