@@ -130,6 +130,11 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
         },
         [&](const Reply& reply, std::uint64_t number) -> Status {
             outcome = TRY(reply.as<AcquireAnswer>()).outcome;
+            // A caller that blocks assumes that it has the lock, and would write without a commit condition.
+            if (outcome == LockOutcome::kNotAvailable && policy == WaitPolicy::kBlock &&
+                client_.is_byzantine())
+                return client_.depose_for_false_reply(
+                    session.term, "it refused a lock instead of waiting for it");
             if (outcome == LockOutcome::kNotAvailable) return {};
             if (kind == AcquireKind::kSessionAdvisory) {
                 owner.session_held_.push_back({tag, mode, 1});

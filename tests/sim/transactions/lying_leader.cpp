@@ -40,6 +40,10 @@ std::string with_timestamp(std::string entry, Timestamp commit) {
     return entry;
 }
 
+LeaderLie grant_lie(const LockName& lock) {
+    return lock.lock_class == LockClass::kRow ? LeaderLie::kGrantRows : LeaderLie::kGrantTables;
+}
+
 std::string empty_transaction(Timestamp commit) {
     return encode_entry(WriteTransaction{commit, {}, {}});
 }
@@ -145,6 +149,9 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
         parse_request<AcquireRequest>(request).policy == WaitPolicy::kOutwait &&
         tells(LeaderLie::kSkipWait, 1))
         return done_with(visible, AcquireAnswer{LockOutcome::kNotAvailable});
+    if (kind == LeaderRequest::kAcquire &&
+        tells(grant_lie(parse_request<AcquireRequest>(request).lock), 12))
+        return done_with(visible, AcquireAnswer{LockOutcome::kNotAvailable});
     if (kind == LeaderRequest::kTakeValues && !last_values_.empty() &&
         tells(LeaderLie::kRepeatSequence))
         return last_values_;
@@ -164,10 +171,7 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
 void LyingLeader::alter_request(RaftNode from, LeaderRequest kind, std::string& request) {
     // A lock with another name conflicts with nothing.
     const auto rename = [&](LockName& lock) {
-        if (tells(lock.lock_class == LockClass::kRow ? LeaderLie::kGrantRows
-                                                     : LeaderLie::kGrantTables,
-                  2))
-            lock.low = random_.below(UINT32_MAX);
+        if (tells(grant_lie(lock), 2)) lock.low = random_.below(UINT32_MAX);
     };
     const auto rename_all = [&](auto& many) { std::ranges::for_each(many.locks, rename); };
     if (kind == LeaderRequest::kAcquire)

@@ -23,8 +23,8 @@ enum class LeaderLie : std::uint8_t {
     kAlterPart,       ///< as the leader of a shard's group, logs a different write batch
     kStaleSnapshot,   ///< returns old snapshots, and reports false indexes to the read quorum
     kFalseClose,      ///< reports a timestamp as closed without closing it
-    kGrantRows,       ///< grants row locks that others hold
-    kGrantTables,     ///< grants table locks that others hold
+    kGrantRows,       ///< grants row locks that others hold, or refuses a request that must wait
+    kGrantTables,     ///< grants table locks that others hold, or refuses a request that must wait
     kSkipWait,        ///< reports that the holders of a table lock have ended while they run
     kStaleGrant,      ///< hides the commit of a lock's last holder
     kSkipValidation,  ///< commits serializable transactions whose reads have changed
