@@ -22,11 +22,21 @@ void refused(Cluster& cluster, const std::string& mode, const std::string& state
            mode + ": " + answer.summary());
 }
 
+/// Byzantine mode allocates OIDs differently from the other modes.
+void expect_increasing_oid(Cluster& cluster, int node) {
+    const std::string oid = scalar(cluster, node, "SELECT lo_create(0)");
+    const std::string highest =
+        scalar(cluster, node,
+               "SELECT greatest(max(oid), 't'::regclass::oid) FROM pg_largeobject_metadata");
+    expect(oid == highest, "new OID " + oid + " is below " + highest);
+}
+
 void expect_mode(Cluster& cluster, const std::string& mode, int rows) {
     for (int node = 1; node <= cluster.size(); ++node) {
         await_mode(cluster, node, mode);
         await(cluster, node, "SELECT count(*) FROM t", std::to_string(rows));
     }
+    for (int node = 1; node <= cluster.size(); ++node) expect_increasing_oid(cluster, node);
 }
 
 void change(Cluster& cluster, int asked, const std::string& mode) {
@@ -66,6 +76,12 @@ void change_and_back(const std::string& binary) {
     (void)scalar(cluster, 4, "INSERT INTO t VALUES (3)");
     expect_mode(cluster, "crash", 3);
     std::printf("back again, although all were killed meanwhile\n");
+
+    for (const char* mode : {"byzantine", "crash"}) {
+        await(cluster, 1, "SELECT bool_and(connected) FROM aerolith.nodes", "t");
+        change(cluster, 1, mode);
+        expect_mode(cluster, mode, 3);
+    }
 
     await(cluster, 1, "SELECT bool_and(connected) FROM aerolith.nodes", "t");
     change(cluster, 3, "unsigned");

@@ -4,10 +4,10 @@
 #include "catalog/tablespaces.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
-#include "ddl/catalog/system_sequences.h"
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
+#include "session/backend/oid_allocation.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
 #include "session/catalog_functions/signals.h"
@@ -196,8 +196,7 @@ std::unique_ptr<ExecContext> Backend::make_exec_context() {
 }
 
 Result<Oid> Backend::new_oid() {
-    return static_cast<Oid>(TRY(process_.node.storage->sequences().nextval(
-        system_sequences_, kOidSequence, kOidOptions, "oids")));
+    return static_cast<Oid>(TRY(allocate_oids(storage(), 1)).first);
 }
 
 double Backend::stored_bytes(const RelationDescriptor& table) {

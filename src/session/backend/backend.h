@@ -132,7 +132,7 @@ class Backend final : public StatementContext {
     SessionStatistics statistics_{process_, settings_, temp_};
     TablesInUse tables_in_use_;
     SystemViewContext view_context_{*this, *this};
-    SequenceCache sequence_cache_, system_sequences_;
+    SequenceCache sequence_cache_;
     StatementFrame frame_;
     SessionTransaction transaction_{*this};
     std::unique_ptr<RoutineCalls> routines_;

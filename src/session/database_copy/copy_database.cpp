@@ -73,7 +73,7 @@ class DatabaseCopier {
                 "cannot copy database \"{}\": a permanent object depends on a temporary one",
                 image_.database.name);
         numbers_ = TRY(Renumbering::allocate(
-            oids, [this](Oid role) { return map_role(role); }, session_.storage().sequences()));
+            oids, [this](Oid role) { return map_role(role); }, session_.storage()));
         Status mapped;
         visit_image(image_, {.object = [&](Oid& oid) { oid = numbers_.object(oid); },
                              .role =

@@ -1,7 +1,7 @@
 #include "session/database_copy/renumbering.h"
 
 #include "common/bytes.h"
-#include "ddl/catalog/system_sequences.h"
+#include "session/backend/oid_allocation.h"
 #include "txn/sequences/sequence_manager.h"
 #include "types/array/array.h"
 #include "types/full_text/languages.h"
@@ -54,12 +54,11 @@ bool contains_oids(Oid type) {
 }
 
 Result<Renumbering> Renumbering::allocate(const std::set<Oid>& oids, RoleMap roles,
-                                          SequenceManager& sequences) {
+                                          NodeStorage& storage) {
     std::vector<Oid> fresh;
     while (fresh.size() < oids.size()) {
-        SequenceOptions options = kOidOptions;
-        options.cache = static_cast<std::int64_t>(oids.size() - fresh.size());
-        const SequenceValues block = TRY(sequences.take(kOidSequence, options)).value();  // cycles
+        const SequenceValues block =
+            TRY(allocate_oids(storage, std::ssize(oids) - std::ssize(fresh)));
         for (std::int64_t i = 0; i < block.count; ++i)
             fresh.push_back(static_cast<Oid>(block.first + i));
     }

@@ -10,7 +10,7 @@
 
 namespace aerolith {
 
-class SequenceManager;
+class NodeStorage;
 
 /// Maps the OIDs and storage ids of a database to those of its copy. Types, locks, sequences and
 /// shards are identified by these numbers across all databases, so a copy cannot keep them.
@@ -21,7 +21,7 @@ class Renumbering {
 
     /// Allocates a new OID for each of `oids`, in the same order.
     static Result<Renumbering> allocate(const std::set<Oid>& oids, RoleMap roles,
-                                        SequenceManager& sequences);
+                                        NodeStorage& storage);
 
     /// Returns `oid` itself if it is built in or was not given to allocate().
     Oid object(Oid oid) const;

@@ -1,0 +1,122 @@
+#include "session/backend/oid_allocation.h"
+
+#include "cluster/state/state_names.h"
+#include "ddl/catalog/system_sequences.h"
+#include "runtime/statement_cancel.h"
+#include "storage/encoding/fields.h"
+#include "storage/mvcc/mvcc_store.h"
+#include "txn/node/cluster_node.h"
+#include "txn/sequences/sequence_manager.h"
+#include "txn/transaction.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+constexpr IndexId kOidCounterIndex = 8;
+
+/// The counter row of byzantine mode. Backups and the other modes know only the OID sequence, so the sequence must stay
+/// ahead of the counter: last <= reserved <= logged.
+struct OidCounter {
+    std::int64_t last = 0;      // the highest OID that may be in use
+    std::int64_t reserved = 0;  // the last value that was taken from the sequence
+    std::int64_t logged = 0;    // logged_oid() when the row was written
+
+    void fields(auto& archive) { archive(last, reserved, logged); }
+};
+
+Error oid_sequence_not_advanced() {
+    return Error(SqlState::kSerializationFailure, "the leader did not advance the OID sequence");
+}
+
+Result<SequenceValues> take_from_oid_sequence(NodeStorage& storage, std::int64_t count) {
+    SequenceOptions options = kOidOptions;
+    options.cache = count;
+    const std::optional<SequenceValues> values =
+        TRY(storage.sequences().take(kOidSequence, options));
+    if (!values || values->count > count || values->first > options.max)
+        return oid_sequence_not_advanced();
+    return *values;
+}
+
+/// Returns an upper bound of the values that the sequence has produced, from this node's own replica.
+Result<std::int64_t> logged_oid(MvccStore& store) {
+    std::string state;
+    if (!TRY(store.get_state(state_names::sequence(kOidSequence.oid, kOidSequence.generation),
+                             state)))
+        return kOidOptions.start - 1;
+    return ByteReader(state).get<std::int64_t>();
+}
+
+Status advance_oid_sequence(OidCounter& counter, NodeStorage& storage, Transaction& transaction) {
+    constexpr std::int64_t kReserve = 1024;
+    // The first request shows how far the sequence is behind.
+    counter.reserved = TRY(take_from_oid_sequence(storage, 1)).first;
+    if (counter.reserved < kOidOptions.start) return oid_sequence_not_advanced();
+    const std::int64_t missing = std::max<std::int64_t>(counter.last - counter.reserved, 0);
+    const SequenceValues taken = TRY(take_from_oid_sequence(storage, missing + kReserve));
+    counter.reserved = taken.first + taken.count - 1;
+    TRY(transaction.begin_statement());  // waits for this node's replica
+    counter.logged = TRY(logged_oid(storage.store()));
+    if (counter.last > counter.reserved || counter.reserved > counter.logged)
+        return oid_sequence_not_advanced();
+    return {};
+}
+
+Result<SequenceValues> take_from_oid_counter(NodeStorage& storage, std::int64_t count,
+                                             Transaction& transaction) {
+    std::string key;
+    append_big(key, kOidCounterIndex);
+    key += "oids";
+    TRY(transaction.lock_row(key, RowLockMode::kUpdate));
+    TRY(transaction.begin_statement());
+    OidCounter counter;
+    RowBuffer row;
+    if (TRY(transaction.latest(key, row)).exists()) {
+        FieldReader reader(row.view());
+        reader(counter);
+        TRY(reader.finish());
+    }
+    // A restore or another replication mode may have used the sequence.
+    if (const std::int64_t logged = TRY(logged_oid(storage.store())); logged > counter.logged)
+        counter.last = logged;
+    if (counter.last > kOidOptions.max - count)
+        return Error(SqlState::kProgramLimitExceeded,
+                     "could not allocate an OID: all OIDs have been used")
+            .hint("Move the data to a new cluster with pg_dump.");
+    const SequenceValues values{counter.last + 1, count};
+    counter.last += count;
+    if (counter.last > counter.reserved) TRY(advance_oid_sequence(counter, storage, transaction));
+    FieldWriter writer;
+    writer(counter);
+    TRY(transaction.put(key, writer.take(), PutKind::kReplace));
+    TRY(transaction.commit());
+    return values;
+}
+
+}  // namespace
+
+Result<SequenceValues> allocate_oids(NodeStorage& storage, std::int64_t count) {
+    ClusterNode* cluster = storage.cluster();
+    if (!cluster || cluster->replica().replication() != ReplicationMode::kByzantine)
+        return take_from_oid_sequence(storage, count);
+    constexpr int kMaxAttempts = 3;
+    const std::unique_ptr<SessionSlot> slot =
+        storage.transactions().attach_session(0, &statement_cancel_token());
+    for (int attempt = 1;; ++attempt) {
+        Result<SequenceValues> values =
+            take_from_oid_counter(storage, count, *storage.transactions().begin(*slot));
+        if (values.ok()) return values;
+        // Whatever became of this commit, the caller's own transaction has not committed.
+        if (!sqlstate_code(values.error().state()).starts_with("40") &&
+            values.error().state() != SqlState::kTransactionResolutionUnknown)
+            return values;
+        TRY(statement_cancel_token().check());
+        if (attempt == kMaxAttempts)
+            return Error(SqlState::kSerializationFailure, "could not allocate an OID")
+                .detail(std::string(values.error().message()))
+                .hint("Retry the transaction.");
+    }
+}
+
+}  // namespace aerolith

@@ -1,0 +1,16 @@
+#pragma once
+
+#include "txn/node/node_storage.h"
+#include "txn/sequences/sequence_source.h"
+
+namespace aerolith {
+
+/// Allocates between 1 and `count` consecutive OIDs, which also serve as storage ids. A rollback does not free them.
+/// Thread-safe.
+///
+/// A repeated OID would let a new object overwrite an old one. In byzantine mode the OIDs therefore come from a counter
+/// row whose updates every replica checks, which costs one commit per call. That mode fails with 54000 when no OIDs are
+/// left, and with 40001 if the leader does not advance the OID sequence.
+Result<SequenceValues> allocate_oids(NodeStorage& storage, std::int64_t count);
+
+}  // namespace aerolith
