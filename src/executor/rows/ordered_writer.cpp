@@ -107,10 +107,15 @@ Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
 
 Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) {
     Transaction& transaction = table_.context.transaction;
-    Entry old = TRY(entry_of(before));
+    Result<Entry> computed = entry_of(before);
+    // The old row may violate a constraint that a domain in the index's expressions has gained since.
+    if (!computed.ok() && sqlstate_code(computed.error().state()).starts_with("23"))
+        computed = Entry{{}, {}, /*is_unknown=*/true};
+    Entry old = TRY(std::move(computed));
     const Entry fresh = TRY(entry_of(after));
-    const bool stays = before && after && before->key == after->key && old.key == fresh.key &&
-                       old.value == fresh.value && !(old.key.empty() && predicate_may_change_);
+    const bool stays = before && after && !old.is_unknown && before->key == after->key &&
+                       old.key == fresh.key && old.value == fresh.value &&
+                       !(old.key.empty() && predicate_may_change_);
     if (before && !(stays && index_.valid)) old = TRY(stored_entry(std::move(old), *before));
     if (old.key == fresh.key) {
         if (old.value == fresh.value) return {};
