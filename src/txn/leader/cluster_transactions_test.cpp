@@ -2,6 +2,7 @@
 
 #include <doctest/doctest.h>
 
+#include "cluster/commands/list.h"
 #include "txn/leader/test_cluster.h"
 #include "txn/locks/advisory_tag.h"
 
@@ -35,6 +36,20 @@ TEST_CASE("cluster: what one node commits any other reads at once") {
     CHECK(b.transaction->changed_since(b.transaction->snapshot(), cluster_key(1)).value());
     REQUIRE(b.commit().ok());
     CHECK(b.read(1) == "later");
+}
+
+TEST_CASE("cluster: commit timestamps do not wrap around") {
+    World world(2);
+    REQUIRE(world[1]
+                .replica.propose_and_wait(encode_entry(WriteTransaction{{UINT64_MAX}, {}, {}}))
+                .ok());
+    world.elect(2);
+    Client client(world[2]);
+    client.begin();
+    REQUIRE(client.put(1, "one").ok());
+    const Status committed = client.commit();
+    REQUIRE(!committed.ok());
+    CHECK(committed.error().state() == SqlState::kProgramLimitExceeded);
 }
 
 TEST_CASE("cluster: without a lease reads wait until a quorum follows the leader once more") {
