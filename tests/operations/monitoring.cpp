@@ -77,6 +77,16 @@ void prepared_counts_follow_the_outcome(Cluster& cluster) {
     first.await_rows(counts, "1|0");
 }
 
+/// The figure comes from jemalloc, so the SQL files, which also run under sanitizers, cannot check it.
+void planning_memory_is_counted(Cluster& cluster) {
+    Client(cluster.conninfo(1))
+        .ask(
+            "DO $$DECLARE plan jsonb; BEGIN "
+            "EXECUTE 'EXPLAIN (FORMAT json, MEMORY) SELECT 1 FROM generate_series(1, 9)' INTO "
+            "plan; "
+            "ASSERT plan[0]['Planning']['Memory Used']::int > 0; END$$");
+}
+
 void statistics_keep_themselves(Cluster& cluster) {
     Client client(cluster.conninfo(1)), holder(cluster.conninfo(2));
     const auto await_known_rows = [&](const char* table, const char* rows) {
@@ -223,6 +233,7 @@ void monitoring(const std::string& binary, const std::string&) {
     Cluster cluster(binary, 3, {kStableLeader, "-c", "autovacuum_naptime=1"});
     counts_add_up(cluster);
     prepared_counts_follow_the_outcome(cluster);
+    planning_memory_is_counted(cluster);
     statistics_keep_themselves(cluster);
     waits_are_seen(cluster);
     jobs_have_totals(cluster);
