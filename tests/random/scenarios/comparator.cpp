@@ -209,9 +209,14 @@ bool ScenarioComparator::is_denied_by_unused_policy(const Answer& denial) {
     const std::string relation = denial.message.substr(denial.message.rfind(' ') + 1);
     return !theirs_
                 .inspect(fmt::format(
-                    "SELECT FROM pg_rewrite JOIN pg_policy p ON polrelid = ev_class JOIN pg_depend "
-                    "ON objid = p.oid JOIN pg_class c ON c.oid = refobjid WHERE c.oid <> polrelid "
-                    "AND relname = '{}'",
+                    "WITH RECURSIVE used (oid) AS (SELECT refobjid FROM pg_rewrite JOIN pg_policy "
+                    "p ON "
+                    "polrelid = ev_class JOIN pg_depend ON objid = p.oid WHERE refobjid <> "
+                    "polrelid "
+                    "UNION SELECT refobjid FROM used JOIN pg_rewrite r ON ev_class = used.oid AND "
+                    "ev_type = '1' JOIN pg_depend ON objid = r.oid JOIN pg_class v ON v.oid = "
+                    "refobjid AND relkind = 'v') "
+                    "SELECT FROM used JOIN pg_class USING (oid) WHERE relname = '{}'",
                     relation))
                 .rows.empty();
 }
@@ -235,6 +240,11 @@ std::optional<std::string> ScenarioComparator::find_leak(const ScenarioStatement
     };
     remove_shown_by(statement.sql);
     if (secrets.empty()) return std::nullopt;
+    // The scan order decides which row violates a constraint first.
+    if (const Answer theirs = theirs_.try_out(statement.role, statement.sql);
+        ours.sqlstate == "23514" && theirs.summary() == ours.summary() &&
+        !find_secrets(theirs.detail).empty())
+        for (const auto& shown : find_secrets(ours.detail)) secrets.erase(shown);
     for (const ScenarioStatement& probe : probes()) remove_shown_by(probe.sql);
     return secrets.empty() ? std::nullopt : std::optional(*secrets.begin());
 }
