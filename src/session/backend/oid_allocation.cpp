@@ -1,11 +1,11 @@
 #include "session/backend/oid_allocation.h"
 
-#include "cluster/state/state_names.h"
 #include "ddl/catalog/system_sequences.h"
 #include "runtime/statement_cancel.h"
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/node/cluster_node.h"
+#include "txn/sequences/logged_sequence.h"
 #include "txn/sequences/sequence_manager.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
@@ -41,11 +41,8 @@ Result<SequenceValues> take_from_oid_sequence(NodeStorage& storage, std::int64_t
 
 /// Returns an upper bound of the values that the sequence has produced, from this node's own replica.
 Result<std::int64_t> logged_oid(MvccStore& store) {
-    std::string state;
-    if (!TRY(store.get_state(state_names::sequence(kOidSequence.oid, kOidSequence.generation),
-                             state)))
-        return kOidOptions.start - 1;
-    return ByteReader(state).get<std::int64_t>();
+    const SequenceState state = TRY(logged_sequence_state(store, kOidSequence, kOidOptions));
+    return state.last_value - (state.is_called ? 0 : 1);
 }
 
 Status advance_oid_sequence(OidCounter& counter, NodeStorage& storage, Transaction& transaction) {

@@ -7,6 +7,7 @@
 #include "common/assert.h"
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "txn/sequences/logged_sequence.h"
 
 namespace aerolith {
 
@@ -44,14 +45,7 @@ std::shared_ptr<SequenceTable::Live> SequenceTable::find(SequenceId id) {
 Status SequenceTable::load(Live& live, SequenceId id, const SequenceOptions& options) {
     DEBUG_ASSERT(live.mutex.is_locked());
     if (live.loaded) return {};
-    std::string value;
-    live.state = {options.start, false, 0};
-    if (TRY(store_.get_state(state_names::sequence(id.oid, id.generation), value))) {
-        ByteReader reader(value);
-        live.state.last_value = TRY(reader.get<std::int64_t>());
-        const auto is_called = TRY(reader.get<std::uint8_t>());
-        live.state.is_called = is_called != 0;
-    }
+    live.state = TRY(logged_sequence_state(store_, id, options));
     live.loaded = true;
     return {};
 }
