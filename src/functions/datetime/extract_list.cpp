@@ -133,7 +133,7 @@ MaybeField interval_field_of(DateField field, const Interval& interval) {
             // A year counts 365.25 days, a month 30.
             __int128 days =
                 static_cast<__int128>(years) * 36525 * 24 * 36 +
-                static_cast<__int128>(interval.months % 12 * 30 + interval.days) * 86400;
+                (interval.months % 12 * 30 + static_cast<__int128>(interval.days)) * 86400;
             return FieldValue{days * kMicrosPerSecond + interval.microseconds, 6};
         }
         default:
@@ -151,11 +151,13 @@ void write_numeric(const FieldValue& value, std::string& out) {
     encode_numeric(number, out);
 }
 double as_double(const FieldValue& value) {
-    // A Julian day has more digits than a double, so its whole part must be converted separately to stay exact.
-    if (value.scale > 6) {
+    // A Julian day and the epoch of a huge interval have more digits than a double, so the whole part must be converted
+    // separately to stay exact.
+    constexpr __int128 kHuge = UINT64_MAX;
+    if (value.scale > 6 || value.unscaled > kHuge || value.unscaled < -kHuge) {
         const auto unit = static_cast<__int128>(power_of_ten(value.scale));
-        const __int128 days = value.unscaled / unit;
-        return static_cast<double>(days) +
+        const __int128 units = value.unscaled / unit;
+        return static_cast<double>(units) +
                static_cast<double>(value.unscaled % unit) / static_cast<double>(unit);
     }
     return static_cast<double>(value.unscaled) / std::pow(10.0, value.scale);
