@@ -5,6 +5,7 @@
 #include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/json/user_casts.h"
 #include "planner/bind/query/sort_items.h"
 #include "planner/bind/resolve.h"
 #include "planner/deparse/node_simplicity.h"
@@ -106,7 +107,9 @@ Result<ExprPtr> make_aggregate(BindContext& context, const ast::FunctionCall& ca
             TRY(bind_expr(context, *call.filter, scope, ExprPlace::kFilter)), "FILTER"));
     }
     ExprPtr bound = make_expr(ExprKind::kAggregate, {result}, std::move(arguments), call.location);
+    const Oid function = aggregate.function->spec->oid;
     bound->payload = std::move(aggregate);
+    TRY(apply_json_casts(context, function, *bound));
     return place_aggregate(context, std::move(bound), scope, place);
 }
 

@@ -13,6 +13,7 @@
 #include "planner/bind/expr/let.h"
 #include "planner/bind/expr/parts.h"
 #include "planner/bind/expr/rows.h"
+#include "planner/bind/json/user_casts.h"
 #include "planner/bind/resolve.h"
 #include "planner/bind/stored/embedded_expressions.h"
 #include "types/type_info.h"
@@ -153,6 +154,7 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
     bound->payload = FunctionCall{
         resolved.scalar, nullptr, false, false, call.variadic || resolved.variadic_from >= 0,
         call.sql_syntax};
+    TRY(apply_json_casts(context, resolved.oid(), *bound));
     return bound;
 }
 

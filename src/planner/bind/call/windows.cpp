@@ -3,6 +3,7 @@
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/json/user_casts.h"
 #include "planner/bind/query/project_sets.h"
 #include "planner/bind/query/select_level.h"
 #include "planner/bind/query/sort_items.h"
@@ -300,6 +301,7 @@ Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& 
     ExprPtr expr =
         make_expr(ExprKind::kWindow, {resolved.result}, std::move(arguments), call.location);
     expr->payload = std::move(bound);
+    TRY(apply_json_casts(context, resolved.oid(), *expr));
     return expr;
 }
 
