@@ -44,7 +44,9 @@ enum class Count : std::uint8_t {
     kSelfNanos,  ///< excludes the time in other tracked functions
     // Further per-table counters.
     kDeadRows,  ///< estimated number of row versions that await garbage collection
-    kEnd
+    kEnd,
+    /// Of a table or index. Only a database has a reset time, so the two timestamps share a position.
+    kLastScan = kLastReset,
 };
 
 /// A set of counters, one bit per Count.

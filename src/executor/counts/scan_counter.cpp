@@ -2,6 +2,7 @@
 
 #include "executor/counts/count_table.h"
 #include "planner/physical/row_search.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 namespace {
@@ -19,7 +20,8 @@ ScanCounter::ScanCounter(const PhysicalScan& scan, const ExecContext& context)
       context_(context),
       counts_(scan.by_ctid ? nullptr : context.node.counts),
       database_(context.session.database),
-      table_(scan.table->oid) {
+      table_(scan.table->oid),
+      time_(context.eval.statement_time() + kUnixMicrosAt2000) {
     if (scan.search) {
         access_ = Access::kBitmap;
         add_searched_indexes(scan.search->rows, *scan.table, indexes_);
@@ -37,17 +39,21 @@ ScanCounter::~ScanCounter() {
     if (!counts_ || runs_ + rows_ == 0) return;
     switch (access_) {
         case Access::kSequential:
-            counts_->add({database_, table_}, {{Count::kScans, runs_}, {Count::kReturned, rows_}});
+            counts_->add(
+                {database_, table_},
+                {{Count::kScans, runs_}, {Count::kLastScan, time_}, {Count::kReturned, rows_}});
             break;
         case Access::kIndex:
-            counts_->add(
-                {database_, indexes_.front()},
-                {{Count::kScans, runs_}, {Count::kReturned, rows_}, {Count::kFetched, rows_}});
+            counts_->add({database_, indexes_.front()}, {{Count::kScans, runs_},
+                                                         {Count::kLastScan, time_},
+                                                         {Count::kReturned, rows_},
+                                                         {Count::kFetched, rows_}});
             break;
         case Access::kBitmap:
             counts_->add({database_, table_}, {{Count::kFetched, rows_}});
             for (const Oid index : indexes_)
-                counts_->add({database_, index}, {{Count::kScans, runs_}});
+                counts_->add({database_, index},
+                             {{Count::kScans, runs_}, {Count::kLastScan, time_}});
     }
 }
 

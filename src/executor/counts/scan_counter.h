@@ -31,6 +31,7 @@ class ScanCounter {
     const ExecContext& context_;
     CountTable* const counts_;
     const Oid database_, table_;
+    const std::int64_t time_;  // the start of the statement, for Count::kLastScan
     Access access_ = Access::kSequential;
     boost::container::small_vector<Oid, 2> indexes_;
     std::int64_t runs_ = 0, rows_ = 0;

@@ -101,6 +101,12 @@ constexpr FunctionSpec kCatalogFunctions[] = {
                     strict_catalog_kernel<"has_schema_privilege">)),
     stable(internal(2269, "has_schema_privilege(name, oid, text) -> boolean",
                     strict_catalog_kernel<"has_schema_privilege">)),
+    stable(internal(15886, "aerolith.membership_inherits(oid, oid) -> boolean",
+                    strict_catalog_kernel<"aerolith.membership_inherits">,
+                    "The INHERIT option of the grant of a role to a member.")),
+    stable(internal(15887, "aerolith.membership_allows_set(oid, oid) -> boolean",
+                    strict_catalog_kernel<"aerolith.membership_allows_set">,
+                    "The SET option of the grant of a role to a member.")),
     stable(function(15860, "system_user() -> text", catalog_kernel<"system_user">,
                     "Authentication method and identity of the client, or NULL if it was not "
                     "authenticated.")),

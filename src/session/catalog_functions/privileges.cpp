@@ -345,6 +345,17 @@ Result<Value> has_role(CatalogView& session, const std::vector<Value>& arguments
     return Value::boolean(has_any);
 }
 
+/// Returns the INHERIT or SET option of the grant of a role to a member, or NULL if there is no such grant.
+template <bool is_inherit>
+Result<Value> granted_role_option(CatalogView& session, const std::vector<Value>& arguments) {
+    if (const RoleDescriptor* member = session.catalog().role(oid_of(arguments[1])))
+        for (const Membership& grant : member->member_of)
+            if (grant.role == oid_of(arguments[0]))
+                return Value::boolean(is_inherit ? grant.inherit.value_or(member->inherit)
+                                                 : !grant.no_set);
+    return Value::null({type_oid::kBool});
+}
+
 /// acldefault(kind, owner): the letters are those of pg_default_acl and pg_dump.
 Result<Value> default_privileges(CatalogView& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<char, AclKind> kKinds[] = {
@@ -404,6 +415,8 @@ constexpr CatalogFunction kPrivilegeFunctions[] = {
     {"has_type_privilege", has_type_privilege},
     {"makeaclitem", make_acl_item},
     {"pg_has_role", has_role},
+    {"aerolith.membership_inherits", granted_role_option<true>},
+    {"aerolith.membership_allows_set", granted_role_option<false>},
     {"pg_get_userbyid", user_name_by_oid},
     {"row_security_active", row_security_is_active},
 };

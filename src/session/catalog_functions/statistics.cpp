@@ -15,6 +15,14 @@ Counts of_relation(Backend& session, const std::vector<Value>& arguments) {
     return exists ? session.statistics().seen({session.database(), relation}) : Counts();
 }
 
+Counts of_indexes(Backend& session, const std::vector<Value>& arguments) {
+    Counts sum;
+    if (const RelationPtr table = session.catalog().relation(oid_at(arguments, 0)))
+        for (const IndexDescriptor& index : table->indexes)
+            sum.add(session.statistics().seen({session.database(), index.oid}));
+    return sum;
+}
+
 Counts of_database(Backend& session, const std::vector<Value>& arguments) {
     return session.statistics().seen({oid_at(arguments, 0)});
 }
@@ -165,6 +173,8 @@ constexpr CatalogFunction kStatisticsCalls[] = {
     {"pg_stat_get_autoanalyze_count", counted<of_relation, Count::kAutoAnalyses>},
     {"pg_stat_get_live_tuples", live_rows},
     {"pg_stat_get_dead_tuples", dead_rows},
+    {"pg_stat_get_lastscan", last_time<of_relation, Count::kLastScan>},
+    {"aerolith.last_index_scan", last_time<of_indexes, Count::kLastScan>},
     {"pg_stat_get_last_vacuum_time", last_time<of_relation, Count::kLastVacuum>},
     {"pg_stat_get_last_analyze_time", last_time<of_relation, Count::kLastAnalysis>},
     {"pg_stat_get_last_autoanalyze_time", last_time<of_relation, Count::kLastAutoAnalysis>},

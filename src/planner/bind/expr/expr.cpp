@@ -8,6 +8,7 @@
 #include "planner/bind/expr/arrays.h"
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/let.h"
+#include "planner/bind/expr/newer_columns.h"
 #include "planner/bind/expr/operators.h"
 #include "planner/bind/expr/parts.h"
 #include "planner/bind/expr/rows.h"
@@ -296,11 +297,14 @@ Result<ExprPtr> bind_name(BindContext& context, const ast::ColumnRef& ref, const
                : bind_indirection(context, ref, {}, scope, place, ref.location);
 }
 
-/// SYSTEM_USER is not a key word in PostgreSQL 15, so a column or variable of that name hides it.
-Result<ExprPtr> bind_name_or_system_user(BindContext& context, const ast::ColumnRef& ref,
-                                         const Scope& scope, ExprPlace place) {
+/// PostgreSQL 15 lacks SYSTEM_USER and the newer catalog columns, so a column or variable of the same name hides them.
+Result<ExprPtr> bind_name_or_newer_name(BindContext& context, const ast::ColumnRef& ref,
+                                        const Scope& scope, ExprPlace place) {
     Result<ExprPtr> bound = bind_name(context, ref, scope, place);
     if (!bound.ok()) TRY(check_system_column(ref, place));
+    if (!bound.ok() && !ref.star && bound.error().state() == SqlState::kUndefinedColumn) {
+        if (ExprPtr newer = TRY(bind_newer_column(context, ref, scope))) return newer;
+    }
     if (bound.ok() || ref.star || ref.parts.size() != 1 || ref.parts[0] != "system_user" ||
         (place != ExprPlace::kDefault && bound.error().state() != SqlState::kUndefinedColumn))
         return bound;
@@ -315,7 +319,7 @@ static Result<ExprPtr> bind_expr_of_kind(BindContext& context, const ast::Expr& 
     TRY(check_stack_depth());
     switch (expr.kind) {
         case ast::ExprKind::kColumnRef:
-            return bind_name_or_system_user(context, expr.as<ast::ColumnRef>(), scope, place);
+            return bind_name_or_newer_name(context, expr.as<ast::ColumnRef>(), scope, place);
         case ast::ExprKind::kConstant:
             return bind_constant(context, expr.as<ast::Constant>());
         case ast::ExprKind::kParam:
