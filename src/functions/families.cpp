@@ -87,6 +87,7 @@ Families all_families() {
         text_functions(),
         like_functions(),
         collation_functions(),
+        collated_search_functions(),
         quote_functions(),
         concat_functions(),
         full_text_vector_functions(),

@@ -95,6 +95,7 @@ std::span<const FunctionSpec> system_information_functions();
 std::span<const SetFunctionSpec> system_information_set_functions();
 std::span<const FunctionSpec> record_functions();
 std::span<const FunctionSpec> collation_functions();
+std::span<const FunctionSpec> collated_search_functions();
 std::span<const FunctionSpec> hash_partition_functions();
 std::span<const FunctionSpec> small_functions();
 std::span<const FunctionSpec> size_functions();

@@ -16,5 +16,7 @@ inline constexpr Oid kComparisonKey = 15953;
 inline constexpr Oid kCollationFor = 3162;
 // (text, collation): lower(), upper() and initcap() under the collation
 inline constexpr Oid kLower = 15954, kUpper = 15955, kInitcap = 15956, kCasefold = 15847;
+// (arguments..., collation): LIKE, strpos(), replace() and split_part() under a nondeterministic collation
+inline constexpr Oid kLike = 15881, kStrpos = 15882, kReplace = 15883, kSplitPart = 15884;
 
 }  // namespace aerolith::collation_function

@@ -96,6 +96,27 @@ Status check_deterministic(Sensitivity sensitivity, const DerivedCollation& argu
                  "nondeterministic collations are not supported for {}", operation);
 }
 
+/// Makes LIKE or a substring search use a nondeterministic collation. Returns false if the collation is deterministic,
+/// or if the function has no such variant.
+Result<bool> use_collated_search(ExprPtr& call, Sensitivity sensitivity,
+                                 const DerivedCollation& arguments, const CollationKeys& keys) {
+    const std::string_view name = call->call().function->signature.name;
+    const Oid search = sensitivity == Sensitivity::kLike        ? collation_function::kLike
+                       : sensitivity != Sensitivity::kSubstring ? kInvalidOid
+                       : name == "strpos" || name == "position" ? collation_function::kStrpos
+                       : name == "replace"                      ? collation_function::kReplace
+                       : name == "split_part"                   ? collation_function::kSplitPart
+                                                                : kInvalidOid;
+    if (search == kInvalidOid || arguments.conflict ||
+        TRY(keys.rule(arguments, KeyUse::kEquality)).empty())
+        return false;
+    call->children.push_back(make_constant(Value::text(keys.effective(arguments)->name)));
+    call->payload = FunctionCall{Registry::instance().scalar(search)};
+    if (name.ends_with("nlike") || name == "notlike")
+        call = make_expr(ExprKind::kNot, {type_oid::kBool}, expr_list(std::move(call)));
+    return true;
+}
+
 /// Makes lower(), upper(), initcap(), casefold() and ILIKE change the case of letters as the collation does.
 Status use_case_mapping(Expr& call, const OperatorSpec* like, const DerivedCollation& arguments,
                         const CollationKeys& keys) {
@@ -220,6 +241,7 @@ Status collate_call(ExprPtr& call, const DerivedCollation& arguments, const Coll
     if (const Routine* routine = collated_routine(function->routine, arguments))
         function = &routine->scalar;
     const Sensitivity sensitivity = sensitivity_of(*call, *function, op);
+    if (plain && TRY(use_collated_search(call, sensitivity, arguments, keys))) return {};
     TRY(check_deterministic(sensitivity, arguments, keys));
     // The pattern of substring(text, text, text) has the syntax of SIMILAR TO.
     if (sensitivity == Sensitivity::kRegex &&
@@ -262,7 +284,7 @@ Status collate_aggregate(Expr& call, std::span<const DerivedCollation> arguments
         if (name != "mode" || !TRY(keys.rule(order[i], KeyUse::kEquality)).empty())
             return not_supported(fmt::format("{}() with this collation", name), call.location);
     }
-    if (!aggregate.distinct || is_min_or_max(call)) return {};
+    if (!aggregate.distinct || aggregate.is_distinct_by_order || is_min_or_max(call)) return {};
     return collate_distinct(call, arguments, keys);
 }
 

@@ -1,0 +1,184 @@
+// LIKE and substring searches under a nondeterministic collation, as in PostgreSQL 18. Equal strings can differ in
+// length, so a search compares the sort keys of substrings. The last argument of each function is the collation's key.
+#include "functions/families.h"
+#include "functions/spec.h"
+#include "functions/text/collation_list.h"
+#include "functions/vectorise.h"
+#include "types/text/collation.h"
+#include "types/text/utf8.h"
+
+namespace aerolith {
+namespace {
+
+/// Finds the substrings of a text that are equal to a given string.
+class CollatedSearch {
+  public:
+    static Result<CollatedSearch> make(EvalContext& context, std::string_view text,
+                                       std::string_view wanted, std::string_view collation_key) {
+        const Collation* collation = find_collation(collation_key);
+        if (!collation)
+            return Error(SqlState::kUndefinedObject,
+                         "this server's ICU version lacks the collation");
+        CollatedSearch search(context, text, *collation);
+        TRY(append_binary_sort_key(*collation, wanted, search.wanted_));
+        return search;
+    }
+
+    /// Calls `found(end)` for each match that begins at byte `start`, shortest first. A match can be empty.
+    Status each_end(std::size_t start, auto found) const {
+        // A further character can shorten a key only slightly, by completing a contraction.
+        constexpr std::size_t kSlack = 8;
+        const std::size_t limit = primary_length(wanted_) + kSlack;
+        std::string key;
+        for (std::size_t end = start;; end += utf8_length(text_[end])) {
+            TRY(context_->check_interrupts());
+            key.clear();
+            TRY(append_binary_sort_key(*collation_, text_.substr(start, end - start), key));
+            if (key == wanted_) found(end);
+            if (end >= text_.size() || primary_length(key) > limit) return {};
+        }
+    }
+
+    struct Match {
+        std::size_t start, end;
+    };
+    /// Returns the longest non-empty match among those that begin first at or after byte `from`.
+    Result<std::optional<Match>> next(std::size_t from) const {
+        for (; from < text_.size(); from += utf8_length(text_[from])) {
+            Match match{from, from};
+            TRY(each_end(from, [&](std::size_t end) { match.end = end; }));
+            if (match.end > from) return std::optional(match);
+        }
+        return std::optional<Match>();
+    }
+
+  private:
+    CollatedSearch(EvalContext& context, std::string_view text, const Collation& collation)
+        : context_(&context), text_(text), collation_(&collation) {}
+
+    /// The byte 1 separates the levels of an ICU sort key.
+    static std::size_t primary_length(std::string_view key) {
+        return std::min(key.find('\1'), key.size());
+    }
+
+    EvalContext* context_;
+    std::string_view text_;
+    const Collation* collation_;
+    std::string wanted_;
+};
+
+/// Removes the characters before the first wildcard from `pattern`, and returns them without escapes.
+Result<std::string> take_like_literal(std::string_view& pattern) {
+    std::string literal;
+    for (; !pattern.empty() && pattern[0] != '%' && pattern[0] != '_'; pattern.remove_prefix(1)) {
+        if (pattern[0] == '\\') pattern.remove_prefix(1);
+        if (pattern.empty())
+            return Error(SqlState::kInvalidEscapeSequence,
+                         "LIKE pattern must not end with escape character");
+        literal += pattern[0];
+    }
+    return literal;
+}
+
+Result<bool> collated_like(EvalContext& context, std::string_view text, std::string_view pattern,
+                           std::string_view collation) {
+    // Marks each byte offset at which the pattern so far can end. This avoids backtracking.
+    std::vector<bool> reached(text.size() + 1);
+    reached[0] = true;
+    while (!pattern.empty()) {
+        TRY(context.check_interrupts());
+        const char first = pattern[0];
+        std::optional<CollatedSearch> literal;
+        if (first == '%' || first == '_')
+            pattern.remove_prefix(1);
+        else
+            literal = TRY(
+                CollatedSearch::make(context, text, TRY(take_like_literal(pattern)), collation));
+        std::vector<bool> next = first == '%' ? reached : std::vector<bool>(reached.size());
+        for (std::size_t at = 0; at < text.size(); at += utf8_length(text[at])) {
+            if (!(first == '%' ? next : reached)[at]) continue;
+            if (literal)
+                TRY(literal->each_end(at, [&](std::size_t end) { next[end] = true; }));
+            else
+                next[at + utf8_length(text[at])] = true;
+        }
+        reached = std::move(next);
+    }
+    return static_cast<bool>(reached.back());
+}
+
+Result<std::int32_t> collated_strpos(EvalContext& context, std::string_view text,
+                                     std::string_view wanted, std::string_view collation) {
+    if (wanted.empty()) return 1;
+    const CollatedSearch search = TRY(CollatedSearch::make(context, text, wanted, collation));
+    const auto match = TRY(search.next(0));
+    return match ? static_cast<std::int32_t>(count_characters(text.substr(0, match->start))) + 1
+                 : 0;
+}
+
+/// Calls `visit(field)` for each part of `text` between occurrences of `separator`, and stops at its first error.
+Status each_collated_field(EvalContext& context, std::string_view text, std::string_view separator,
+                           std::string_view collation, auto visit) {
+    if (separator.empty()) return visit(text);
+    const CollatedSearch search = TRY(CollatedSearch::make(context, text, separator, collation));
+    for (std::size_t from = 0;;) {
+        const auto match = TRY(search.next(from));
+        if (!match) return visit(text.substr(from));
+        TRY(visit(text.substr(from, match->start - from)));
+        from = match->end;
+    }
+}
+
+constexpr std::size_t kMaxReplacedBytes = 0x3FFFFFFF;
+
+Status collated_replace(EvalContext& context, std::string_view text, std::string_view from,
+                        std::string_view to, std::string_view collation, std::string& out) {
+    bool is_first = true;
+    return each_collated_field(
+        context, text, from, collation, [&](std::string_view field) -> Status {
+            if (out.size() + to.size() + field.size() >= kMaxReplacedBytes)
+                return Error(SqlState::kProgramLimitExceeded, "out of memory");
+            if (!std::exchange(is_first, false)) out += to;
+            out += field;
+            return {};
+        });
+}
+
+Status collated_split_part(EvalContext& context, std::string_view text, std::string_view separator,
+                           std::int32_t number, std::string_view collation, std::string& out) {
+    if (number == 0)
+        return Error(SqlState::kInvalidParameterValue, "field position must not be zero");
+    std::int64_t remaining = number;
+    if (number < 0) {
+        ++remaining;
+        TRY(each_collated_field(context, text, separator, collation, [&](std::string_view) {
+            ++remaining;
+            return Status();
+        }));
+    }
+    return each_collated_field(context, text, separator, collation, [&](std::string_view field) {
+        if (--remaining == 0) out += field;
+        return Status();
+    });
+}
+
+constexpr FunctionSpec kCollatedSearches[] = {
+    internal(collation_function::kLike, "aerolith.collated_like(text, text, text) -> boolean",
+             vectorise<collated_like>),
+    internal(collation_function::kStrpos, "aerolith.collated_strpos(text, text, text) -> integer",
+             vectorise<collated_strpos>),
+    internal(collation_function::kReplace,
+             "aerolith.collated_replace(text, text, text, text) -> text",
+             vectorise<collated_replace>),
+    internal(collation_function::kSplitPart,
+             "aerolith.collated_split_part(text, text, integer, text) -> text",
+             vectorise<collated_split_part>),
+};
+
+}  // namespace
+
+std::span<const FunctionSpec> collated_search_functions() {
+    return kCollatedSearches;
+}
+
+}  // namespace aerolith
