@@ -132,6 +132,9 @@ class FunctionNode final : public Evaluator {
 
 EvaluatorPtr make_function_node(const Expr& expr, ExecContext& context) {
     if (spreads_array(expr)) return make_variadic_node(expr, context);
+    if (expr.children.size() > 3) {
+        if (EvaluatorPtr lazy = make_json_default_node(expr, context)) return lazy;
+    }
     return std::make_unique<FunctionNode>(expr, context);
 }
 

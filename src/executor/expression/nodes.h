@@ -15,6 +15,9 @@ EvaluatorPtr make_slot_node(const Expr& expr);
 EvaluatorPtr make_parameter_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_function_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_variadic_node(const Expr& expr, ExecContext& context);
+/// Returns an evaluator of JSON_VALUE or JSON_QUERY that computes a DEFAULT only for the rows that need it. Returns
+/// nullptr for another function, or if the defaults are constants.
+EvaluatorPtr make_json_default_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_logic_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_boolean_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_distinct_node(const Expr& expr, ExecContext& context);

@@ -1,6 +1,7 @@
 #include "functions/families.h"
 #include "functions/json/path/path_calls.h"
 #include "functions/json/populate.h"
+#include "functions/json/query_call.h"
 #include "functions/json/query_options.h"
 #include "functions/json/to_json.h"
 #include "functions/spec.h"
@@ -20,8 +21,10 @@ enum class Ask { kExists, kValue, kQuery };
 template <Ask ask>
 class JsonQueryCall {
   public:
-    JsonQueryCall(EvalContext& context, std::span<const Vector> arguments, Vector& out)
+    JsonQueryCall(EvalContext& context, std::span<const Vector> arguments, Vector& out,
+                  const JsonDefault* compute_default = nullptr)
         : context_(context),
+          compute_default_(compute_default),
           arguments_(arguments),
           out_(out),
           type_(out.type()),
@@ -64,24 +67,29 @@ class JsonQueryCall {
     /// Applies the ON EMPTY or ON ERROR behavior.
     Status fall_back(bool is_empty) {
         const Behavior behavior = is_empty ? options_.on_empty : options_.on_error;
-        Status done = behave(behavior, is_empty);
+        Status done = behavior == Behavior::kDefault ? set_default(TRY(default_value(is_empty)))
+                                                     : behave(behavior);
         if (done.ok() || !path_.is_silent() || !is_conversion_error(done.error())) return done;
         return error(SqlState::kDatatypeMismatch,
                      "could not coerce ON {} expression ({}) to the RETURNING type",
                      is_empty ? "EMPTY" : "ERROR", JsonQueryOptions::words(behavior))
             .detail(std::string(done.error().message()));
     }
-    Status behave(Behavior behavior, bool is_empty) {
+    Status behave(Behavior behavior) {
         if (behavior == Behavior::kNull) return set(Value::null(type_));
         if (ask == Ask::kExists) return set_truth(behavior == Behavior::kTrue);
-        if (behavior != Behavior::kDefault) {
-            std::string empty;
-            encode_jsonb(behavior == Behavior::kEmptyArray ? JsonTree::array() : JsonTree::object(),
-                         empty);
-            return set_json(JsonbView(empty));
-        }
+        std::string empty;
+        encode_jsonb(behavior == Behavior::kEmptyArray ? JsonTree::array() : JsonTree::object(),
+                     empty);
+        return set_json(JsonbView(empty));
+    }
+    Result<Value> default_value(bool is_empty) const {
         const bool is_second = !is_empty && options_.on_empty == Behavior::kDefault;
-        Value value = arguments_[3 + options_.names.size() + is_second].value(row_);
+        const std::size_t argument = 3 + options_.names.size() + is_second;
+        if (compute_default_) return (*compute_default_)(argument, row_);
+        return arguments_[argument].value(row_);
+    }
+    Status set_default(Value value) {
         if (!value.is_null() && value.type().oid == type_oid::kJsonb)
             return set_json(JsonbView(value.as<Bytes>()));
         value.set_type(type_);
@@ -167,6 +175,7 @@ class JsonQueryCall {
     const FormatSettings& format() const { return context_.format(); }
 
     EvalContext& context_;
+    const JsonDefault* compute_default_;  // null if the DEFAULT values are among the arguments
     const std::span<const Vector> arguments_;
     Vector& out_;
     const Type type_, base_;
@@ -208,6 +217,15 @@ constexpr FunctionSpec kQueryFunctions[] = {
 };
 
 }  // namespace
+
+Status call_json_query(Oid function, EvalContext& context, std::span<const Vector> arguments,
+                       const JsonDefault& compute_default, std::size_t count, Vector& out) {
+    if (count == 0) return {};
+    if (function == json_function::kValue ||
+        function == json_function::kValue + json_function::kStable)
+        return JsonQueryCall<Ask::kValue>(context, arguments, out, &compute_default).run(count);
+    return JsonQueryCall<Ask::kQuery>(context, arguments, out, &compute_default).run(count);
+}
 
 std::span<const FunctionSpec> json_query_functions() {
     return kQueryFunctions;
