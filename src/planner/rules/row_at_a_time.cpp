@@ -9,6 +9,7 @@ struct Effects {
     bool runs_statements = false;
     bool changes_data = false;
     bool changes_settings = false, reads_settings = false;
+    bool outputs_settings = false;  // reads them in a select list
 };
 
 /// Returns whether the operator itself processes its rows one at a time when it has row triggers.
@@ -40,6 +41,11 @@ void collect(const LogicalOp& op, Effects& effects) {
         // The body of a user-defined function may call current_setting().
         effects.reads_settings |=
             !function.spec->kernel || function.signature.name == "current_setting";
+        // Conditions are exempt, or every policy that reads a setting would slow down the scan below a volatile call.
+        effects.outputs_settings |=
+            op.kind == LogicalKind::kProject &&
+            (function.spec->kernel ? function.signature.name == "current_setting"
+                                   : function.spec->volatility == Volatility::kStable);
     };
     for_each_expr(op, [&](const Expr& expr) {
         walk(expr, [&](const Expr& node) {
@@ -70,7 +76,8 @@ bool needs_row_at_a_time(const LogicalOp& plan) {
     if (only_triggers && is_modify(plan.kind) &&
         is_row_at_a_time_itself(static_cast<const LogicalModify&>(plan)))
         return false;
-    return effects.calls > 1 || (effects.runs_statements && effects.changes_data) ||
+    return effects.calls > 1 ||
+           (effects.runs_statements && (effects.changes_data || effects.outputs_settings)) ||
            (effects.changes_settings && effects.reads_settings);
 }
 
