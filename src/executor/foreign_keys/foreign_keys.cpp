@@ -216,10 +216,11 @@ struct Check {
     Status referencing(bool at_commit) const {
         const bool has_nulls = std::ranges::any_of(event.key, &Value::is_null);
         if (!has_nulls && TRY(lock_referenced())) return {};
-        // A later statement, or the key's own action, may have changed the row again.
+        // A later statement, a trigger or the key's own action may have changed the row again.
         const bool updates_itself = table.oid == referenced.oid && constraint.on_update != 'a' &&
                                     constraint.on_update != 'r';
-        if ((at_commit || updates_itself) && !TRY(referencing_exists())) return {};
+        if ((at_commit || updates_itself || !table.triggers.empty()) && !TRY(referencing_exists()))
+            return {};
         if (has_nulls) return missing().detail(kMixedNullsDetail);
         return missing();
     }

@@ -1,6 +1,7 @@
 #include "executor/operators/modify.h"
 
 #include "catalog/system_columns.h"
+#include "executor/expression/slices.h"
 #include "executor/operators/modifying_cte.h"
 #include "executor/operators/partition_router.h"
 #include "executor/rows/row_locker.h"
@@ -158,12 +159,27 @@ Status ModifyBase::check_not_self_modified(std::string_view key, CommandId seen_
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
     TRY(context_.statement.events.bound_memory(context_.temp, context_.settings.work_mem_bytes));
     if (after) TRY(check_for_target_relation(RowCheck::Kind::kViewOption, operation, *after));
-    if (operation == Change::kInsert) TRY(foreign_keys_.inserted(*after));
-    if (operation == Change::kUpdate) TRY(foreign_keys_.updated(*before, *after));
-    if (operation == Change::kDelete) foreign_keys_.deleted(*before);
+    const auto queue = [&](const Chunk* old_rows, const Chunk* new_rows) -> Status {
+        if (operation == Change::kInsert) return foreign_keys_.inserted(*new_rows);
+        if (operation == Change::kUpdate) return foreign_keys_.updated(*old_rows, *new_rows);
+        foreign_keys_.deleted(*old_rows);
+        return {};
+    };
+    Triggers::QueueConstraints queue_row;
+    if (triggers_.empty() || !triggers_.fires_after(operation)) {
+        TRY(queue(before, after));
+    } else if (!modify_.references.empty() || !modify_.referenced_by.empty()) {
+        queue_row = [&](std::size_t row) {
+            if ((before ? before : after)->size == 1) return queue(before, after);
+            const Chunk old_row = before ? rows_between(*before, row, row + 1) : Chunk();
+            const Chunk new_row = after ? rows_between(*after, row, row + 1) : Chunk();
+            return queue(&old_row, &new_row);
+        };
+    }
     const bool is_moved = origin_ && origin_->is_moved;
     if (is_moved) origin_->arrived = (*as_origin_)(*after);
-    return triggers_.after_rows(operation, before, after, is_moved ? Change::kUpdate : operation);
+    return triggers_.after_rows(operation, before, after, is_moved ? Change::kUpdate : operation,
+                                queue_row);
 }
 
 Status ModifyBase::run_between(Triggers::Operation operation, Operator& child, PushTarget& target) {

@@ -100,6 +100,12 @@ bool Triggers::fires_before(Operation operation) const {
     });
 }
 
+bool Triggers::fires_after(Operation operation) const {
+    return std::ranges::any_of(triggers_, [&](const TriggerDescriptor* trigger) {
+        return fires(*trigger, 'a', true, operation);
+    });
+}
+
 TriggerCall Triggers::call_for(Operation operation) const {
     TriggerCall call;
     call.table = table_;
@@ -176,7 +182,7 @@ std::shared_ptr<TableChange> Triggers::change_with_rows(Operation operation) {
 }
 
 Status Triggers::after_rows(Operation operation, const Chunk* before, const Chunk* after,
-                            Operation of_statement) {
+                            Operation of_statement, const QueueConstraints& queue_constraints) {
     if (triggers_.empty() && !root_) return {};
     const std::size_t count = before ? before->size : after->size;
     const std::shared_ptr<TableChange> change = change_with_rows(of_statement);
@@ -200,12 +206,18 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
     for (std::size_t at = 0; at < count; ++at) {
         if (has_conditions && before) test.old_row = &(old_row = row_of(*before, at));
         if (has_conditions && after) test.new_row = &(new_row = row_of(*after, at));
+        bool has_constraints = queue_constraints != nullptr;
         for (const TriggerDescriptor* trigger : firing) {
+            if (has_constraints && trigger->name > "RI_ConstraintTrigger") {
+                TRY(queue_constraints(at));
+                has_constraints = false;
+            }
             test.trigger = trigger;
             if (trigger->when && !TRY(context_.session.internal->fire(test)).was_called) continue;
             context_.statement.events.add(std::make_shared<const TriggerEvent>(TriggerEvent{
                 table_, trigger->oid, operation, row_, old_rows, new_rows, at, change}));
         }
+        if (has_constraints) TRY(queue_constraints(at));
     }
     return {};
 }

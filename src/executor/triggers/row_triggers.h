@@ -55,6 +55,8 @@ class Triggers {
     bool may_change(std::int16_t column) const;
     /// Returns true if a BEFORE ROW trigger fires for the operation, so rows must be processed one at a time.
     bool fires_before(Operation operation) const;
+    /// Returns true if an AFTER ROW trigger fires for the operation.
+    bool fires_after(Operation operation) const;
     /// Fires the BEFORE ROW (for a view, INSTEAD OF) triggers for single-row chunks, and may modify `after`. Returns
     /// false if a trigger skips the row.
     Result<bool> before_row(Operation operation, const Chunk* before, Chunk* after);
@@ -64,10 +66,12 @@ class Triggers {
     /// no side effects and cannot observe that earlier rows are still unwritten. Returns the resulting rows for the
     /// leading rows that could be handled this way. The caller must pass the remaining rows to before_row().
     Chunk before_rows_batched(Operation operation, const Chunk* before, const Chunk& after);
+    using QueueConstraints = std::function<Status(std::size_t row)>;
     /// Queues the AFTER ROW triggers for the end of the statement. The rows are added to the transition tables of
-    /// operation `of_statement`.
+    /// operation `of_statement`. `queue_constraints` queues the constraint events of one row, if fires_after(). As in
+    /// PostgreSQL, a row's constraint events take the place of triggers named RI_ConstraintTrigger in the firing order.
     Status after_rows(Operation operation, const Chunk* before, const Chunk* after,
-                      Operation of_statement);
+                      Operation of_statement, const QueueConstraints& queue_constraints = {});
     /// Fires the BEFORE STATEMENT triggers, once per TableChange.
     Status before_statement(Operation operation);
     /// Queues the AFTER STATEMENT triggers.
