@@ -104,6 +104,7 @@ class BlockStep final : public Step {
                 return matches(condition, diagnostic);
             });
             if (!fits) continue;
+            if (failure.state() == SqlState::kQueryCanceled) function.sql.dismiss_timeout();
             auto set = [&](std::uint32_t variable, std::string_view text) {
                 function.values[function.program.variables[variable].slot] = Value::text(text);
             };

@@ -81,6 +81,11 @@ Status FunctionSql::report(plpgsql::ExtraCheck check, Error finding) {
 EvalContext& FunctionSql::eval() {
     return session_.eval();
 }
+void FunctionSql::dismiss_timeout() {
+    CancelToken& token = session_.cancel_token();
+    if (token.reason() == CancelReason::kStatementTimeout && !token.is_cancelled_for_memory())
+        token.clear_statement();
+}
 BindEnvironment FunctionSql::bind_environment() {
     return session_.bind_environment();
 }

@@ -155,6 +155,9 @@ class FunctionSql {
     /// Starts a subtransaction and returns its handle. Each must be ended with end_subtransaction(), innermost first.
     virtual std::size_t begin_subtransaction() = 0;
     virtual Status end_subtransaction(std::size_t subtransaction, bool undo) = 0;
+    /// Lets the statement continue if statement_timeout has cancelled it. Any other cancellation stays in effect,
+    /// because jobs and the memory limit rely on it.
+    void dismiss_timeout();
     /// Executes COMMIT or ROLLBACK inside a procedure.
     virtual Status end_transaction(bool commit, bool chain) = 0;
 

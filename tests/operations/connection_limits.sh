@@ -14,6 +14,13 @@ readonly timeout="FATAL:  25P04: terminating connection due to transaction timeo
 expect "$timeout" "$(PGOPTIONS="-c transaction_timeout=20" run -c "SELECT pg_sleep(300)")"
 expect "$timeout" "$(run -c "SET transaction_timeout = 20;
     DO 'BEGIN PERFORM pg_sleep(300); EXCEPTION WHEN query_canceled OR others THEN PERFORM pg_sleep(300); END'")"
+# A handler can outlive statement_timeout. The timeout may also expire before the block begins, hence the retries.
+handle_timeout() {
+    run -c "SET statement_timeout = 500" \
+        -c "DO 'BEGIN PERFORM pg_sleep(300); EXCEPTION WHEN query_canceled THEN PERFORM pg_sleep(0.01); END'" \
+        -c '\echo :SQLSTATE'
+}
+wait_until output_is 00000 handle_timeout
 idle_transaction() {
     echo "BEGIN; CREATE TABLE timed_out (); SET application_name = idler;"
     wait_until output_is 1 idlers
