@@ -44,6 +44,8 @@ constexpr Parameter kTableParameters[] = {
     {"log_autovacuum_min_duration", Parameter::Kind::kOther},
     {"autovacuum_vacuum_threshold", Parameter::Kind::kOther},
     {"autovacuum_vacuum_scale_factor", Parameter::Kind::kOther},
+    {"autovacuum_vacuum_max_threshold", Parameter::Kind::kOther},
+    {"vacuum_max_eager_freeze_failure_rate", Parameter::Kind::kOther},
     {"autovacuum_vacuum_insert_threshold", Parameter::Kind::kOther},
     {"autovacuum_vacuum_insert_scale_factor", Parameter::Kind::kOther},
     {"autovacuum_analyze_threshold", Parameter::Kind::kInteger, 0, INT32_MAX, -1, true},

@@ -41,7 +41,9 @@ class LabelReader {
         std::size_t length = 0;
         for (std::size_t next = at_; next < text_.size(); at_ = next, ++length) {
             const auto character = static_cast<UChar32>(next_character(text_, next));
-            if (character != '_' && !u_isUAlphabetic(character) && !u_isdigit(character)) break;
+            if (character != '_' && character != '-' && !u_isUAlphabetic(character) &&
+                !u_isdigit(character))
+                break;
             stop_point_for_bytes(at_, next);
         }
         if (length == 0) return unexpected();

@@ -13,6 +13,7 @@ namespace {
 /// A libxcrypt call cannot be canceled, so the cost is limited. Cost 12 takes about 250 ms.
 constexpr int kMaxBlowfishCost = 12;
 constexpr long kMaxDesRounds = 1 << 20;
+constexpr unsigned long kMaxShaBlocks = 1 << 20;  // rounds times 64-byte blocks of the password
 
 Error no_such_hash(std::string_view name) {
     return error(SqlState::kInvalidParameterValue, "Cannot use \"{}\": No such hash algorithm",
@@ -53,17 +54,22 @@ Status strong_random_bytes(std::int32_t count, std::string& out) {
 Status password_salt(std::string_view name, std::int32_t cost, std::string& out) {
     std::string method;
     lower_text(name, method);
-    const char* prefix = method == "bf"     ? "$2a$"
-                         : method == "md5"  ? "$1$"
-                         : method == "xdes" ? "_"
-                         : method == "des"  ? ""
-                                            : nullptr;
+    const char* prefix = method == "bf"            ? "$2a$"
+                         : method == "md5"         ? "$1$"
+                         : method == "sha256crypt" ? "$5$"
+                         : method == "sha512crypt" ? "$6$"
+                         : method == "xdes"        ? "_"
+                         : method == "des"         ? ""
+                                                   : nullptr;
     if (!prefix) return Error(SqlState::kInvalidParameterValue, "gen_salt: Unknown salt algorithm");
     const bool is_extended = method == "xdes";
-    if (cost == 0) cost = is_extended ? 725 : 6;
-    const auto rounds = static_cast<unsigned long>(is_extended || method == "bf" ? cost : 0);
+    const bool is_sha = method.starts_with("sha");
+    if (cost == 0) cost = is_extended ? 725 : is_sha ? 5000 : 6;
+    const auto rounds =
+        static_cast<unsigned long>(is_extended || is_sha || method == "bf" ? cost : 0);
     char salt[CRYPT_GENSALT_OUTPUT_SIZE];
     if ((is_extended && (cost % 2 != 1 || cost >= 1 << 24)) ||
+        (is_sha && (cost < 1000 || cost > 999'999'999)) ||
         !crypt_gensalt_rn(prefix, rounds, nullptr, 0, salt, sizeof salt))
         return Error(SqlState::kInvalidParameterValue, "gen_salt: Incorrect number of rounds");
     out += salt;
@@ -79,8 +85,14 @@ Status password_hash(std::string_view password, std::string_view salt, std::stri
         a64l(std::string(salt.substr(1, 4)).c_str()) > kMaxDesRounds)
         return not_supported(fmt::format("an xdes iteration count above {}", kMaxDesRounds));
     if (salt.starts_with("_....")) return pgcrypto::crypto_error("crypt(3) returned NULL");
-    if (salt.starts_with('$') && !is_blowfish && !salt.starts_with("$1$"))
-        return not_supported("a password hash other than bf, md5, des and xdes");
+    const bool is_sha = salt.starts_with("$5$") || salt.starts_with("$6$");
+    const unsigned long max_rounds = kMaxShaBlocks / (1 + password.size() / 64);
+    if (is_sha && salt.substr(3).starts_with("rounds=") &&
+        std::strtoul(std::string(salt.substr(10)).c_str(), nullptr, 10) > max_rounds)
+        return not_supported(fmt::format("a SHA-crypt round count above {}", max_rounds));
+    if (salt.starts_with('$') && !is_sha && !is_blowfish && !salt.starts_with("$1$"))
+        return not_supported(
+            "a password hash other than bf, md5, des, xdes, sha256crypt and sha512crypt");
     const auto state = std::make_unique<crypt_data>();
     const std::string read(is_blowfish ? password.substr(0, 72) : password);
     const char* hash =

@@ -57,7 +57,8 @@ Result<std::int64_t> parse_size(std::string_view written) {
     const Numeric count = TRY(parse_numeric(number));
     const auto* known = std::ranges::find_if(kSizeUnits, [&](std::string_view name) {
         auto lower = [](char c) { return c | 0x20; };
-        return unit.empty() || std::ranges::equal(name, unit, {}, lower, lower);
+        return unit.empty() || unit == "B" || unit == "b" ||
+               std::ranges::equal(name, unit, {}, lower, lower);
     });
     if (known == std::end(kSizeUnits)) {
         return std::move(invalid)
@@ -77,7 +78,8 @@ constexpr FunctionSpec kSizeFunctions[] = {
              "Formats a size in bytes with a unit such as kB, MB or GB.",
              {"SELECT pg_size_pretty(sum(x)) FROM (VALUES (20000::bigint)) t(x)", "20 kB"}),
     function(3334, "pg_size_bytes(text) -> bigint", vectorise<parse_size>,
-             "Converts a size with a unit such as kB, MB or GB to bytes.", {"SELECT pg_size_bytes('1.5 kB')", "1536"}),
+             "Converts a size with a unit such as kB, MB or GB to bytes.",
+             {"SELECT pg_size_bytes('1.5 kB')", "1536"}),
 };
 
 }  // namespace
