@@ -391,6 +391,8 @@ ast::AlterTableStatement with_not_null_columns(ast::AlterTableStatement statemen
         if (command.kind != ast::AlterTableKind::kDropConstraint || !column ||
             table.find_constraint(command.name))
             continue;
+        // Migrations for PostgreSQL 15 use the generated name for a temporary CHECK, and may drop that twice.
+        if (command.missing_ok && column->not_null_name.empty()) continue;
         command.kind = ast::AlterTableKind::kDropNotNull;
         command.name = column->name;
     }

@@ -88,8 +88,9 @@ Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement
     if (constraint && constraint->index != kInvalidOid)
         return rename_index(context.catalog().index(constraint->index), statement.new_name,
                             context);
+    const ColumnDescriptor* namesake = not_null_column(*relation, statement.new_name);
     if (relation->find_constraint(statement.new_name) ||
-        not_null_column(*relation, statement.new_name))
+        (namesake && !namesake->not_null_name.empty()))
         return error(SqlState::kDuplicateObject,
                      "constraint \"{}\" for relation \"{}\" already exists", statement.new_name,
                      relation->name);

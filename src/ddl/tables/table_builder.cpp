@@ -10,6 +10,7 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/stored_expressions.h"
 #include "executor/overflow/compression.h"
+#include "planner/bind/binder.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -105,6 +106,10 @@ Result<std::string> stored_collation(const ast::ObjectName& name, Type type, Cat
 const ColumnDescriptor* not_null_column(const RelationDescriptor& table, std::string_view name) {
     for (const ColumnDescriptor& column : table.columns)
         if (column.not_null && column.not_null_name == name) return &column;
+    for (const ColumnDescriptor& column : table.columns)
+        if (column.not_null && !column.dropped && column.not_null_name.empty() &&
+            name == fmt::format("{}_{}_not_null", table.name, column.name))
+            return &column;
     return nullptr;
 }
 

@@ -129,7 +129,8 @@ std::vector<ScanColumn> table_columns(const RelationDescriptor& table);
 /// Makes an expression that was bound over table_columns() read from chunks with those columns.
 void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table);
 
-/// Returns the column whose NOT NULL constraint was given this name, or null.
+/// Returns the column whose NOT NULL constraint has this name, or null. A constraint that was given no name has
+/// the one that PostgreSQL 18 generates: table_column_not_null.
 const ColumnDescriptor* not_null_column(const RelationDescriptor& table, std::string_view name);
 
 /// Parses the value of a numeric sequence option as a bigint.
