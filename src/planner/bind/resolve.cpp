@@ -1,7 +1,9 @@
 #include "planner/bind/resolve.h"
 
 #include "functions/registry.h"
+#include "planner/bind/call/named_notation.h"
 #include "planner/bind/context/symbols.h"
+#include "planner/bind/polymorphic.h"
 #include "types/range/range_type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -14,20 +16,11 @@ std::vector<Oid> types_of(std::span<const ExprPtr> arguments) {
     return types;
 }
 
-std::string signature_text(std::string_view name, std::span<const Oid> types) {
-    std::string text(name);
-    text += '(';
-    for (std::size_t i = 0; i < types.size(); ++i) {
-        if (i) text += ", ";
-        text += types[i] == type_oid::kUnknown ? "unknown" : format_type({types[i]});
-    }
-    return text + ')';
-}
-
 struct FunctionCandidate {
     ResolvedCall call;
     const Signature* signature;
     Oid schema = kPgCatalogSchema;
+    const Routine* routine = nullptr;
 };
 
 template <class List>
@@ -84,20 +77,45 @@ bool expand(const Signature& signature, std::size_t count, bool variadic_call,
     return true;
 }
 
-Error function_missing(std::string_view schema, std::string_view name, std::span<const Oid> types,
-                       int location) {
-    std::string full = schema.empty() ? std::string(name) : fmt::format("{}.{}", schema, name);
-    return error(SqlState::kUndefinedFunction, "function {} does not exist",
-                 signature_text(full, types))
+/// Lists the declared types in the order of the arguments `names`. Returns false if the names do not fit.
+bool expand_named(FunctionCandidate& function, std::span<const std::string_view> names,
+                  bool variadic_call, CandidateSignature& out) {
+    const Signature& signature = *function.signature;
+    // The elements of a variadic parameter have no names.
+    if (signature.variadic_element != kInvalidOid && !variadic_call) return false;
+    auto positions = match_argument_names(names, function.call.oid(), signature, function.routine);
+    if (!positions) return false;
+    for (std::size_t position : *positions) out.arguments.push_back(signature.arguments[position]);
+    function.call.names.assign(names.begin(), names.end());
+    function.call.positions = std::move(*positions);
+    return true;
+}
+
+std::vector<CandidateSignature> fitting_candidates(std::vector<FunctionCandidate>& all,
+                                                   std::size_t count,
+                                                   std::span<const std::string_view> names,
+                                                   bool variadic_call) {
+    std::vector<CandidateSignature> fitting;
+    for (std::size_t i = 0; i < all.size(); ++i) {
+        CandidateSignature candidate;
+        candidate.index = i;
+        if (names.empty() ? expand(*all[i].signature, count, variadic_call, candidate, all[i].call)
+                          : expand_named(all[i], names, variadic_call, candidate))
+            fitting.push_back(std::move(candidate));
+    }
+    return fitting;
+}
+
+Error function_missing(std::string_view call, int location) {
+    return error(SqlState::kUndefinedFunction, "function {} does not exist", call)
         .hint(
             "No function matches the given name and argument types. You might need to add explicit "
             "type casts.")
         .at(location);
 }
 
-Error function_ambiguous(std::string_view name, std::span<const Oid> types, int location) {
-    return error(SqlState::kAmbiguousFunction, "function {} is not unique",
-                 signature_text(name, types))
+Error function_ambiguous(std::string_view call, int location) {
+    return error(SqlState::kAmbiguousFunction, "function {} is not unique", call)
         .hint(
             "Could not choose a best candidate function. You might need to add explicit type "
             "casts.")
@@ -109,9 +127,7 @@ Error function_ambiguous(std::string_view name, std::span<const Oid> types, int 
 void drop_hidden(std::vector<CandidateSignature>& fitting,
                  const std::vector<FunctionCandidate>& all, std::span<const Oid> search_path) {
     auto gathers = [](const FunctionCandidate& one) { return one.call.variadic_from >= 0; };
-    if (all.empty() ||
-        (all.back().schema == kPgCatalogSchema && std::ranges::none_of(all, gathers)))
-        return;
+    if (all.empty() || (!all.back().routine && std::ranges::none_of(all, gathers))) return;
     auto rank = [&](const CandidateSignature& candidate) {
         const FunctionCandidate& function = all[candidate.index];
         return std::pair(std::ranges::find(search_path, function.schema) - search_path.begin(),
@@ -150,9 +166,15 @@ Status resolve_call_types(ResolvedCall& call, CandidateSignature chosen, const S
                           std::span<const Oid> actual, std::string_view name, int location) {
     call.argument_types = std::move(chosen.arguments);
     call.result = signature.result;
-    if (!resolve_polymorphic(call.argument_types, call.result, actual)) {
+    call.has_polymorphic_default =
+        signature.defaults > 0 && std::ranges::count_if(signature.arguments, is_polymorphic) >
+                                      std::ranges::count_if(call.argument_types, is_polymorphic);
+    const bool is_resolved = resolve_polymorphic(call.argument_types, call.result, actual);
+    if (call.has_polymorphic_default) {
+        call.argument_types.assign(actual.begin(), actual.end());
+    } else if (!is_resolved) {
         for (std::size_t i = 0; i < std::min(actual.size(), signature.arguments.size()); ++i) {
-            const Oid declared = signature.arguments[i];
+            const Oid declared = signature.arguments[call.position_of(i)];
             if (actual[i] == type_oid::kUnknown &&
                 (declared == kAnyCompatibleRange || declared == kAnyCompatibleMultirange))
                 return error(
@@ -166,7 +188,7 @@ Status resolve_call_types(ResolvedCall& call, CandidateSignature chosen, const S
                              "could not determine polymorphic type because input has type unknown");
             }
         }
-        return function_missing("", name, actual, location);
+        return function_missing(call_signature_text("", name, actual, call.names), location);
     }
     if (call.variadic_from >= 0) {
         call.variadic_element = call.argument_types[static_cast<std::size_t>(call.variadic_from)];
@@ -174,37 +196,30 @@ Status resolve_call_types(ResolvedCall& call, CandidateSignature chosen, const S
     return {};
 }
 
-}  // namespace
-
-std::vector<RoutinePtr> RoutineScope::named(std::string_view schema, std::string_view name) const {
+/// Returns the routines of RoutineScope::named(), including the hidden ones. Which of them a call can see depends on
+/// their parameter names and defaults.
+std::vector<RoutinePtr> routines_including_hidden(const RoutineScope& scope,
+                                                  std::string_view schema, std::string_view name) {
+    const Catalog& catalog = scope.catalog;
     if (catalog.routines().empty()) return {};
     if (!schema.empty() && schema != "pg_temp") {
         const SchemaDescriptor* found = catalog.find_schema(schema);
         return found ? catalog.routines().named(found->oid, name) : std::vector<RoutinePtr>();
     }
     std::vector<RoutinePtr> all;
-    for (Oid oid : search_path) {
+    for (Oid oid : scope.search_path) {
         // Any user can create a temporary function, so only a call qualified with pg_temp finds one.
         const SchemaDescriptor* place = catalog.schema(oid);
         if (!place || place->name.starts_with(kTemporarySchema) == schema.empty()) continue;
-        for (RoutinePtr& routine : catalog.routines().named(oid, name)) {
-            // A routine in an earlier schema hides those with the same argument types.
-            const bool hidden = std::ranges::any_of(all, [&](const RoutinePtr& earlier) {
-                return earlier->descriptor.schema != oid &&
-                       earlier->scalar.signature.arguments == routine->scalar.signature.arguments;
-            });
-            if (!hidden) all.push_back(std::move(routine));
-        }
+        for (RoutinePtr& routine : catalog.routines().named(oid, name))
+            if (std::ranges::count(all, routine) == 0) all.push_back(std::move(routine));
     }
     return all;
 }
 
-Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view name,
-                                      std::span<const ExprPtr> arguments, bool variadic_call,
-                                      const Coercer& coercer, int location,
-                                      const RoutineScope* routines) {
-    std::vector<Oid> actual = types_of(arguments), written;
-    for (const ExprPtr& argument : arguments) written.push_back(argument->type.oid);
+/// Returns the built-in functions with this name, followed by `user_defined`.
+std::vector<FunctionCandidate> function_candidates(std::string_view schema, std::string_view name,
+                                                   std::span<const RoutinePtr> user_defined) {
     const Registry& registry = Registry::instance();
     std::vector<FunctionCandidate> all;
     const std::string_view within = schema == "pg_catalog" ? std::string_view() : schema;
@@ -212,37 +227,82 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
     add_candidates(registry.aggregates(name), CallKind::kAggregate, within, all);
     add_candidates(registry.sets(name), CallKind::kSet, within, all);
     add_candidates(registry.windows(name), CallKind::kWindow, within, all);
+    for (const RoutinePtr& routine : user_defined)
+        all.push_back({call_of(*routine), &routine->scalar.signature, routine->descriptor.schema,
+                       routine.get()});
+    return all;
+}
+
+}  // namespace
+
+std::vector<RoutinePtr> RoutineScope::named(std::string_view schema, std::string_view name) const {
+    std::vector<RoutinePtr> visible;
+    for (RoutinePtr& routine : routines_including_hidden(*this, schema, name)) {
+        // A routine in an earlier schema hides those with the same argument types.
+        const bool hidden = std::ranges::any_of(visible, [&](const RoutinePtr& earlier) {
+            return earlier->descriptor.schema != routine->descriptor.schema &&
+                   earlier->scalar.signature.arguments == routine->scalar.signature.arguments;
+        });
+        if (!hidden) visible.push_back(std::move(routine));
+    }
+    return visible;
+}
+
+bool RoutineScope::finds(const Routine& routine, const std::vector<Oid>& types,
+                         std::span<const std::string_view> names, bool variadic_call) const {
+    const std::string& name = routine.descriptor.name;
+    const std::vector<RoutinePtr> user_defined = routines_including_hidden(*this, {}, name);
+    std::vector<FunctionCandidate> all = function_candidates({}, name, user_defined);
+    std::vector<CandidateSignature> fitting =
+        fitting_candidates(all, types.size(), names, variadic_call);
+    drop_hidden(fitting, all, search_path);
+    const bool has_exact = std::ranges::count(fitting, types, &CandidateSignature::arguments) > 0;
+    // Without an exact match, qualifying the name can only exclude the candidates of other schemas.
+    std::erase_if(fitting, [&](const CandidateSignature& candidate) {
+        if (has_exact) return candidate.arguments != types;
+        const FunctionCandidate& other = all[candidate.index];
+        return other.schema == routine.descriptor.schema &&
+               other.call.oid() != routine.descriptor.oid;
+    });
+    return fitting.size() == 1 && all[fitting.front().index].call.oid() == routine.descriptor.oid;
+}
+
+Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view name,
+                                      std::span<const ExprPtr> arguments, bool variadic_call,
+                                      const Coercer& coercer, int location,
+                                      const RoutineScope* routines,
+                                      std::span<const std::string_view> names) {
+    std::vector<Oid> actual = types_of(arguments), written;
+    for (const ExprPtr& argument : arguments) written.push_back(argument->type.oid);
     Symbols* const symbols = routines ? coercer.scope().symbols : nullptr;
-    const std::string key =
-        symbols ? symbols->key(Symbols::Kind::kFunction,
-                               std::array{schema, name, std::string_view(variadic_call ? "v" : "")},
-                               written)
-                : std::string();
+    std::string key;
+    if (symbols && symbols->is_active()) {
+        std::vector<std::string_view> parts{schema, name, variadic_call ? "v" : ""};
+        for (std::string_view argument : names) parts.push_back(argument);
+        key = symbols->key(Symbols::Kind::kFunction, parts, written);
+    }
     std::vector<RoutinePtr> user_defined;
-    if (const Oid known = symbols ? symbols->find(key) : kInvalidOid) {
-        std::erase_if(all, [&](const FunctionCandidate& one) { return one.call.oid() != known; });
+    const Oid known = symbols ? symbols->find(key) : kInvalidOid;
+    if (known) {
         if (RoutinePtr routine = routines->catalog.routines().find(known))
             user_defined.push_back(std::move(routine));
     } else if (routines && !(symbols && symbols->is_replaying())) {
-        user_defined = routines->named(schema, name);
+        user_defined = routines_including_hidden(*routines, schema, name);
     }
-    for (const RoutinePtr& routine : user_defined) {
-        FunctionCandidate candidate;
-        candidate.call = call_of(*routine);
-        candidate.signature = &routine->scalar.signature;
-        candidate.schema = routine->descriptor.schema;
-        all.push_back(candidate);
-    }
-    std::vector<CandidateSignature> fitting;
-    for (std::size_t i = 0; i < all.size(); ++i) {
-        CandidateSignature candidate;
-        candidate.index = i;
-        if (expand(*all[i].signature, actual.size(), variadic_call, candidate, all[i].call))
-            fitting.push_back(std::move(candidate));
-    }
+    std::vector<FunctionCandidate> all = function_candidates(schema, name, user_defined);
+    if (known)
+        std::erase_if(all, [&](const FunctionCandidate& one) {
+            return !one.routine && one.call.oid() != known;
+        });
+    std::vector<CandidateSignature> fitting =
+        fitting_candidates(all, actual.size(), names, variadic_call);
     if (routines) drop_hidden(fitting, all, routines->search_path);
+    auto call_text = [&] { return call_signature_text(schema, name, actual, names); };
     auto finish = [&](CandidateSignature& chosen) -> Result<ResolvedCall> {
         FunctionCandidate& candidate = all[chosen.index];
+        // As in PostgreSQL, the argument marked VARIADIC must be written at its parameter's position.
+        if (variadic_call && !names.empty() && candidate.call.positions.back() + 1 != names.size())
+            return function_missing(call_text(), location);
         keep_domains(chosen.arguments, candidate, written, actual);
         TRY(resolve_call_types(candidate.call, std::move(chosen), *candidate.signature, actual,
                                name, location));
@@ -254,7 +314,7 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         if (exact == fitting.end()) continue;
         if (all[exact->index].schema != kPgCatalogSchema &&
             std::ranges::count(fitting, *types, &CandidateSignature::arguments) > 1)
-            return function_ambiguous(name, actual, location);
+            return function_ambiguous(call_text(), location);
         return finish(*exact);
     }
     // Discard candidates whose polymorphic types are inconsistent.
@@ -265,14 +325,14 @@ Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view 
         return !has_unknown && !resolve_polymorphic(declared, result, actual);
     });
     std::vector<CandidateSignature> left = select_candidates(std::move(fitting), actual, coercer);
-    if (left.empty()) return function_missing(schema, name, actual, location);
+    if (left.empty()) return function_missing(call_text(), location);
     if (left.size() > 1) {
         // Prefer plain signatures to expanded variadic ones.
         std::erase_if(left, [&](const CandidateSignature& candidate) {
             return all[candidate.index].call.variadic_from >= 0 && left.size() > 1;
         });
     }
-    if (left.size() != 1) return function_ambiguous(name, actual, location);
+    if (left.size() != 1) return function_ambiguous(call_text(), location);
     return finish(left.front());
 }
 

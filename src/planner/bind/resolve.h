@@ -22,7 +22,18 @@ struct ResolvedCall {
     /// Index of the first trailing argument to collect into the VARIADIC array; -1 if none.
     int variadic_from = -1;
     Oid variadic_element = kInvalidOid;
+    /// In named notation, the name (empty if positional) and the parameter's position for each argument as written.
+    /// Both are empty in positional notation.
+    std::vector<std::string_view> names;
+    std::vector<std::size_t> positions;
+    /// True if a polymorphic parameter is omitted. `argument_types` are then the actual types, and convert_arguments()
+    /// completes the resolution with the types of the defaults.
+    bool has_polymorphic_default = false;
 
+    /// Returns the position of the parameter that receives the written `argument`.
+    std::size_t position_of(std::size_t argument) const {
+        return positions.empty() ? argument : positions[argument];
+    }
     Oid oid() const {
         if (scalar) return scalar->spec->oid;
         if (aggregate) return aggregate->spec->oid;
@@ -38,6 +49,10 @@ struct RoutineScope {
     /// Returns the routines named `name` in `schema`. If `schema` is empty, searches the search path in order and omits
     /// routines hidden by an earlier schema.
     std::vector<RoutinePtr> named(std::string_view schema, std::string_view name) const;
+    /// Returns whether an unqualified call finds `routine`, if its arguments are already coerced and have `types`. For
+    /// `names`, see resolve_function().
+    bool finds(const Routine& routine, const std::vector<Oid>& types,
+               std::span<const std::string_view> names, bool variadic_call) const;
     /// Returns the user-defined and built-in operators named `name` in `schema`, or on the search path if `schema` is
     /// empty.
     std::vector<const OperatorSpec*> operators(std::string_view schema,
@@ -46,11 +61,13 @@ struct RoutineScope {
 
 /// Resolves a function call (PostgreSQL manual, 10.3). `name` is the name as written and also appears in messages.
 /// Fails with 42883 if no function matches and with 42725 if the call is ambiguous. If `routines` is null, only
-/// built-in functions are considered.
+/// built-in functions are considered. In named notation, `names` has an entry for each argument, which is empty
+/// for a positional one.
 Result<ResolvedCall> resolve_function(std::string_view schema, std::string_view name,
                                       std::span<const ExprPtr> arguments, bool variadic_call,
                                       const Coercer& coercer, int location,
-                                      const RoutineScope* routines = nullptr);
+                                      const RoutineScope* routines = nullptr,
+                                      std::span<const std::string_view> names = {});
 
 /// Formats an operator name as "schema.+" or "+", the form that resolve_operator() and make_operator() expect.
 std::string operator_text(const ast::ObjectName& name);

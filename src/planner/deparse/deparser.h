@@ -53,14 +53,18 @@ class Deparser {
     static constexpr int kStep = 8;  // indentation of a nested query
     using Names = const std::vector<std::string>*;
 
-    // print_expr.cpp, print_call.cpp
+    // print_expr.cpp, print_call.cpp, print_arguments.cpp
     void put(const Expr& expr, bool show_implicit);
     void put_paren(const Expr& expr, bool show_implicit, const Expr& parent);
     void put_list(const std::vector<ExprPtr>& list, std::size_t from = 0);
     void put_search_and_cycle(const ast::CommonTableExpr& syntax, const QueryRecord& query);
     void put_bool(const Expr& expr);
-    /// Prints the parenthesized arguments of a call of a set-returning function.
-    void put_set_arguments(const SetFunction& function, const std::vector<ExprPtr>& arguments);
+    /// Prints the function's name, qualified if a call with these `arguments` would not find it otherwise.
+    void put_called_name(const Signature& function, const Routine* routine,
+                         const std::vector<ExprPtr>& arguments, bool is_variadic);
+    /// Prints the arguments of a call in their written order and notation, without parentheses.
+    void put_arguments(const std::vector<ExprPtr>& arguments, bool is_variadic);
+    void put_set_call(const SetFunction& function, const std::vector<ExprPtr>& arguments);
     /// Prints an item of a list in which t.* would be expanded, adding a cast to prevent that.
     void put_list_item(const Expr& expr, bool show_implicit);
     void put_whole_row(const Expr& row);

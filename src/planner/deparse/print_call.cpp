@@ -31,16 +31,11 @@ std::string Deparser::shown_operator(const OperatorSpec& op) {
 void Deparser::put_aggregate_head(const AggregateFunction& function, const Expr& expr,
                                   bool distinct) {
     const RoutinePtr routine = names_.catalog.routines().find(function.spec->oid);
-    put_name(function.signature, routine.get());
+    const bool is_variadic = routine && function.signature.variadic_element != kInvalidOid;
+    put_called_name(function.signature, routine.get(), expr.children, is_variadic);
     out_ += distinct ? "(DISTINCT " : "(";
     if (expr.children.empty()) out_ += '*';
-    for (const ExprPtr& argument : expr.children) {
-        if (argument != expr.children.front()) out_ += ", ";
-        if (routine && function.signature.variadic_element != kInvalidOid &&
-            argument == expr.children.back())
-            out_ += "VARIADIC ";
-        put(*argument, true);
-    }
+    put_arguments(expr.children, is_variadic);
 }
 
 XmlSyntax Deparser::xml_syntax() {
@@ -67,14 +62,10 @@ void Deparser::put_function(const Expr& expr) {
     if (call.sql_syntax && put_sql_syntax(expr, name)) return;
     if (put_json(expr)) return;
     if (XmlSyntax::covers(expr)) return put_xml(expr);
-    put_name(call.function->signature, call.function->routine);
+    put_called_name(call.function->signature, call.function->routine, expr.children,
+                    call.variadic_array);
     out_ += '(';
-    std::size_t last = expr.children.size() - 1;
-    for (std::size_t i = 0; i < expr.children.size(); ++i) {
-        if (i > 0) out_ += ", ";
-        if (call.variadic_array && i == last) out_ += "VARIADIC ";
-        put(*expr.children[i], true);
-    }
+    put_arguments(expr.children, call.variadic_array);
     out_ += ')';
 }
 

@@ -65,20 +65,6 @@ void Deparser::put_list(const std::vector<ExprPtr>& list, std::size_t from) {
     }
 }
 
-void Deparser::put_set_arguments(const SetFunction& function,
-                                 const std::vector<ExprPtr>& arguments) {
-    // The binder has gathered the variadic arguments into one array.
-    const Oid element = function.signature.variadic_element;
-    const bool is_gathered = element != kInvalidOid && element != type_oid::kAny;
-    out_ += '(';
-    for (std::size_t i = 0; i < arguments.size(); ++i) {
-        if (i > 0) out_ += ", ";
-        if (is_gathered && i + 1 == arguments.size()) out_ += "VARIADIC ";
-        put(*arguments[i], true);
-    }
-    out_ += ')';
-}
-
 void Deparser::put(const Expr& expr, bool show_implicit) {
     switch (expr.kind) {
         case ExprKind::kConstant:
@@ -166,9 +152,7 @@ void Deparser::put(const Expr& expr, bool show_implicit) {
             out_ += "GROUPING(";
             break;
         case ExprKind::kSetFunction:
-            put_name(expr.get<const SetFunction*>()->signature,
-                     expr.get<const SetFunction*>()->routine);
-            return put_set_arguments(*expr.get<const SetFunction*>(), expr.children);
+            return put_set_call(*expr.get<const SetFunction*>(), expr.children);
         default:
             return;
     }

@@ -100,11 +100,7 @@ void Deparser::put_table_function(const QueryRecord& query, const ast::FunctionR
         if (!item.function) {
             put_as_call(*item.scalar);
         } else {
-            if (item.function->spec->takes_definitions)
-                out_ += item.function->signature.name;
-            else
-                put_name(item.function->signature, item.function->routine);
-            put_set_arguments(*item.function, item.arguments);
+            put_set_call(*item.function, item.arguments);
         }
         if (item.is_defined && ref.columns.empty()) {
             out_ += " AS ";

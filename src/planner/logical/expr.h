@@ -64,6 +64,9 @@ enum class ExprKind : std::uint8_t {
     kElement,      // the current element, inside the second child of kArrayCast
     kLet,       // evaluates all children but the last once; the last reads them through kLetValue
     kLetValue,  // a value of the innermost enclosing kLet; its FieldRef selects which
+    // Only for deparsing: name => child. Its FieldRef has the name and the position as written.
+    kNamedArgument,
+    kOmittedArgument,  // only for deparsing: an argument left to its default
 };
 
 enum class BooleanTestKind : std::uint8_t {

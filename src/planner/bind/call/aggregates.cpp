@@ -198,8 +198,7 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
     std::size_t direct = arguments.size();
     for (const ast::SortItem& item : call.order_by)
         arguments.push_back(TRY(bind_expr(context, *item.expr, scope, place)));
-    ResolvedCall resolved =
-        TRY(resolve_call(context, call.name, arguments, call.variadic, call.location));
+    ResolvedCall resolved = TRY(resolve_call(context, call, arguments));
     if (resolved.kind != CallKind::kAggregate) {
         return error(SqlState::kWrongObjectType,
                      "WITHIN GROUP specified, but {} is not an aggregate function", name)

@@ -9,11 +9,9 @@ namespace aerolith {
 class BindContext;
 struct ResolvedCall;
 
-/// Reorders the arguments of a call in named notation, such as f(a => 1, c => 2), into parameter order and fills gaps
-/// with defaults. Fails with 42883 if no function has these parameter names.
-Status order_named_arguments(BindContext& context, const ast::FunctionCall& call,
-                             std::vector<ExprPtr>& arguments);
-/// Coerces `arguments` to the resolved types, collects VARIADIC arguments into an array and appends defaults.
+/// Coerces `arguments` to the resolved types, collects VARIADIC arguments into an array, and returns them in parameter
+/// order with defaults added. When binding for deparsing, kNamedArgument and kOmittedArgument nodes keep the written
+/// form.
 Result<std::vector<ExprPtr>> convert_arguments(BindContext& context, ResolvedCall& resolved,
                                                std::vector<ExprPtr> arguments);
 

@@ -6,6 +6,7 @@
 #include "planner/bind/call/aggregates.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/inline_call.h"
+#include "planner/bind/call/named_notation.h"
 #include "planner/bind/call/windows.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
@@ -54,11 +55,13 @@ Status reject_aggregate_clauses(const ast::FunctionCall& call) {
         .at(call.location);
 }
 
-std::string types_of(const std::vector<ExprPtr>& arguments) {
-    std::string types;
-    for (const ExprPtr& argument : arguments)
-        types += (types.empty() ? "" : ", ") + format_type({argument->type.oid});
-    return types;
+std::string written_call_text(const ast::FunctionCall& call, const ResolvedCall& resolved,
+                              const std::vector<ExprPtr>& arguments) {
+    std::vector<Oid> types;
+    types.reserve(arguments.size());
+    for (const ExprPtr& argument : arguments) types.push_back(argument->type.oid);
+    return call_signature_text(call.name.qualified() ? call.name.parts[0] : std::string_view(),
+                               call.name.base(), types, resolved.names);
 }
 
 /// Returns the type with the name of the called function, or null. `is_used` records the
@@ -92,14 +95,12 @@ Result<ExprPtr> bind_field_or_cast(BindContext& context, const ast::FunctionCall
     const std::string_view name = call.name.base();
     const TypeInfo* type = type_named_like(context, call, false);
     const std::vector<RowField> fields = context.row_types.fields_of_row(*arguments.front());
-    if (!fields.empty() && !call.name.qualified() &&
-        !resolve_call(context, call.name, arguments, false, call.location).ok() &&
+    if (!fields.empty() && !call.name.qualified() && !resolve_call(context, call, arguments).ok() &&
         std::ranges::count(fields, context.symbols.field_name(arguments.front()->type.oid, name),
                            &RowField::name) > 0)
         return select_field(context, std::move(arguments.front()), name, call.location);
     if (type && type->kind != 'c' && type->kind != 'p' && fields.empty()) {
-        Result<ResolvedCall> as_function =
-            resolve_call(context, call.name, arguments, false, call.location);
+        Result<ResolvedCall> as_function = resolve_call(context, call, arguments);
         const bool literal = type->kind == 'b' && !type->is_array() &&
                              arguments.front()->type.oid == type_oid::kUnknown;
         if (literal ||
@@ -160,19 +161,26 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
 
 }  // namespace
 
-Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& name,
-                                  std::span<const ExprPtr> arguments, bool variadic_call,
-                                  int location, bool is_syntax) {
+Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall& call,
+                                  std::span<const ExprPtr> arguments) {
+    const ast::ObjectName& name = call.name;
+    std::vector<std::string_view> names = TRY(written_argument_names(call));
+    // WITHIN GROUP adds arguments.
+    if (!names.empty()) names.resize(arguments.size());
     const RoutineScope routines{context.environment.catalog, context.environment.search_path};
     const std::string_view schema = name.qualified() ? name.parts[0] : std::string_view{};
-    if (!is_syntax) TRY(context.names.use_schema_of(name));
-    ResolvedCall resolved = TRY(resolve_function(schema, name.base(), arguments, variadic_call,
-                                                 context.coercer, location, &routines));
-    if (!is_syntax && !context.names_internal_functions && is_internal_function(resolved.oid()))
+    if (!call.sql_syntax) TRY(context.names.use_schema_of(name));
+    ResolvedCall resolved = TRY(resolve_function(schema, name.base(), arguments, call.variadic,
+                                                 context.coercer, call.location, &routines, names));
+    if (!call.sql_syntax && !context.names_internal_functions &&
+        is_internal_function(resolved.oid()))
         return error(SqlState::kInsufficientPrivilege, "permission denied for function {}",
                      name.base())
             .detail("The function is internal and cannot be called from SQL.")
-            .at(location);
+            .at(call.location);
+    if (resolved.aggregate && !call.over && !names.empty())
+        return Error(SqlState::kFeatureNotSupported, "aggregates cannot use named arguments")
+            .at(call.location);
     const Routine* routine = resolved.scalar ? resolved.scalar->routine
                              : resolved.set  ? resolved.set->routine
                                              : nullptr;
@@ -214,19 +222,17 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
         if (!row) row = TRY(bind_expr(context, *argument.value, scope, place));
         arguments.push_back(std::move(row));
     }
-    TRY(order_named_arguments(context, call, arguments));
     bool plain = !call.over && !call.within_group && !call.star && !call.distinct && !call.filter &&
-                 call.order_by.empty();
+                 call.order_by.empty() && !has_named_arguments(call);
     if (plain && arguments.size() == 1 && !(call.sql_syntax && call.name.qualified())) {
         if (ExprPtr other = TRY(bind_field_or_cast(context, call, arguments))) return other;
     }
-    if (call.star && TRY(resolve_call(context, call.name, arguments, false, call.location)).kind !=
-                         CallKind::kAggregate)
+    if (call.star && TRY(resolve_call(context, call, arguments)).kind != CallKind::kAggregate)
         return error(SqlState::kWrongObjectType,
                      "{0}(*) specified, but {0} is not an aggregate function", name)
             .at(call.location);
     Let let;
-    if (name == "overlaps" && arguments.size() == 4) {
+    if (name == "overlaps" && arguments.size() == 4 && !has_named_arguments(call)) {
         // Convert (start, interval) to (start, end).
         for (std::size_t i : {std::size_t{1}, std::size_t{3}}) {
             if (arguments[i]->type.oid != type_oid::kInterval) continue;
@@ -240,12 +246,12 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (call.within_group)
         return bind_ordered_set(context, call, std::move(arguments), scope, place);
     const std::size_t known_routines = context.uses.routines().size();
-    ResolvedCall resolved = TRY(
-        resolve_call(context, call.name, arguments, call.variadic, call.location, call.sql_syntax));
+    ResolvedCall resolved = TRY(resolve_call(context, call, arguments));
     if (call.over || resolved.kind == CallKind::kWindow)
         return bind_window_call(context, call, resolved, std::move(arguments), scope, place);
     if (resolved.scalar && resolved.scalar->routine && resolved.scalar->routine->is_procedure()) {
-        return error(SqlState::kWrongObjectType, "{}({}) is a procedure", name, types_of(arguments))
+        return error(SqlState::kWrongObjectType, "{} is a procedure",
+                     written_call_text(call, resolved, arguments))
             .hint("To call a procedure, use CALL.")
             .at(call.location);
     }
@@ -266,7 +272,7 @@ Result<ExprPtr> bind_field_or_call(BindContext& context, ExprPtr value, std::str
     call.location = location;
     call.name.parts = {&name, 1};
     const std::size_t known_routines = context.uses.routines().size();
-    Result<ResolvedCall> resolved = resolve_call(context, call.name, {&value, 1}, false, location);
+    Result<ResolvedCall> resolved = resolve_call(context, call, {&value, 1});
     if (!resolved.ok() && resolved.error().state() == SqlState::kInsufficientPrivilege)
         return resolved.take_error();
     const bool is_function =
@@ -286,22 +292,21 @@ Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call)
     for (const ast::FunctionArgument& argument : call.arguments)
         arguments.push_back(
             TRY(bind_expr(context, *argument.value, scope, ExprPlace::kCallArgument)));
-    TRY(order_named_arguments(context, call, arguments));
-    Result<ResolvedCall> found =
-        resolve_call(context, call.name, arguments, call.variadic, call.location);
+    Result<ResolvedCall> found = resolve_call(context, call, arguments);
     if (!found.ok()) {
         Error failure = found.take_error();
         std::string& message = failure.diagnostic().message;
         if (message.starts_with("function ")) message.replace(0, 8, "procedure");
-        if (failure.diagnostic().hint.starts_with("No function"))
-            failure.diagnostic().hint.replace(3, 8, "procedure");
+        std::string& hint = failure.diagnostic().hint;
+        if (const std::size_t at = hint.find("function"); at != std::string::npos)
+            hint.replace(at, 8, "procedure");
         return failure;
     }
     ResolvedCall resolved = std::move(*found);
     const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
     if (!routine || !routine->is_procedure()) {
-        return error(SqlState::kWrongObjectType, "{}({}) is not a procedure", call.name.base(),
-                     types_of(arguments))
+        return error(SqlState::kWrongObjectType, "{} is not a procedure",
+                     written_call_text(call, resolved, arguments))
             .hint("To call a function, use SELECT.")
             .at(call.location);
     }

@@ -11,11 +11,10 @@ class Scope;
 struct ResolvedCall;
 
 /// Resolves a call among the built-in functions and the user-defined functions on the search path, and records the
-/// privileges it needs. `is_syntax` means that the parser generated the name, which may then refer to an internal
-/// function; otherwise that fails with 42501.
-Result<ResolvedCall> resolve_call(BindContext& context, const ast::ObjectName& name,
-                                  std::span<const ExprPtr> arguments, bool variadic_call,
-                                  int location, bool is_syntax = false);
+/// privileges it needs. `arguments` are in the written order. Only a name that the parser generated may refer to an
+/// internal function; otherwise that fails with 42501.
+Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall& call,
+                                  std::span<const ExprPtr> arguments);
 Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& call,
                               const Scope& scope, ExprPlace place);
 /// Binds (value).name as a field of `value` or, if there is no such field, as the call name(value).

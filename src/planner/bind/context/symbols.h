@@ -38,7 +38,6 @@ class Symbols {
         kRelation = 'r',
         kType = 't',
         kFunction = 'f',
-        kNamedArguments = 'n',  ///< the function whose parameter names order a call's arguments
         kOperator = 'o',
         kConstraint = 'c',
         kCollation = 'l',

@@ -5,6 +5,7 @@
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/calls.h"
 #include "planner/bind/call/inline_call.h"
+#include "planner/bind/call/named_notation.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/column_names.h"
@@ -123,10 +124,7 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
         for (const ast::FunctionArgument& argument : function->arguments)
             arguments.push_back(
                 TRY(bind_expr(context, *argument.value, scope, ExprPlace::kFunctionInFrom)));
-        TRY(order_named_arguments(context, *function, arguments));
-        ResolvedCall resolved =
-            TRY(resolve_call(context, function->name, arguments, function->variadic, call.location,
-                             function->sql_syntax));
+        ResolvedCall resolved = TRY(resolve_call(context, *function, arguments));
         // In FROM, a function that returns a single row is read as a set, so that its fields become columns.
         const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
         if (!routine && resolved.set) routine = resolved.set->routine;
@@ -193,7 +191,8 @@ Result<LogicalPtr> bind_function_ref(BindContext& context, const ast::FunctionRe
     for (const ast::TableFunction& function : ref.functions) {
         // Functions in FROM see the items to their left without LATERAL being written.
         const auto* call = function.call->try_as<ast::FunctionCall>();
-        if (call && call->name.base() == "unnest" && call->arguments.size() > 1) {
+        if (call && call->name.base() == "unnest" && call->arguments.size() > 1 &&
+            !has_named_arguments(*call)) {
             for (SetFunctionItem& item : TRY(bind_many_unnest(context, *call, scope)))
                 op->items.push_back(std::move(item));
             row_types.resize(op->items.size());
