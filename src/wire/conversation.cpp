@@ -17,6 +17,8 @@ void Conversation::begin() {
 
 /// Converts exceptions to errors, so that a failure ends only this message.
 Status Conversation::call(const MessageKind& kind, MessageReader& body) {
+    // An earlier cancellation would otherwise abort this message at its first allocation.
+    session_.cancel_token().clear_statement();
     const StatementMeter::Scope statement(session_.meter());
     bool threw = false;
     Status status = guarded(threw, [&] { return kind.handle(*this, body); });
