@@ -367,7 +367,11 @@ Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, boo
 Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows, bool ends,
                                   Client& client) {
     Result<PortalPtr> found = backend_.portals().find(name, "portal");
-    if (!found.ok()) return fail(found.take_error());
+    if (!found.ok()) {
+        // The error that aborted a block also closed its portals. PostgreSQL keeps them until ROLLBACK.
+        TRY(check_block_not_failed());
+        return fail(found.take_error());
+    }
     const PortalPtr portal = std::move(*found);
     const CancelTimer timer = begin_message("active", portal->statement->text);
     const std::int64_t begin = system_clock().monotonic_nanos();

@@ -18,8 +18,8 @@ namespace {
 Result<Diagnostic> encode(Diagnostic diagnostic, const Encoding& encoding) {
     for (std::string Diagnostic::*text :
          {&Diagnostic::message, &Diagnostic::detail, &Diagnostic::hint, &Diagnostic::context,
-          &Diagnostic::internal_query, &Diagnostic::schema_name, &Diagnostic::table_name, &Diagnostic::column_name,
-          &Diagnostic::data_type_name, &Diagnostic::constraint_name}) {
+          &Diagnostic::internal_query, &Diagnostic::schema_name, &Diagnostic::table_name,
+          &Diagnostic::column_name, &Diagnostic::data_type_name, &Diagnostic::constraint_name}) {
         std::string encoded;
         TRY(encode_text(encoding, diagnostic.*text, encoded));
         diagnostic.*text = std::move(encoded);
@@ -32,6 +32,9 @@ Result<Diagnostic> encode(Diagnostic diagnostic, const Encoding& encoding) {
 std::string_view routine_of(const Diagnostic& diagnostic) {
     const std::string_view message = diagnostic.message;
     if (message == "cached plan must not change result type") return "RevalidateCachedQuery";
+    if (diagnostic.state == SqlState::kInvalidSqlStatementName &&
+        message.starts_with("prepared statement "))
+        return "FetchPreparedStatement";
     if (diagnostic.state == SqlState::kDatatypeMismatch && message.starts_with("column ") &&
         message.find(" but expression is of type ") != message.npos)
         return "transformAssignedExpr";
