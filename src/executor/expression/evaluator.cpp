@@ -30,6 +30,17 @@ bool is_known_false(const Expr& condition, ExecContext& context) {
     return truth.ok() && (truth->is_null() || !truth->as<bool>());
 }
 
+bool can_reevaluate(const std::vector<ExprPtr>& exprs) {
+    return std::ranges::all_of(exprs, [](const ExprPtr& expr) {
+        if (!expr) return true;
+        if (expr->kind == ExprKind::kSubquery) return false;
+        if (expr->kind == ExprKind::kFunction && expr->call().function->routine) return false;
+        if (expr->kind == ExprKind::kAnyAll && expr->get<AnyAllCall>().comparison->routine)
+            return false;
+        return can_reevaluate(expr->children);
+    });
+}
+
 const Chunk& single_row() {
     static const Chunk chunk{{}, 1};
     return chunk;
@@ -100,13 +111,17 @@ Result<SelectionPtr> Predicate::matching_one(std::size_t condition, const Chunk&
 }
 
 Predicate::Predicate(const std::vector<ExprPtr>& conditions, ExecContext& context)
-    : conditions_(make_evaluators(conditions, context)), pace_(conditions, context) {}
+    : conditions_(make_evaluators(conditions, context)),
+      pace_(conditions, context),
+      can_reevaluate_(!pace_.is_volatile() && can_reevaluate(conditions)) {}
 
 Result<bool> Predicate::push(Chunk& chunk, PushTarget& target) const {
     return pace_.each_part(chunk, target, [&](Chunk& part) -> Result<bool> {
         if (Status filtered = filter(part); !filtered.ok()) {
             Error failure = filtered.take_error();
-            if (!pace_.should_retry(failure, target, part.size)) return failure;
+            const bool bisects =
+                can_reevaluate_ && part.size > 1 && BatchSizer::is_data_exception(failure);
+            if (!bisects && !pace_.should_retry(failure, target, part.size)) return failure;
             Chunk first = rows_between(part, 0, part.size / 2),
                   second = rows_between(part, part.size / 2, part.size);
             if (!TRY(push(first, target))) return false;

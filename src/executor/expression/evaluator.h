@@ -26,6 +26,10 @@ std::vector<EvaluatorPtr> make_evaluators(const std::vector<ExprPtr>& exprs, Exe
 /// Evaluates an expression that references no input columns.
 Result<Value> evaluate_scalar(const Expr& expr, ExecContext& context);
 
+/// Returns whether `exprs` contain no subquery and no user-defined function. If they are not volatile either, an
+/// operator bisects its chunk after a data exception, so that the rows before the failing one reach the client.
+bool can_reevaluate(const std::vector<ExprPtr>& exprs);
+
 /// A conjunction of filter conditions.
 class Predicate {
   public:
@@ -45,6 +49,7 @@ class Predicate {
   private:
     std::vector<EvaluatorPtr> conditions_;
     BatchSizer pace_;
+    bool can_reevaluate_;
 };
 
 /// Returns a chunk with one row and no columns, the input for evaluating constant expressions.

@@ -120,6 +120,9 @@ class ProjectOperator final : public ReusableOperator {
                 if (attempt && attempt->failed()) return false;
                 Error failure = column.take_error();
                 if (pace_.should_retry(failure, target, chunk.size)) return false;
+                if (attempt && BatchSizer::is_data_exception(failure) &&
+                    can_reevaluate(node_.exprs))
+                    return false;
                 return failure;
             }
             out.columns.push_back(std::move(column).value());
