@@ -78,18 +78,20 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     const bool is_large = write_set_ && write_set_->content_bytes(WriteSet::Part::kRows) >
                                             manager_.commits_.large_commit_bytes();
     request.entry = TRY(effects(!is_large));
+    const bool has_effects =
+        is_large || request.entry.size() != WriteTransactionBuilder::kEmptyBytes;
     if (is_large) {
         request.large_writes = [this](const WriteVisitor& visit) {
             return for_each_committed(*write_set_, WriteSet::Part::kRows, basis_.get(), visit);
         };
-    } else if (request.entry.size() == WriteTransactionBuilder::kEmptyBytes &&
-               options.notifications.empty()) {
+    } else if (!has_effects && options.notifications.empty()) {
         return commit_reads();
     }
     TRY(manager_.store_.engine().health());
     if (!options.notifications.empty())
         request.entry = encode_entry(Notify{options.notifications, request.entry});
-    request.sync = options.synchronous;
+    // Notifications need not survive a crash, which also ends the sessions that listen.
+    request.sync = options.synchronous && has_effects;
     request.lends_thread = options.lends_thread && !is_large;
     request.snapshot = snapshot_.timestamp;
     request.cancel = &session_.cancel_;
