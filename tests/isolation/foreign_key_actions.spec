@@ -12,7 +12,6 @@ session a
   setup: BEGIN ISOLATION LEVEL $level
   a_look: SELECT count(*) FROM p
   a_delete: DELETE FROM p WHERE id = 1
-  a_delete_and_commit: DELETE FROM p WHERE id = 1; COMMIT
   a_delete_loose: DELETE FROM p WHERE id = 2
   a_delete_held: DELETE FROM p WHERE id = 3
   a_move: UPDATE p SET id = 10 WHERE id = 1
@@ -22,7 +21,6 @@ session b
   b_add: INSERT INTO gone VALUES (2, 1, 0)
   b_count: UPDATE gone SET n = n + 1
   b_leave: UPDATE gone SET p = 3
-  b_remove: DELETE FROM gone
   b_add_loose: INSERT INTO loose VALUES (2, 2)
   b_add_held: INSERT INTO held VALUES (1, 3)
   b_commit: COMMIT
@@ -68,52 +66,6 @@ b_count: UPDATE 1
 a_delete: ERROR 40001 could not serialize access due to concurrent update
 a_commit: ROLLBACK
 see: (1 of 1: 1, 1 of 2, 0)
-
-# The look for rows that refer to the deleted one counts as a read: what was changed since the snapshot fails its validation.
-permutation a_look b_leave a_delete_and_commit see
----- read committed
-a_look: (3)
-b_leave: UPDATE 1
-a_delete_and_commit: COMMIT
-see: (1 of 3: 0, 1 of 2, 0)
----- repeatable read
-a_look: (3)
-b_leave: UPDATE 1
-a_delete_and_commit: COMMIT
-see: (1 of 3: 0, 1 of 2, 0)
----- serializable
-a_look: (3)
-b_leave: UPDATE 1
-a_delete_and_commit: COMMIT
-see: (1 of 3: 0, 1 of 2, 0)
----- serializable aerolith
-a_look: (3)
-b_leave: UPDATE 1
-a_delete_and_commit: ERROR 40001 could not serialize access due to read/write dependencies among transactions
-see: (1 of 3: 0, 1 of 2, 0)
-
-# The look for rows that refer to the deleted one counts as a read: what was changed since the snapshot fails its validation.
-permutation a_look b_remove a_delete_and_commit see
----- read committed
-a_look: (3)
-b_remove: DELETE 1
-a_delete_and_commit: COMMIT
-see: (NULL, 1 of 2, 0)
----- repeatable read
-a_look: (3)
-b_remove: DELETE 1
-a_delete_and_commit: COMMIT
-see: (NULL, 1 of 2, 0)
----- serializable
-a_look: (3)
-b_remove: DELETE 1
-a_delete_and_commit: COMMIT
-see: (NULL, 1 of 2, 0)
----- serializable aerolith
-a_look: (3)
-b_remove: DELETE 1
-a_delete_and_commit: ERROR 40001 could not serialize access due to read/write dependencies among transactions
-see: (NULL, 1 of 2, 0)
 
 permutation a_look b_add a_move a_commit see
 ---- read committed

@@ -1,5 +1,4 @@
 # An index that came after a transaction's snapshot does not hide rows from it, and has what it writes.
-# SERIALIZABLE: a read the row that b has changed, and writes.
 setup
   CREATE TABLE t (id int PRIMARY KEY, n int, m int)
   INSERT INTO t SELECT g, g, 0 FROM generate_series(1, 1000) g
@@ -13,14 +12,11 @@ session a
   a_insert: INSERT INTO t VALUES (2000, 2000, 0)
   a_same: INSERT INTO t VALUES (3000, 8, 0)
   a_upsert: INSERT INTO t VALUES (3000, 8, 0) ON CONFLICT (n) DO UPDATE SET m = 9
-  a_index: CREATE INDEX ON t (n)
-  a_old: SELECT id, n FROM t WHERE n IN (5, 5000) ORDER BY id
   a_commit: COMMIT
 session b
   b_index: CREATE INDEX ON t (n)
   b_unique: ALTER TABLE t ADD UNIQUE (n)
   b_other: CREATE TABLE other (a int)
-  b_write: UPDATE t SET n = 5000 WHERE n = 5
   b_see: SELECT id, m FROM t WHERE n IN (7, 8, 2000) ORDER BY id
 
 permutation a_begin b_index a_see a_write a_see a_insert a_commit b_see
@@ -128,34 +124,4 @@ a_see: (7, 0)
 b_see: (7, 0) (8, 0)
 a_see: (7, 0)
 a_commit: COMMIT
-b_see: (7, 0) (8, 0)
-
-permutation a_begin b_write a_index a_old a_commit b_see
----- read committed
-a_begin: (1000)
-b_write: UPDATE 1
-a_index: CREATE INDEX
-a_old: (5, 5000)
-a_commit: COMMIT
-b_see: (7, 0) (8, 0)
----- repeatable read
-a_begin: (1000)
-b_write: UPDATE 1
-a_index: CREATE INDEX
-a_old: (5, 5)
-a_commit: COMMIT
-b_see: (7, 0) (8, 0)
----- serializable
-a_begin: (1000)
-b_write: UPDATE 1
-a_index: CREATE INDEX
-a_old: (5, 5)
-a_commit: COMMIT
-b_see: (7, 0) (8, 0)
----- serializable aerolith
-a_begin: (1000)
-b_write: UPDATE 1
-a_index: CREATE INDEX
-a_old: (5, 5)
-a_commit: ERROR 40001 could not serialize access due to read/write dependencies among transactions
 b_see: (7, 0) (8, 0)

@@ -24,9 +24,10 @@ Result<std::optional<Timestamp>> RecentCommits::check(const Candidate& candidate
         if (!other.writes || !other.writes->were_read(candidate.reads)) continue;
         const bool is_pivot = other.overwritten_at &&
                               (candidate.writes || *other.overwritten_at <= candidate.snapshot);
-        if (is_pivot || (candidate.writes && (!candidate.readers_are_known || !other.reads)))
+        if (is_pivot || (candidate.writes && !candidate.readers_are_known))
             return no_serial_order();
-        if (!first) first = other.at;
+        // As in PostgreSQL, a writer at a lower isolation level, which has no read set, is not part of any cycle.
+        if (!first && other.reads) first = other.at;
     }
     if (!first || !candidate.writes) return first;
     for (const Ended& reader : concurrent)
