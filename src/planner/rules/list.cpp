@@ -21,6 +21,7 @@ constexpr Rule kRules[] = {
     {"group_distinct", group_distinct},
     {"move_outer_joins", move_outer_joins},
     {"order_joins", order_joins},
+    {"postpone_subqueries", postpone_subqueries},
     {"expose_compression", expose_compression, true},
     {"prune_columns", prune_columns, true},
     {"skip_large_values", skip_large_values},

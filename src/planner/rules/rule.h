@@ -62,6 +62,7 @@ void unnest_aggregates(LogicalPtr& root, RuleContext& context);
 void group_distinct(LogicalPtr& root, RuleContext& context);
 void move_outer_joins(LogicalPtr& root, RuleContext& context);
 void order_joins(LogicalPtr& root, RuleContext& context);
+void postpone_subqueries(LogicalPtr& root, RuleContext& context);
 void expose_compression(LogicalPtr& root, RuleContext& context);
 void prune_columns(LogicalPtr& root, RuleContext& context);
 void skip_large_values(LogicalPtr& root, RuleContext& context);
