@@ -197,7 +197,10 @@ std::vector<ast::FunctionArgument> ParameterTypes::without_void(
     ast::List<ast::FunctionArgument> arguments) const {
     std::vector<ast::FunctionArgument> kept;
     for (const ast::FunctionArgument& argument : arguments) {
-        const auto* parameter = argument.value->try_as<ast::Param>();
+        const auto* cast = argument.value->try_as<ast::TypeCast>();
+        const bool is_void_cast = cast && cast->type->name.base() == "void";
+        const auto* parameter =
+            (is_void_cast ? cast->operand : argument.value)->try_as<ast::Param>();
         const auto index = static_cast<std::size_t>(parameter ? parameter->number - 1 : -1);
         if (index >= types_.size() || types_[index] != type_oid::kVoid) kept.push_back(argument);
     }

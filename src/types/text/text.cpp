@@ -132,6 +132,10 @@ void describe_void(TypeInfo& type) {
                     std::string&) -> Result<Datum> { return Datum(); };
     type.print = [](Datum, const FormatSettings&, std::string&) {};
     type.send = [](Datum, std::string&) {};
+    type.receive = [](std::string_view bytes, std::int32_t, std::string&) -> Result<Datum> {
+        if (bytes.empty()) return Datum();
+        return Error(SqlState::kInvalidBinaryRepresentation, "incorrect binary data format");
+    };
 }
 
 }  // namespace aerolith

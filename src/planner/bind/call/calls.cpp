@@ -159,6 +159,17 @@ Result<ExprPtr> make_call(BindContext& context, const ast::FunctionCall& call,
     return bound;
 }
 
+/// Gives each parameter that is passed as $1::void its type, so that the call ignores it like a declared one.
+Status deduce_void_parameters(BindContext& context, const ast::FunctionCall& call,
+                              const Scope& scope, ExprPlace place) {
+    for (const ast::FunctionArgument& argument : call.arguments) {
+        const auto* cast = argument.value->try_as<ast::TypeCast>();
+        if (cast && cast->operand->try_as<ast::Param>() && cast->type->name.base() == "void")
+            TRY(bind_expr(context, *cast, scope, place));
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<ResolvedCall> resolve_call(BindContext& context, const ast::FunctionCall& call,
@@ -210,6 +221,7 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (name == "aerolith_assign_part" && context.environment.variables &&
         call.arguments.size() == 2 && call.arguments[0].value->kind == ast::ExprKind::kIndirection)
         return bind_part_assignment(context, call, scope, place);
+    TRY(deduce_void_parameters(context, call, scope, place));
     if (const auto kept = context.parameters.without_void(call.arguments);
         kept.size() < call.arguments.size()) {
         ast::FunctionCall shorter = call;
