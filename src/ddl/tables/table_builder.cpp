@@ -325,6 +325,7 @@ Result<RelationPtr> TableBuilder::add_owned_sequence(ColumnDescriptor& column,
     report_implicit_sequence(sequence.name, column.name);
     sequence.kind = RelationKind::kSequence;
     sequence.owner = table_.owner;
+    sequence.temporary = table_.temporary;
     sequence.unlogged = table_.unlogged;
     sequence.acl = initial_acl(AclKind::kSequence, sequence.owner, sequence.schema, context_);
     sequence.sequence = options;
