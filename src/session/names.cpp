@@ -27,13 +27,6 @@ namespace {
 
 constexpr Oid kRegoperator = 2204, kRegcollation = 4191;
 
-std::vector<Oid> argument_types_of(const TypeFunction& function) {
-    std::vector<Oid> types;
-    std::istringstream numbers{std::string(function.arguments)};
-    for (Oid type = kInvalidOid; numbers >> type;) types.push_back(type);
-    return types;
-}
-
 /// A built-in or user-defined function.
 struct NamedFunction {
     Oid oid, schema;
@@ -290,6 +283,13 @@ class SessionNames final : public ObjectNames {
 
 std::unique_ptr<ObjectNames> make_object_names(CatalogView& session) {
     return std::make_unique<SessionNames>(session);
+}
+
+std::vector<Oid> argument_types_of(const TypeFunction& function) {
+    std::vector<Oid> types;
+    std::istringstream numbers{std::string(function.arguments)};
+    for (Oid type = kInvalidOid; numbers >> type;) types.push_back(type);
+    return types;
 }
 
 const Signature* function_signature_of(Oid oid) {

@@ -12,6 +12,7 @@
 #include "functions/text/text_functions.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/create_view.h"
+#include "planner/bind/binder.h"
 #include "planner/bind/collation/keys.h"
 #include "types/type_info.h"
 
@@ -140,6 +141,9 @@ Result<std::string> execute_create_view(const ast::Statement& syntax, StatementC
                             ? "check_option=local"
                             : "check_option=cascaded"};
     TRY(change_view_options(view, statement.options, false, context));
+    // The clause follows the WITH list in the statement, and so it does in pg_class.reloptions.
+    if (statement.check_option != ast::ViewCheckOption::kNone)
+        std::ranges::rotate(view.options, view.options.begin() + 1);
     RelationPtr existing = context.catalog().find_relation(view.schema, view.name);
     if (existing && statement.replace) {
         if (existing->kind != RelationKind::kView)

@@ -85,7 +85,7 @@ const Expr& cast_operand(const Expr& expr) {
 }
 
 bool is_simple_node(const Expr& node, const Expr& parent) {
-    if (node.kind == ExprKind::kCollate) return false;
+    if (node.kind == ExprKind::kCollate || node.kind == ExprKind::kAnyAll) return false;
     if (is_cast(node)) return is_simple_node(cast_operand(node), node);
     if (is_bool_node(node)) {
         if (parent.kind == ExprKind::kOr) return true;
@@ -94,8 +94,7 @@ bool is_simple_node(const Expr& node, const Expr& parent) {
     }
     bool test = node.kind == ExprKind::kIsNull || node.kind == ExprKind::kIsNotNull ||
                 node.kind == ExprKind::kBooleanTest || node.kind == ExprKind::kDistinct ||
-                node.kind == ExprKind::kAnyAll || node.kind == ExprKind::kSubquery ||
-                is_format_test(node);
+                node.kind == ExprKind::kSubquery || is_format_test(node);
     if (!is_operator(node)) return !test || is_bool_node(parent) || encloses(parent);
     if (is_operator(parent)) {
         char inner = precedence_class(node), outer = precedence_class(parent);

@@ -6,7 +6,7 @@
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
-#include "functions/registry.h"
+#include "session/catalog_functions/built_in_objects.h"
 #include "session/catalog_functions/list.h"
 
 namespace aerolith {
@@ -92,26 +92,8 @@ std::string_view catalog_argument(const std::vector<Value>& arguments) {
     return arguments.size() > 1 ? arguments[1].as<std::string_view>() : std::string_view();
 }
 
-/// Returns the help text of a built-in function or operator, or an empty string. These texts are not in
-/// pg_description, because drivers scan that table for every column that they describe.
-std::string_view built_in_summary(Oid object, std::string_view catalog_name) {
-    const Registry& registry = Registry::instance();
-    if (catalog_name == "pg_operator") {
-        const OperatorSpec* found = registry.find_operator(object);
-        return found ? built_in_summary(found->function, "pg_proc") : std::string_view();
-    }
-    if (catalog_name != "pg_proc") return {};
-    if (const auto* found = registry.scalar(object)) return found->spec->summary;
-    if (const auto* found = registry.aggregate(object)) return found->spec->summary;
-    if (const auto* found = registry.set(object)) return found->spec->summary;
-    for (const WindowFunction& function : registry.all_windows())
-        if (function.spec->oid == object) return function.spec->summary;
-    return {};
-}
-
 Result<Value> object_description(CatalogView& session, const std::vector<Value>& arguments) {
-    const std::string_view summary =
-        built_in_summary(oid_at(arguments, 0), catalog_argument(arguments));
+    const std::string summary = built_in_summary(oid_at(arguments, 0), catalog_argument(arguments));
     if (!summary.empty()) return Value::text(summary);
     if (catalog_argument(arguments) == "pg_largeobject") {
         const auto object = TRY(LargeObjectStore(session).find(

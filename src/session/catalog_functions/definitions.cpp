@@ -15,6 +15,7 @@
 #include "planner/bind/settings_update.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/catalog_names.h"
+#include "session/catalog_functions/built_in_objects.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/event_triggers/address_names.h"
@@ -294,10 +295,10 @@ Result<Value> describe_object(StatementContext& session, const std::vector<Value
             return Value::text(fmt::format("operator {} {} for access method {}",
                                            catalog == kPgOpclass ? "class" : "family", each->name,
                                            each->method));
-    constexpr Oid kPgAm = 2601;
-    for (const IndexMethod& method : index_methods())
-        if (catalog == kPgAm && !method.extension.empty() && object == method.oid)
-            return Value::text(fmt::format("access method {}", method.name));
+    if (const std::string text =
+            describe_built_in({catalog, object, arguments[2].as<std::int32_t>()}, session);
+        !text.empty())
+        return Value::text(text);
     if (catalog != kInvalidOid && session.catalog().catalog_of(object) == catalog)
         return Value::text(object_of(object, session).text());
     const ObjectAddress wanted{catalog, object, arguments[2].as<std::int32_t>()};
@@ -366,8 +367,12 @@ Result<std::string> rule_definition(CatalogView& session, const RelationDescript
         text += "\n   WHERE " + TRY(shown_expression(session, rule.condition, &table, pretty));
     text += rule.instead ? " DO INSTEAD " : " DO ";
     if (rule.actions.empty()) return text + "NOTHING;";
-    if (rule.actions.size() == 1)
-        return text + TRY(shown_expression(session, rule.actions.front(), &table, pretty)) + ";";
+    if (rule.actions.size() == 1) {
+        const std::string action =
+            TRY(shown_expression(session, rule.actions.front(), &table, pretty));
+        if (action.starts_with('\n')) text.pop_back();
+        return text + action + ";";
+    }
     text += '(';
     for (const StoredTree& action : rule.actions)
         text += TRY(shown_expression(session, action, &table, pretty)) + ";\n";

@@ -4,6 +4,7 @@
 #include "catalog/library_symbols.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
+#include "session/catalog_functions/built_in_objects.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/names.h"
@@ -57,6 +58,7 @@ std::string result_text(CatalogView& session, const FunctionDescriptor& function
 
 std::string attributes(const FunctionDescriptor& function) {
     std::string text;
+    if (function.kind == 'w') text += " WINDOW";
     if (function.volatility == 'i') text += " IMMUTABLE";
     if (function.volatility == 's') text += " STABLE";
     if (function.parallel == 's') text += " PARALLEL SAFE";
@@ -105,20 +107,17 @@ Result<std::string> standard_body(CatalogView& session, const FunctionDescriptor
 
 Result<Value> get_function_definition(CatalogView& session, const std::vector<Value>& arguments) {
     const RoutinePtr routine = routine_at(session, arguments);
-    if (!routine) {
-        if (function_signature_of(oid_at(arguments, 0)))
-            return not_supported("the definition of a built-in function");
-        return no_text();
-    }
-    const FunctionDescriptor& function = routine->descriptor;
-    if (function.aggregate)
+    const std::optional<FunctionDescriptor> built_in = built_in_descriptor(oid_at(arguments, 0));
+    if (!routine && !built_in) return no_text();
+    const FunctionDescriptor& function = routine ? routine->descriptor : *built_in;
+    if (function.kind == 'a')
         return error(SqlState::kWrongObjectType, "\"{}\" is an aggregate function", function.name);
     const std::string_view kind = function.kind == 'p' ? "PROCEDURE" : "FUNCTION";
     std::string text =
         fmt::format("CREATE OR REPLACE {} {}.{}({})\n", kind,
                     quoted_name(session.catalog().schema(function.schema)->name),
                     quoted_name(function.name), TRY(parameter_list(session, function, true)));
-    if (function.kind == 'f') text += " RETURNS " + result_text(session, function) + "\n";
+    if (function.kind != 'p') text += " RETURNS " + result_text(session, function) + "\n";
     text += " LANGUAGE " + quoted_name(function.language) + "\n";
     if (const std::string more = attributes(function); !more.empty()) text += more + "\n";
     for (const std::string& setting : function.settings) text += setting_text(setting);
@@ -136,25 +135,17 @@ template <bool defaults>
 Result<Value> get_arguments(CatalogView& session, const std::vector<Value>& arguments) {
     if (const RoutinePtr routine = routine_at(session, arguments))
         return Value::text(TRY(parameter_list(session, routine->descriptor, defaults)));
-    const Signature* signature = function_signature_of(oid_at(arguments, 0));
-    if (!signature) return no_text();
-    std::string text;
-    for (std::size_t i = 0; i < signature->arguments.size(); ++i) {
-        const bool variadic =
-            signature->variadic_element != kInvalidOid && i + 1 == signature->arguments.size();
-        text += (i ? ", " : "");
-        text += (variadic ? "VARIADIC " : "") + format_type({signature->arguments[i]});
-    }
-    return Value::text(text);
+    const std::optional<FunctionDescriptor> built_in = built_in_descriptor(oid_at(arguments, 0));
+    if (!built_in) return no_text();
+    return Value::text(TRY(parameter_list(session, *built_in, defaults)));
 }
 
 Result<Value> get_result(CatalogView& session, const std::vector<Value>& arguments) {
     if (const RoutinePtr routine = routine_at(session, arguments))
         return routine->is_procedure() ? no_text()
                                        : Value::text(result_text(session, routine->descriptor));
-    const Signature* signature = function_signature_of(oid_at(arguments, 0));
-    if (!signature) return no_text();
-    return Value::text((signature->returns_set ? "SETOF " : "") + format_type({signature->result}));
+    const std::optional<FunctionDescriptor> built_in = built_in_descriptor(oid_at(arguments, 0));
+    return built_in ? Value::text(result_text(session, *built_in)) : no_text();
 }
 
 Result<Value> get_argument_default(CatalogView& session, const std::vector<Value>& arguments) {

@@ -64,11 +64,12 @@ Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit&
     TRY(language(13, "c", 2247).emit());
     TRY(language(14, "sql", 2248).set("lanpltrusted", true).emit());
     if (!has_plpgsql(context.session)) return {};
-    constexpr Oid kCallHandler = 13560, kInline = 13561, kValidator = 13562;
-    language(kPlpgsqlLanguage, "plpgsql", kValidator)
+    language(kPlpgsqlLanguage, "plpgsql", kPlpgsqlValidator)
         .set("lanispl", true)
         .set("lanpltrusted", true);
-    return row.set("lanplcallfoid", kCallHandler).set("laninline", kInline).emit();
+    return row.set("lanplcallfoid", kPlpgsqlCallHandler)
+        .set("laninline", kPlpgsqlInlineHandler)
+        .emit();
 }
 
 }  // namespace aerolith

@@ -89,12 +89,12 @@ Status emit_index_columns(RowBuilder& row, const RelationDescriptor& table,
     std::int64_t number = 0;
     for (const std::string& name : index_attribute_names(index, table)) {
         const auto at = static_cast<std::size_t>(number++);
-        const Type type = at < index.columns.size()
-                              ? index.columns[at].type
-                              : table.column(index.included[at - index.columns.size()]).type;
-        attribute_part(row, index.oid, number, name, type);
-        if (at < index.columns.size())
-            row.set("attstattarget", index.columns[at].statistics_target.value_or(-1));
+        const IndexColumn* key = at < index.columns.size() ? &index.columns[at] : nullptr;
+        const std::int16_t source = key ? key->number : index.included[at - index.columns.size()];
+        attribute_part(row, index.oid, number, name, key ? key->type : table.column(source).type);
+        if (key) row.set("attstattarget", key->statistics_target.value_or(-1));
+        if (source > 0 && table.column(source).storage)
+            row.set("attstorage", table.column(source).storage);
         TRY(row.emit());
     }
     return {};

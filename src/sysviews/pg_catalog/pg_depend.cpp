@@ -115,6 +115,14 @@ Status add_dependencies(DependencyRows& rows, const ExtensionDescriptor& extensi
     return {};
 }
 
+Status add_plpgsql_members(DependencyRows& rows) {
+    if (!has_plpgsql(rows.session)) return {};
+    const DependencyRows::End extension{kClassOfExtensions, kPlpgsqlExtension};
+    for (Oid function : {kPlpgsqlCallHandler, kPlpgsqlInlineHandler, kPlpgsqlValidator})
+        TRY(rows.add({kClassOfProcedures, function}, extension, 'e'));
+    return rows.add({kClassOfLanguages, kPlpgsqlLanguage}, extension, 'e');
+}
+
 /// Makes the schema `aerolith` a member of an extension, so that pg_dump does not dump it.
 Status add_own_schema(DependencyRows& rows) {
     const DependencyRows::End extension{kClassOfExtensions, extension_of_server(rows.session)};
@@ -151,6 +159,7 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
     DependencyRows rows(context.session, emit);
     const Catalog& catalog = rows.catalog;
     TRY(add_system_calls(rows));
+    TRY(add_plpgsql_members(rows));
     TRY(add_own_schema(rows));
     TRY(add_family_members(rows));
     for (const ExtensionDescriptor& extension : extensions_of(context.session))
