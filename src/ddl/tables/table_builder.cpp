@@ -300,8 +300,12 @@ Status TableBuilder::set_default(ColumnDescriptor& column, const ast::Expr& expr
     const Type type{column.type.oid,
                     column.type.oid == type_oid::kInterval ? column.type.typmod : -1};
     bound = TRY(binder.coercer().coerce(std::move(bound), type, CastContext::kAssignment));
-    // PostgreSQL stores DEFAULT NULL only if it needs a length coercion.
-    if (bound->is_null_constant() && type.typmod == column.type.typmod) {
+    // PostgreSQL stores DEFAULT NULL only if it needs a length coercion. A call that was inlined to NULL must be kept,
+    // because the function can be replaced.
+    const ast::Expr* written = &expr;
+    while (const auto* cast = written->try_as<ast::TypeCast>()) written = cast->operand;
+    if (written->is<ast::Constant>() && bound->is_null_constant() &&
+        type.typmod == column.type.typmod) {
         null_defaults_.push_back(column.number);
         column.default_value.reset();
         column.default_oid = kInvalidOid;
