@@ -30,7 +30,9 @@ void choose_key_forms(IndexDescriptor& index, std::span<const std::string> exclu
         column.form = has_terms ? KeyForm::kTerms : KeyForm::kPlain;
         column.sort_collation.clear();
         column.collation_version.clear();
-        if ((index.method == "gist" || index.method == "spgist") &&
+        const bool is_unordered_brin =
+            index.method == "brin" && !type_info(column.type.oid).encode_key;
+        if ((index.method == "gist" || index.method == "spgist" || is_unordered_brin) &&
             spatial_family(column.type.oid) &&
             (excluding.empty() || excluding[i] != "=" || !type_info(column.type.oid).encode_key))
             column.form = KeyForm::kSpatial;

@@ -93,7 +93,7 @@ Result<IndexColumn> TableBuilder::partition_expression(const ast::Expr& syntax) 
         return error(SqlState::kInvalidTableDefinition,
                      "partition key column {} has pseudo-type {}",
                      table_.partition_key->columns.size() + 1, format_type(bound->type));
-    if (volatility_of(*bound) != Volatility::kImmutable)
+    if (!has_immutable_value(*bound))
         return Error(kInvalid, "functions in partition key expression must be marked IMMUTABLE");
     if (!contains_kind(*bound, ExprKind::kColumn))
         return Error(kInvalid, "cannot use constant expression as partition key");

@@ -29,14 +29,21 @@ std::string joined_names(const IndexDescriptor& index) {
     return fmt::to_string(fmt::join(index.attribute_names, "_"));
 }
 
-/// The only operator class options are GiST's siglen and numranges. They are validated and ignored, since our GiST
-/// indexes have no signatures.
+bool is_brin_class_option(std::string_view option, std::string_view name) {
+    if (name.ends_with("_minmax_multi_ops")) return option == "values_per_range";
+    return name.ends_with("_bloom_ops") &&
+           (option == "n_distinct_per_range" || option == "false_positive_rate");
+}
+
+/// The options of operator classes size the summaries in PostgreSQL's GiST and BRIN indexes. They have no effect, since
+/// our indexes store whole values.
 Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor& index,
                            std::string_view name) {
     constexpr SqlState kState = SqlState::kInvalidParameterValue;
     constexpr int kLongestSignature = 2024, kMaxRanges = 252;
     const bool has_ranges = name == "gist__int_ops";
     for (const ast::Option& option : options) {
+        if (index.method == "brin" && is_brin_class_option(option.name, name)) continue;
         if (index.method != "gist") return error(kState, "operator class {} has no options", name);
         if (option.name != (has_ranges ? "numranges" : "siglen"))
             return error(kState, "unrecognized parameter \"{}\"", option.name);
@@ -83,6 +90,9 @@ Status check_has_order(Type type) {
 /// GiST, SP-GiST and bloom are implemented as ordered indexes, for the types that PostgreSQL supports with them.
 Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
                         StatementContext& context) {
+    if (index.method == "brin" && type_info(base_type(type).oid).name == "box" &&
+        spatial_family(type.oid) == SpatialFamily::kShape)
+        return {};
     if (index.method != "gist" && index.method != "spgist" && index.method != "bloom")
         return check_has_order(type);
     const TypeInfo& info = type_info(base_type(type).oid);
