@@ -1,5 +1,6 @@
 #include "catalog/built_in_access.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/built_in_objects.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/object_kind.h"
@@ -53,7 +54,14 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     }
     if (!is_schema_object(statement.object_type))
         return not_supported("changing the owner of this kind of object");
-    const SchemaObject object = TRY(get_object(statement.object_type, statement.object, context));
+    Result<SchemaObject> found = get_object(statement.object_type, statement.object, context);
+    if (!found.ok() && found.error().state() == SqlState::kUndefinedFunction &&
+        TRY(find_built_in(statement.object_type, statement.object, context))) {
+        if (wanted != kBootstrapRole)
+            return not_supported("changing the owner of a built-in function");
+        return alter_tag(statement.object_type);
+    }
+    const SchemaObject object = TRY(std::move(found));
     if (statement.object_type == ast::ObjectType::kForeignDataWrapper &&
         !authority_of(context).is_superuser(context.current_role()))
         return error(SqlState::kInsufficientPrivilege,

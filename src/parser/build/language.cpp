@@ -1,4 +1,6 @@
 // CREATE LANGUAGE and ALTER LANGUAGE, as old dumps use them for plpgsql.
+#include <boost/algorithm/string/erase.hpp>
+
 #include "parser/ast/alter_object.h"
 #include "parser/ast/create_extension.h"
 #include "parser/build/names.h"
@@ -6,6 +8,19 @@
 #include "parser/build/statements.h"
 
 namespace aerolith::build {
+namespace {
+
+/// Returns whether the tokens after HANDLER name only the built-in functions of PL/pgSQL.
+bool names_plpgsql_functions(BuildContext& b, Cursor c) {
+    std::string text;
+    for (; !c.done() && !c.is_rule(); c.skip()) text += upper(b.raw(c.token()));
+    for (const char* optional :
+         {"PG_CATALOG.", "INLINEPLPGSQL_INLINE_HANDLER", "VALIDATORPLPGSQL_VALIDATOR"})
+        boost::erase_all(text, optional);
+    return text == "PLPGSQL_CALL_HANDLER";
+}
+
+}  // namespace
 
 // Without a handler, the statement is another spelling of CREATE EXTENSION, as in PostgreSQL.
 const ast::Statement* create_language(BuildContext& b, Cursor c) {
@@ -13,7 +28,11 @@ const ast::Statement* create_language(BuildContext& b, Cursor c) {
     extension->if_not_exists = c.is(sql::K_OR);
     while (!c.accept(sql::K_LANGUAGE)) c.skip();
     extension->name = ident(b, c);
-    if (!c.done()) refuse(not_supported("CREATE LANGUAGE with a handler", b.place(c.token())));
+    if (c.done()) return extension;
+    const int location = b.place(c.token());
+    c.accept(sql::K_HANDLER);
+    if (extension->name != "plpgsql" || !names_plpgsql_functions(b, c.enter()))
+        refuse(not_supported("CREATE LANGUAGE with a handler", location));
     return extension;
 }
 
