@@ -95,9 +95,10 @@ Result<std::vector<ExprPtr>> coerce_and_gather(BindContext& context, const Resol
     for (std::size_t i = 0; i < arguments.size(); ++i) {
         ExprPtr argument = std::move(arguments[i]);
         Oid wanted = resolved.argument_types[i];
-        // Keep the literal untyped: pg_typeof('a') must return unknown.
+        // Keep the literal untyped: pg_typeof('a') must return unknown, and concat('a') is displayed without a cast.
         const bool stays = wanted == type_oid::kAny && argument->is_constant() && resolved.scalar &&
-                           resolved.scalar->signature.variadic_element == kInvalidOid;
+                           (resolved.scalar->signature.variadic_element == kInvalidOid ||
+                            context.recorder.is_on());
         argument = stays ? std::move(argument)
                    : wanted == type_oid::kAny
                        ? TRY(context.coercer.resolve_unknown_literal(std::move(argument)))
