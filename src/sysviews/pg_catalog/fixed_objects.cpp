@@ -6,6 +6,7 @@
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/pg_catalog/class_oids.h"
+#include "sysviews/pg_catalog/extension_privileges.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -44,7 +45,7 @@ Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emi
     for (const VirtualTable& table : VirtualTables::all())
         if (table.schema != "information_schema")
             TRY(emit_built_in(table.oid, kClassOfRelations, AclKind::kTable));
-    return {};
+    return emit_extension_privileges(row, context.session);
 }
 
 Oid extension_of_server(CatalogView& session) {
