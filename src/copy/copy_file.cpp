@@ -36,6 +36,11 @@ Error open_error(const Error& cause, std::string_view path, bool for_reading) {
 Result<std::unique_ptr<CopyFile>> CopyFile::open(std::string_view path, bool for_reading,
                                                  CatalogView& session) {
     TRY(check_role(for_reading, session));
+    return open_unchecked(path, for_reading);
+}
+
+Result<std::unique_ptr<CopyFile>> CopyFile::open_unchecked(std::string_view path,
+                                                           bool for_reading) {
     if (!for_reading && !path.starts_with('/'))
         return Error(SqlState::kInvalidName, "relative path not allowed for COPY to file");
     Result<std::unique_ptr<File>> file = open_server_file(path, for_reading);

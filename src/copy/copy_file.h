@@ -13,6 +13,9 @@ class CopyFile final : public Client {
     /// Checks the role's privileges and the path, and opens the file. Writing replaces an existing file.
     static Result<std::unique_ptr<CopyFile>> open(std::string_view path, bool for_reading,
                                                   CatalogView& session);
+    /// Like open(), for a path that a privileged role has authorized.
+    static Result<std::unique_ptr<CopyFile>> open_unchecked(std::string_view path,
+                                                            bool for_reading);
 
     Result<std::uint64_t> size() const { return file_->size(); }
 

@@ -1,8 +1,6 @@
 aerolith_library(server DEPENDS aerolith_wire aerolith_sysviews aerolith_session pkg_spdlog
   PCH catalog)
 aerolith_package(cli11 HEADER CLI/CLI.hpp)
-# For the subcommands that ask a running node, and for tests.
-aerolith_package(pq HEADER libpq-fe.h SUFFIXES postgresql LIBRARIES pq)
 target_link_libraries(aerolith_server PRIVATE pkg_cli11 pkg_pq)
 target_compile_definitions(aerolith_server PRIVATE AEROLITH_VERSION="${PROJECT_VERSION}")
 

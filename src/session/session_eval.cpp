@@ -4,6 +4,8 @@
 
 #include <openssl/rand.h>
 
+#include "catalog/foreign_tables.h"
+#include "catalog/native_code.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
@@ -12,6 +14,7 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
+#include "session/foreign/foreign_access.h"
 #include "session/names.h"
 #include "session/routines/routine_calls.h"
 #include "txn/node/cluster_node.h"
@@ -286,6 +289,9 @@ Status SessionEval::call_routine(const Routine& routine, std::span<const Vector>
 }
 Result<std::unique_ptr<SetSource>> SessionEval::open_routine(const Routine& routine,
                                                              std::span<const Value> arguments) {
+    if (&routine == &foreign_scan_routine()) return open_foreign_scan(arguments, session_);
+    if (routine.native && !routine.native->kernel)
+        return open_dblink_rows(routine.native->name(), arguments, session_);
     return session_.routines().open(routine, arguments);
 }
 Result<bool> SessionEval::read_query(std::string_view sql, std::span<const Oid> columns,

@@ -6,6 +6,7 @@
 #include "portal/delaying_client.h"
 #include "runtime/fiber.h"
 #include "session/monitor/lock_wait_log.h"
+#include "session/routines/routine_calls.h"
 
 namespace aerolith {
 
@@ -95,11 +96,13 @@ Status SessionImpl::check_end() {
 }
 
 /// A conflict, or the loss of locks with a failed node, can be hidden by a retry as long as nothing has been sent to
-/// the client.
+/// the client, or through dblink, whose effects a rollback does not undo.
 bool SessionImpl::can_retry_statement(const Error& error, const DelayingClient& answer, int runs) {
     constexpr int kMaxRuns = 50;
     return error.state() == SqlState::kSerializationFailure && !answer.has_sent_output() &&
-           runs < kMaxRuns && cancel_token().check().ok();
+           runs < kMaxRuns && cancel_token().check().ok() &&
+           backend_.routines().remote_links().dblink_transaction !=
+               backend_.eval().transaction_time();
 }
 
 std::vector<Notification> SessionImpl::take_notifications() {

@@ -11,12 +11,15 @@ namespace {
 /// the functions for PostgreSQL's file formats, and the additions of PostgreSQL 16 to 18.
 constexpr std::pair<std::string_view, std::string_view> kOmittedFunctions[] = {
     {"adminpack", "pg_logdir_ls/0"},
+    {"amcheck", "verify_heapam/6, bt_index_check/3, bt_index_parent_check/4, gin_index_check/1"},
     {"bloom", "blhandler/1"},
     {"btree_gin", "gin_extract_*, gin_compare_prefix_*, gin_btree_consistent/6, gin_*_cmp/2"},
     {"btree_gist", "gbt_*, gbtreekey*, gist_translate_cmptype_btree/1"},
     {"citext", "citext@(in|out|recv)/1"},
     {"cube", "cube_@(in|out|recv)/1, g_cube_*"},
+    {"dblink", "dblink_build_sql_*, dblink_get_@(pkey|notify)/?"},
     {"dict_int", "dintdict_*"},
+    {"file_fdw", "file_fdw_handler/0"},
     {"fuzzystrmatch", "daitch_mokotoff/1"},
     {"hstore", "hstore_@(in|out|recv|subscript_handler|version_diag)/1, ghstore_*, gin_*_hstore*"},
     {"intagg", "int_agg_state/2, int_agg_final_array/1"},
@@ -27,6 +30,7 @@ constexpr std::pair<std::string_view, std::string_view> kOmittedFunctions[] = {
     {"pg_trgm", "gtrgm_*, gin_trgm_*, gin_extract_*_trgm/?"},
     {"pgcrypto", "fips_mode/0"},
     {"pgstattuple", "pgstat?(gin|hash)index/*"},
+    {"postgres_fdw", "postgres_fdw_@(handler|get_connections|disconnect*)/?"},
     {"tsm_system_rows", "system_rows/1"},
     {"unaccent", "unaccent_init/1, unaccent_lexize/4"},
     {"vector", "@(vector|halfvec|sparsevec)_@(in|out|recv|typmod_in)/?"},

@@ -192,7 +192,7 @@ Result<std::string> execute_import_foreign_schema(const ast::Statement& syntax,
     const Oid server =
         TRY(usable_foreign_object(ast::ObjectType::kForeignServer, statement.server, context));
     TRY(creation_schema({{}, statement.local_schema, {}}, context));
-    return no_handler(server, context.catalog());
+    return foreign_access_error("IMPORT FOREIGN SCHEMA", server, context.catalog());
 }
 
 Status check_foreign_partition(const RelationDescriptor& partition,

@@ -21,7 +21,9 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
     for (const ast::RelationRef* ref : statement.relations) {
         // Check the privilege first, so that an unauthorized role cannot queue for the lock.
         RelationPtr named = TRY(find_relation(ref->name, context));
-        if (named->server) return no_handler(*named, context.catalog());
+        if (named->server)
+            return foreign_access_error("TRUNCATE of a foreign table", named->server,
+                                        context.catalog());
         if (named->kind == RelationKind::kTable)
             TRY(require_privilege(*named, privilege::kTruncate, context));
         tables.push_back(TRY(lock_table(ref->name, RelationLockMode::kAccessExclusive, context)));
@@ -46,7 +48,9 @@ Result<std::vector<RelationPtr>> tables_to_truncate(const ast::TruncateStatement
                              is_of_another_session));
         for (RelationPtr& descendant :
              descendants_of(tables[i]->oid, context.catalog(), DetachPolicy::kLeftOut)) {
-            if (descendant->server) return no_handler(*descendant, context.catalog());
+            if (descendant->server)
+                return foreign_access_error("TRUNCATE of a foreign table", descendant->server,
+                                            context.catalog());
             if (!is_of_another_session(*descendant) && !listed(descendant->oid))
                 tables.push_back(std::move(descendant));
         }

@@ -6,6 +6,7 @@
 #include "common/scoped_value.h"
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
+#include "session/routines/routine_calls.h"
 #include "session/run/queries.h"
 #include "types/datetime/epoch.h"
 
@@ -79,6 +80,7 @@ void SessionTransaction::finish(bool committed) noexcept {
     }
     large_objects_.clear();
     forgotten_sequences_.clear();
+    backend_.routines().remote_links().of_transaction.clear();
     backend_.constraints().end_transaction();
     backend_.notifications().end_transaction(committed);
     backend_.catalog_state().end_transaction();

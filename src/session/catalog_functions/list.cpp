@@ -38,6 +38,9 @@ const CallByName& calls() {
                             large_object_calls(),
                             partition_calls(),
                             expiry_calls(),
+                            dblink_calls(),
+                            wrapper_validator_calls(),
+                            index_check_calls(),
                             inverted_index_calls(),
                             xml_mapping_calls()}) {
             for (const CatalogFunction& function : family)

@@ -72,5 +72,8 @@ std::span<const CatalogFunction> large_object_calls();
 std::span<const CatalogFunction> partition_calls();
 std::span<const CatalogFunction> inverted_index_calls();
 std::span<const CatalogFunction> expiry_calls();
+std::span<const CatalogFunction> dblink_calls();
+std::span<const CatalogFunction> wrapper_validator_calls();
+std::span<const CatalogFunction> index_check_calls();
 
 }  // namespace aerolith

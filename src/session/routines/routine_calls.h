@@ -11,6 +11,7 @@
 #include "common/scoped_value.h"
 #include "executor/triggers/trigger_call.h"
 #include "plpgsql/program.h"
+#include "session/foreign/remote_links.h"
 #include "session/routines/session_sql.h"
 
 namespace aerolith {
@@ -61,6 +62,7 @@ class RoutineCalls {
     int trigger_depth() const { return trigger_depth_; }
     bool is_running() const { return depth_ > 0; }
     FunctionSql& sql() { return sql_; }
+    RemoteLinks& remote_links() { return remote_links_; }
 
   private:
     using ProgramPtr = std::shared_ptr<plpgsql::Program>;
@@ -117,6 +119,7 @@ class RoutineCalls {
     const DdlEvent* event_ = nullptr;
     int depth_ = 0;
     bool may_end_transaction_ = false;
+    RemoteLinks remote_links_;
 };
 
 }  // namespace aerolith

@@ -175,7 +175,8 @@ Status InheritanceBinder::move_scan(LogicalScan& scan, const RelationPtr& child)
 Status InheritanceBinder::add_arm(const RelationPtr& member, const ScopeTable& parent,
                                   LogicalSetOperation& all) {
     if (member->server && context_.environment.purpose != BindPurpose::kDescribe)
-        return no_handler(*member, context_.environment.catalog);
+        return foreign_access_error("reading a foreign table through its parent", member->server,
+                                    context_.environment.catalog);
     context_.uses.use_table(member, TableAccess::kRead);
     Scope own;
     auto arm = std::make_unique<LogicalProject>();
@@ -243,7 +244,9 @@ Result<LogicalPtr> InheritanceBinder::scan(const RelationPtr& parent, std::strin
 }
 
 Status InheritanceBinder::move_change(LogicalModify& change, const RelationPtr& child) {
-    if (child->server) return no_handler(*child, context_.environment.catalog);
+    if (child->server)
+        return foreign_access_error("changing a foreign table", child->server,
+                                    context_.environment.catalog);
     const RelationPtr parent = std::exchange(change.table, child);
     TRY(check_publishable_change(context_, *child, change.kind == LogicalKind::kDelete));
     context_.uses.use_table(child, TableAccess::kWrite);

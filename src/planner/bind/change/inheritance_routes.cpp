@@ -18,7 +18,9 @@ RelationPtr InheritanceBinder::root_of(const LogicalModify& change) {
 
 Status InheritanceBinder::describe_member(LogicalModify& member, const RelationPtr& table,
                                           const std::vector<ScanColumn>& of) {
-    if (table->server) return no_handler(*table, context_.environment.catalog);
+    if (table->server)
+        return foreign_access_error("changing a foreign table", table->server,
+                                    context_.environment.catalog);
     context_.uses.use_table(table, TableAccess::kWrite);
     member.table = table;
     member.row = of;

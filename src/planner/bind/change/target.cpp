@@ -35,7 +35,8 @@ Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& n
                      table->name);
     }
     if (table->kind == RelationKind::kForeignTable)
-        return no_handler(*table, context.environment.catalog);
+        return foreign_access_error("changing a foreign table", table->server,
+                                    context.environment.catalog);
     if (table->kind == RelationKind::kSequence) {
         return error(SqlState::kWrongObjectType, "cannot change sequence \"{}\"", table->name)
             .at(name.location);

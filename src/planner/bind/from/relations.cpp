@@ -7,6 +7,7 @@
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/from/declared_columns.h"
 #include "planner/bind/from/from.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
@@ -147,6 +148,11 @@ Result<LogicalPtr> scan_transition_table(BindContext& context, const Variables::
     return LogicalPtr(std::move(collated));
 }
 
+/// The fields of an anonymous record are known only from the query of its view.
+bool has_pseudo_type(const ColumnDescriptor& column) {
+    return type_info(column.type.oid).kind == 'p';
+}
+
 /// Appends the relation to the scope. `is_target` is true if the statement modifies it.
 Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relation,
                                  const ast::RelationRef& ref, std::string_view alias,
@@ -156,18 +162,26 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
         return scan_sequence(context, relation, alias, scope);
     if (!relation->has_rows() && context.recorder.is_on())
         return scan_for_display(context, *relation, alias, scope);
+    const bool is_described = context.environment.purpose == BindPurpose::kDescribe;
+    const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
     if (relation->kind == RelationKind::kView && !is_target) {
         TRY(check_views_allowed(context, *relation));
+        if (is_described && std::ranges::none_of(relation->columns, has_pseudo_type))
+            return scan_unexpanded(context, relation, alias, scope);
         return scan_view(context, relation, alias, scope);
     }
     if (relation->kind == RelationKind::kForeignTable) {
-        if (context.environment.purpose != BindPurpose::kDescribe)
-            return no_handler(*relation, catalog);
-        return scan_for_display(context, *relation, alias, scope);
+        if (is_described) return scan_unexpanded(context, relation, alias, scope);
+        if (has_children)
+            return foreign_access_error("reading a foreign table with its children",
+                                        relation->server, catalog);
+        if (is_target || !locks_on(alias, scope).empty())
+            return foreign_access_error("locking the rows of a foreign table", relation->server,
+                                        catalog);
+        return scan_foreign_table(context, relation, alias, scope);
     }
     context.uses.use_table(relation, TableAccess::kRead);
     if (!is_target) context.uses.access(relation->oid).needed |= privilege::kSelect;
-    const bool has_children = !ref.only && !catalog.children(relation->oid).empty();
     LogicalPtr scan = has_children && !is_target && !context.recorder.is_on()
                           ? TRY(InheritanceBinder(context).scan(relation, alias, scope))
                           : scan_table(context, relation, alias, scope);

@@ -1,0 +1,17 @@
+#pragma once
+
+#include "planner/bind/from/relations.h"
+
+// Scans of relations without stored rows, built from their declared columns. Like scan_table(), both functions append
+// the relation to `scope.tables`.
+namespace aerolith {
+
+/// Returns a placeholder for a view or foreign table in a statement that will not run. The view is not expanded, which
+/// would take exponential time in a stack of views that each read the previous one several times.
+LogicalPtr scan_unexpanded(BindContext& context, const RelationPtr& relation,
+                           std::string_view alias, Scope& scope);
+/// Returns the scan of a foreign table. Fails with 55000 if its wrapper has no handler.
+Result<LogicalPtr> scan_foreign_table(BindContext& context, const RelationPtr& table,
+                                      std::string_view alias, Scope& scope);
+
+}  // namespace aerolith

@@ -1,0 +1,255 @@
+#include "session/foreign/remote_connection.h"
+
+#include <libpq-fe.h>
+#include <poll.h>
+
+#include <thread>
+
+#include "ddl/catalog/catalog_view.h"
+#include "extensions/support/definitions.h"
+#include "runtime/blocking.h"
+#include "types/text/utf8.h"
+
+namespace aerolith {
+namespace {
+
+constexpr int kRemotePollMilliseconds = 50;
+using LibpqOptions = std::unique_ptr<PQconninfoOption[], decltype(&PQconninfoFree)>;
+
+/// Returns a message of libpq or of the other server as valid UTF-8, without its final line break.
+std::string remote_text(const char* message) {
+    std::string text = message ? message : "";
+    while (text.ends_with('\n')) text.pop_back();
+    if (!check_utf8(text).ok())
+        std::ranges::replace_if(
+            text, [](char c) { return c & 0x80; }, '?');
+    return text;
+}
+
+Error remote_error(const PGresult* result) {
+    const auto field = [&](int code) { return remote_text(PQresultErrorField(result, code)); };
+    const std::string code = field(PG_DIAG_SQLSTATE);
+    if (code.size() != 5)
+        return Error(SqlState::kConnectionFailure, remote_text(PQresultErrorMessage(result)));
+    return Error(sqlstate_of_code(code).value_or(SqlState::kRaiseException),
+                 field(PG_DIAG_MESSAGE_PRIMARY))
+        .detail(field(PG_DIAG_MESSAGE_DETAIL))
+        .hint(field(PG_DIAG_MESSAGE_HINT));
+}
+
+bool poll_remote(const PGconn* connection, short events) {
+    pollfd socket{PQsocket(connection), events, 0};
+    return socket.fd < 0 || poll(&socket, 1, kRemotePollMilliseconds) > 0;
+}
+
+/// Blocks until the attempt succeeds, fails, is cancelled or exceeds connect_timeout.
+PGconn* connect_remote(const ForeignOptions& options, const std::atomic<bool>& cancelled) {
+    std::vector<const char*> names{"client_encoding"}, values{"UTF8"};
+    std::int64_t timeout = 0;
+    for (const auto& [name, value] : options) {
+        if (std::ranges::count(connection_parameters(), name) == 0) continue;
+        if (name == "connect_timeout") timeout = std::int64_t{1000} * std::atoi(value.c_str());
+        names.push_back(name.c_str());
+        values.push_back(value.c_str());
+    }
+    names.push_back(nullptr);
+    values.push_back(nullptr);
+    PGconn* connection = PQconnectStartParams(names.data(), values.data(), 0);
+    PQsetNoticeProcessor(
+        connection, [](void*, const char*) {}, nullptr);
+    auto state = PGRES_POLLING_WRITING;
+    for (std::int64_t waited = 0; state != PGRES_POLLING_OK && state != PGRES_POLLING_FAILED &&
+                                  !cancelled && (timeout <= 0 || waited < timeout);) {
+        if (poll_remote(connection, state == PGRES_POLLING_READING ? POLLIN : POLLOUT))
+            state = PQconnectPoll(connection);
+        else
+            waited += kRemotePollMilliseconds;
+    }
+    return connection;
+}
+
+void append_remote_rows(const PGresult* from, RemoteResult& to) {
+    to.width = static_cast<std::size_t>(PQnfields(from));
+    for (int row = 0; row < PQntuples(from); ++row) {
+        auto& cells = to.rows.emplace_back();
+        for (int column = 0; column < PQnfields(from); ++column) {
+            cells.emplace_back();
+            if (!PQgetisnull(from, row, column)) cells.back() = PQgetvalue(from, row, column);
+        }
+    }
+}
+
+}  // namespace
+
+Status RemoteResult::take_rows(std::span<const Type> columns, EvalContext& context,
+                               PendingRows& out) {
+    const auto mismatch = [] {
+        return Error(
+            SqlState::kDatatypeMismatch,
+            "remote query result rowtype does not match the specified FROM clause rowtype");
+    };
+    if (width != columns.size()) return mismatch();
+    for (; !rows.empty() && out.size() < kVectorSize; rows.pop_front()) {
+        if (rows.front().size() != columns.size()) return mismatch();
+        std::vector<Value>& values = out.emplace_back();
+        for (const std::optional<std::string>& cell : rows.front()) {
+            if (cell) TRY(check_utf8(*cell));
+            values.push_back(TRY(parsed_value(cell, columns[values.size()], context)));
+        }
+    }
+    return {};
+}
+
+Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions options,
+                                                                 bool needs_password,
+                                                                 const std::string& failure,
+                                                                 CatalogView& session) {
+    const auto no_password = [] {
+        return Error(SqlState::kProhibitedSqlStatementAttempted, "password is required");
+    };
+    if (needs_password && options["password"].empty())
+        return no_password().detail(
+            "Non-superusers must provide a password in the connection string or user mapping.");
+    auto remote = std::make_shared<RemoteConnection>(session);
+    PGconn*& connection = remote->connection_;
+    run_blocking(&session.cancel_token(), [&](std::atomic<bool>& cancelled) {
+        connection = connect_remote(options, cancelled);
+    });
+    TRY(session.cancel_token().check());
+    if (PQstatus(connection) != CONNECTION_OK)
+        return Error(SqlState::kSqlclientUnableToEstablishSqlconnection, failure)
+            .detail(PQstatus(connection) == CONNECTION_BAD ? remote->last_error()
+                                                           : "timeout expired");
+    if (needs_password && !PQconnectionUsedPassword(connection))
+        return no_password()
+            .detail("Non-superuser cannot connect if the server does not request a password.")
+            .hint("Target server's authentication method must be changed.");
+    PQsetnonblocking(connection, 1);
+    // These output formats have the same meaning under all local settings.
+    if (!remote_text(PQparameterStatus(connection, "DateStyle")).starts_with("ISO"))
+        TRY(remote->run("SET DateStyle = ISO"));
+    if (remote_text(PQparameterStatus(connection, "IntervalStyle")) == "sql_standard")
+        TRY(remote->run("SET IntervalStyle = postgres"));
+    return remote;
+}
+
+RemoteConnection::~RemoteConnection() {
+    PQfinish(connection_);
+}
+
+Status RemoteConnection::await_socket(short events) {
+    // Reads after a timeout too, because TLS may hold decrypted bytes that poll() does not report.
+    run_blocking(nullptr, [&](std::atomic<bool>&) { poll_remote(connection_, events); });
+    Status status = session_.eval().check_interrupts();
+    if (status.ok()) {
+        PQconsumeInput(connection_);  // the next result reports a failure
+    } else {
+        cancel();
+        PQfinish(std::exchange(connection_, nullptr));
+    }
+    return status;
+}
+
+Result<bool> RemoteConnection::send(const std::string& sql) {
+    // A cancel request that is still under way must not hit this statement.
+    while (connection_ && *is_cancelling_) TRY(session_.eval().sleep(0.001));
+    if (!PQsendQuery(connection_, sql.c_str())) return false;
+    // Rows that libpq collects would not count as memory of the statement.
+    PQsetSingleRowMode(connection_);
+    while (PQflush(connection_) > 0) TRY(await_socket(POLLIN | POLLOUT));
+    return true;
+}
+
+Result<std::optional<RemoteResult>> RemoteConnection::receive() {
+    for (RemoteResult result;;) {
+        while (PQisBusy(connection_)) TRY(await_socket(POLLIN));
+        const std::unique_ptr<PGresult, decltype(&PQclear)> part(PQgetResult(connection_), PQclear);
+        if (!part) return std::optional<RemoteResult>();
+        const ExecStatusType status = PQresultStatus(part.get());
+        if (status == PGRES_COPY_IN || status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH) {
+            PQfinish(std::exchange(connection_, nullptr));
+            return not_supported("COPY through a connection to another server");
+        }
+        if (status == PGRES_SINGLE_TUPLE || status == PGRES_TUPLES_OK)
+            append_remote_rows(part.get(), result);
+        else if (status != PGRES_COMMAND_OK && status != PGRES_EMPTY_QUERY)
+            result.failure = remote_error(part.get());
+        if (status == PGRES_SINGLE_TUPLE) continue;
+        result.tag = remote_text(PQcmdStatus(part.get()));
+        return std::optional(std::move(result));
+    }
+}
+
+Result<RemoteResult> RemoteConnection::attempt(const std::string& sql) {
+    while (TRY(receive())) continue;  // discards the unread results of send()
+    RemoteResult last;
+    if (!TRY(send(sql))) last.failure = Error(SqlState::kConnectionFailure, last_error());
+    for (;;) {
+        std::optional<RemoteResult> next = TRY(receive());
+        if (!next) return last;
+        if (!last.failure) last = std::move(*next);
+    }
+}
+
+Result<RemoteResult> RemoteConnection::run(const std::string& sql) {
+    RemoteResult result = TRY(attempt(sql));
+    if (result.failure) return std::move(*result.failure);
+    return result;
+}
+
+void RemoteConnection::cancel() {
+    const std::shared_ptr<PGcancel> request(PQgetCancel(connection_), PQfreeCancel);
+    if (!request || *is_cancelling_) return;
+    *is_cancelling_ = true;
+    // PQcancel() cannot be interrupted, and blocks for minutes if the other server is unreachable.
+    std::thread([request, is_cancelling = is_cancelling_] {
+        char ignored[256];
+        PQcancel(request.get(), ignored, sizeof ignored);
+        *is_cancelling = false;
+    }).detach();
+}
+
+bool RemoteConnection::is_busy() {
+    return PQconsumeInput(connection_) && PQisBusy(connection_);
+}
+
+bool RemoteConnection::is_idle() const {
+    return PQtransactionStatus(connection_) == PQTRANS_IDLE;
+}
+
+bool RemoteConnection::is_usable() const {
+    return is_idle() || PQtransactionStatus(connection_) == PQTRANS_INTRANS;
+}
+
+std::string RemoteConnection::last_error() const {
+    return connection_ ? remote_text(PQerrorMessage(connection_)) : "no connection to the server";
+}
+
+Result<ForeignOptions> parse_connection_string(const std::string& text) {
+    char* message = nullptr;
+    const LibpqOptions parsed(PQconninfoParse(text.c_str(), &message), PQconninfoFree);
+    const std::unique_ptr<char, decltype(&PQfreemem)> owned(message, PQfreemem);
+    if (!parsed)
+        return Error(SqlState::kSqlclientUnableToEstablishSqlconnection,
+                     "could not establish connection")
+            .detail(remote_text(message));
+    ForeignOptions options;
+    for (const PQconninfoOption* each = parsed.get(); each->keyword; ++each)
+        if (each->val) options[each->keyword] = each->val;
+    if (options.contains("replication")) return not_supported("a replication connection");
+    return options;
+}
+
+const std::vector<std::string>& connection_parameters() {
+    static const std::vector<std::string> names = [] {
+        std::vector<std::string> all;
+        const LibpqOptions known(PQconninfoParse("", nullptr), PQconninfoFree);
+        for (const PQconninfoOption* each = known.get(); each && each->keyword; ++each)
+            if (*each->dispchar != 'D') all.emplace_back(each->keyword);
+        std::erase(all, "client_encoding");
+        return all;
+    }();
+    return names;
+}
+
+}  // namespace aerolith

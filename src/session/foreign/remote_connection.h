@@ -1,0 +1,77 @@
+#pragma once
+
+#include <atomic>
+#include <map>
+#include <optional>
+
+#include "functions/set/value_rows.h"
+
+struct pg_conn;
+
+namespace aerolith {
+
+class CatalogView;
+
+/// Options by name: libpq's connection parameters, or the options of foreign objects.
+using ForeignOptions = std::map<std::string, std::string, std::less<>>;
+
+/// The result of one statement on another server.
+struct RemoteResult {
+    std::string tag;
+    std::optional<std::size_t> width;  ///< the number of columns, if the statement returns rows
+    std::deque<std::vector<std::optional<std::string>>> rows;
+    std::optional<Error> failure;  ///< reported by the other server or by libpq
+
+    /// Moves up to kVectorSize rows to `out`, converting them with the input functions of `columns`. Fails with 42804
+    /// if the number of columns differs.
+    Status take_rows(std::span<const Type> columns, EvalContext& context, PendingRows& out);
+};
+
+/// A client connection to another PostgreSQL-compatible server. Waits park the fiber. If the session's statement is
+/// cancelled during a wait, the remote statement is cancelled and the connection is closed.
+class RemoteConnection {
+  public:
+    /// Connects, ignoring the `options` that libpq does not know. Fails with 08001 and the message `failure`. With
+    /// `needs_password`, fails with 2F003 unless `options` has a password and the server requests it, so that the
+    /// caller cannot borrow the identity of the server process.
+    static Result<std::shared_ptr<RemoteConnection>> open(ForeignOptions options,
+                                                          bool needs_password,
+                                                          const std::string& failure,
+                                                          CatalogView& session);
+    explicit RemoteConnection(CatalogView& session) : session_(session) {}
+    RemoteConnection(const RemoteConnection&) = delete;
+    RemoteConnection& operator=(const RemoteConnection&) = delete;
+    ~RemoteConnection();
+
+    /// Starts the statements in `sql`. Returns false if the connection is busy or closed.
+    Result<bool> send(const std::string& sql);
+    /// Waits for the result of the next statement. Returns nullopt after the last one.
+    Result<std::optional<RemoteResult>> receive();
+    /// Runs `sql` and returns the result of its last statement.
+    Result<RemoteResult> attempt(const std::string& sql);
+    /// Like attempt(), but fails if the remote statement does.
+    Result<RemoteResult> run(const std::string& sql);
+    /// Requests the cancellation of the running statement, without waiting.
+    void cancel();
+
+    bool is_busy();
+    bool is_idle() const;    ///< not in a transaction
+    bool is_usable() const;  ///< connected, and not in a failed transaction
+    /// Returns the last error message, or an empty string.
+    std::string last_error() const;
+
+  private:
+    Status await_socket(short events);
+
+    CatalogView& session_;
+    pg_conn* connection_ = nullptr;
+    // Shared with the thread that sends a cancel request, which can outlive the connection.
+    std::shared_ptr<std::atomic<bool>> is_cancelling_ = std::make_shared<std::atomic<bool>>();
+};
+
+/// Parses a connection string or URI. Fails with 08001.
+Result<ForeignOptions> parse_connection_string(const std::string& text);
+/// Returns the names of libpq's connection parameters that users may set.
+const std::vector<std::string>& connection_parameters();
+
+}  // namespace aerolith
