@@ -338,6 +338,8 @@ const ast::Statement* create_trigger(BuildContext& b, Cursor c) {
         Cursor argument = c.enter();
         if (argument.is(sql::STRING)) {
             arguments.push_back(string_value(b, argument.token()));
+        } else if (!argument.is_rule(sql::RuleSignedNumber)) {
+            arguments.push_back(ident(b, argument));
         } else {
             const std::uint32_t first = argument.token();
             arguments.push_back(b.text_between(first, c.token()));
