@@ -4,6 +4,7 @@
 #include "common/assert.h"
 #include "common/fast_paths.h"
 #include "common/scoped_value.h"
+#include "ddl/catalog/system_sequences.h"
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/routines/routine_calls.h"
@@ -31,6 +32,7 @@ Status SessionTransaction::ensure() {
     backend_.catalog_state().begin_transaction(*transaction_);
     state_ = TransactionState::kImplicit;
     ++count_;
+    durable_id_ = 0;
     process.meter.restart();
     process.meter.arm();
     has_queried = false;
@@ -38,6 +40,15 @@ Status SessionTransaction::ensure() {
     settings.transaction_timer.set_in_transaction(true);
     settings.format().now = transaction_->start_wall_micros() - kUnixMicrosAt2000;
     return backend_.catalog_state().load();
+}
+
+Result<std::int64_t> SessionTransaction::durable_id() {
+    if (durable_id_ != 0) return durable_id_;
+    SequenceCache cache;  // not the session's, which lastval() reads
+    durable_id_ = TRY(backend_.storage().sequences().nextval(
+        cache, kTransactionIdSequence, kTransactionIdOptions, "transaction IDs"));
+    (void)transaction_->transaction_id();  // for pg_current_xact_id_if_assigned()
+    return durable_id_;
 }
 
 Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> newest,

@@ -38,6 +38,9 @@ class SessionTransaction {
     Transaction& current() { return *transaction_; }
     /// Returns the number of transactions that this session has begun.
     std::uint64_t count() const { return count_; }
+    /// Returns the result of pg_current_xact_id(), which is allocated at the first call. Applications store and sort
+    /// these IDs, so they increase across nodes and restarts, unlike Transaction::transaction_id(). REQUIRES: is_open().
+    Result<std::int64_t> durable_id();
 
     /// Begins an implicit transaction unless a transaction is open.
     Status ensure();
@@ -121,6 +124,7 @@ class SessionTransaction {
 
     Backend& backend_;
     TransactionState state_ = TransactionState::kIdle;
+    bool has_exported_ = false;
     /// The count() and the monotonic time at which begin_statement() last made a round trip to the leader.
     std::optional<std::pair<std::uint64_t, std::int64_t>> leader_asked_at_;
     std::unique_ptr<Transaction> transaction_;
@@ -131,7 +135,7 @@ class SessionTransaction {
     OpenLargeObjects large_objects_;
     std::uint64_t last_log_index_ = 0;
     std::set<std::pair<std::uint64_t, Oid>> history_readers_;
-    bool has_exported_ = false;
+    std::int64_t durable_id_ = 0;
 };
 
 }  // namespace aerolith

@@ -175,14 +175,13 @@ Result<Value> load_time(Backend& session, const std::vector<Value>&) {
                                    session.parts().setting_files->loaded_at() - kUnixMicrosAt2000);
 }
 
-Result<Value> transaction_number(CatalogView& session, const std::vector<Value>&) {
-    return Value::int8(static_cast<std::int64_t>(session.transaction().transaction_id()));
+Result<Value> transaction_number(Backend& session, const std::vector<Value>&) {
+    return Value::int8(TRY(session.transaction_state().durable_id()));
 }
 
-Result<Value> assigned_transaction_number(CatalogView& session, const std::vector<Value>&) {
-    auto assigned = session.transaction().transaction_id_if_assigned();
-    return assigned ? Value::int8(static_cast<std::int64_t>(*assigned))
-                    : Value::null({type_oid::kInt8});
+Result<Value> assigned_transaction_number(Backend& session, const std::vector<Value>& arguments) {
+    if (!session.transaction().transaction_id_if_assigned()) return Value::null({type_oid::kInt8});
+    return transaction_number(session, arguments);
 }
 
 Result<Value> running_query(Backend& session, const std::vector<Value>&) {

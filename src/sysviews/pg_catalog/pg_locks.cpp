@@ -69,6 +69,22 @@ class LockRows {
     RowBuilder row_;
 };
 
+/// Returns all locks, with those of the session's own transaction under its pg_current_xact_id(). A transaction whose
+/// internal ID equals that number is shown under the session's internal ID instead.
+Result<std::vector<LockInfo>> locks_with_shown_ids(Backend& session) {
+    std::vector<LockInfo> locks = session.storage().transactions().locks();
+    const std::optional<TransactionId> own = session.transaction().transaction_id_if_assigned();
+    if (!own) return locks;
+    const auto shown = static_cast<TransactionId>(TRY(session.transaction_state().durable_id()));
+    for (LockInfo& lock : locks) {
+        if (lock.transaction_id == *own)
+            lock.transaction_id = shown;
+        else if (lock.transaction_id == shown)
+            lock.transaction_id = *own;
+    }
+    return locks;
+}
+
 }  // namespace
 
 Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& emit) {
@@ -77,7 +93,7 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
     std::set<Holder> holders;
     std::multimap<std::uint64_t, Holder> row_holders;
     std::vector<const LockInfo*> waiting;
-    const std::vector<LockInfo> locks = session.storage().transactions().locks();
+    const std::vector<LockInfo> locks = TRY(locks_with_shown_ids(context.backend));
     for (const LockInfo& lock : locks) {
         holders.insert(holder_of(lock));
         if (lock.lock_class == LockClass::kObject && lock.high == kSerializableWriters) continue;
