@@ -32,8 +32,10 @@ std::vector<std::pair<RelationPtr, CatalogPtr>> permanent_relations(
 }
 
 std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& catalogs) {
-    std::map<SequenceId, std::int64_t> starts{{kOidSequence, kOidOptions.start},
-                                              {kRowIdSequence, kRowIdOptions.start}};
+    std::map<SequenceId, std::int64_t> starts{
+        {kOidSequence, kOidOptions.start},
+        {kRowIdSequence, kRowIdOptions.start},
+        {kTransactionIdSequence, kTransactionIdOptions.start}};
     for (const auto& [relation, catalog] : permanent_relations(catalogs))
         if (const std::optional<SequenceDescriptor>& sequence = relation->sequence)
             starts[{relation->oid, sequence->generation}] =
@@ -77,8 +79,12 @@ Result<std::vector<StateChange>> logged_sequences(MvccStore& store, Timestamp af
 }
 
 Result<std::int64_t> timeline_of(NodeStorage& storage) {
-    const SequenceState state = TRY(storage.sequences().state(kTimelineSequence, {}));
-    return state.is_called ? state.last_value : begin_timeline(storage);
+    // The sequence is exhausted after its first value, so concurrent first callers agree.
+    const SequenceOptions once{.start = system_clock().wall_micros(), .increment = INT64_MAX};
+    const SequenceState state = TRY(storage.sequences().state(kTimelineSequence, once));
+    if (state.is_called) return state.last_value;
+    TRY(storage.sequences().take(kTimelineSequence, once));
+    return TRY(storage.sequences().state(kTimelineSequence, once)).last_value;
 }
 
 Result<std::int64_t> begin_timeline(NodeStorage& storage) {
