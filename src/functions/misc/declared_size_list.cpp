@@ -2,6 +2,7 @@
 #include "functions/misc/declared_size.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "types/record/record.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -20,6 +21,27 @@ bool interval_type(std::int32_t oid, std::int32_t typmod, std::string& out) {
     return !fields.empty();
 }
 
+Result<RecordField> catalog_row_field(std::string_view row, std::string_view name, Oid type) {
+    for (const RecordField& field : read_record(row))
+        if (field.name == name && field.type == type) return field;
+    return error(SqlState::kDatatypeMismatch, "record has no field \"{}\" of type {}", name,
+                 format_type({type}));
+}
+
+/// Returns a column's type (`result` is oid) or type modifier (int4) from its rows of pg_attribute and pg_type. A domain
+/// is reported as its base type.
+template <Oid result>
+Result<std::optional<std::int32_t>> true_column_type(std::string_view attribute,
+                                                     std::string_view type) {
+    constexpr bool kIsOid = result == type_oid::kOid;
+    const RecordField base = TRY(catalog_row_field(type, "typbasetype", type_oid::kOid));
+    const bool is_domain = !base.is_null && base.value.as<std::int32_t>() != 0;
+    const RecordField field =
+        TRY(is_domain ? catalog_row_field(type, kIsOid ? "typbasetype" : "typtypmod", result)
+                      : catalog_row_field(attribute, kIsOid ? "atttypid" : "atttypmod", result));
+    return field.is_null ? std::nullopt : std::optional(field.value.as<std::int32_t>());
+}
+
 constexpr FunctionSpec kDeclaredSizeFunctions[] = {
     internal(15922, "information_schema._pg_char_max_length(oid, integer) -> integer",
              vectorise<by_oid<character_maximum_length>>),
@@ -35,6 +57,10 @@ constexpr FunctionSpec kDeclaredSizeFunctions[] = {
              vectorise<by_oid<datetime_precision>>),
     internal(15928, "information_schema._pg_interval_type(oid, integer) -> text",
              vectorise<interval_type>),
+    internal(15929, "information_schema._pg_truetypid(record, record) -> oid",
+             vectorise<true_column_type<type_oid::kOid>>),
+    internal(15930, "information_schema._pg_truetypmod(record, record) -> integer",
+             vectorise<true_column_type<type_oid::kInt4>>),
 };
 
 constexpr Oid kVarbit = 1562;

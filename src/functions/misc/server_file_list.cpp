@@ -39,6 +39,8 @@ constexpr SetFunctionSpec file_set(Oid oid, std::string_view signature, std::str
 }
 
 constexpr FunctionSpec kServerFileFunctions[] = {
+    volatile_(function(3441, "pg_control_system() -> record", row_kernel<3441>,
+                       "Identifier that all nodes of this cluster share.")),
     volatile_(function(3307, "pg_stat_file(text, boolean) -> record", row_kernel<3307>,
                        "Size and timestamps of a file that may be missing.")),
     volatile_(function(2623, "pg_stat_file(text) -> record", row_kernel<2623>,
@@ -83,8 +85,17 @@ constexpr std::pair<std::string_view, Oid> kFileStatusColumns[] = {
     {"change", type_oid::kTimestamptz},
     {"creation", type_oid::kTimestamptz},
     {"isdir", type_oid::kBool}};
+constexpr std::pair<std::string_view, Oid> kControlSystemColumns[] = {
+    {"pg_control_version", type_oid::kInt4},
+    {"catalog_version_no", type_oid::kInt4},
+    {"system_identifier", type_oid::kInt8},
+    {"pg_control_last_modified", type_oid::kTimestamptz}};
 
 constexpr SetFunctionSpec kServerFileSets[] = {
+    file_set<"pg_control_system">(3441, "pg_control_system() -> record", {}, kControlSystemColumns),
+    file_set<"pg_ls_waldir">(3354, "pg_ls_waldir() -> setof record",
+                             "Lists the segments of the write-ahead log on this node.",
+                             kFileColumns),
     file_set<"pg_stat_file">(2623, "pg_stat_file(text) -> record", {}, kFileStatusColumns),
     file_set<"pg_stat_file">(3307, "pg_stat_file(text, boolean) -> record", {}, kFileStatusColumns),
     file_set<"pg_ls_dir">(2625, "pg_ls_dir(text) -> setof text", "Lists a directory on this node."),

@@ -3,6 +3,7 @@
 
 #include <filesystem>
 
+#include "backup/cluster_contents.h"
 #include "catalog/predefined_roles.h"
 #include "catalog/tablespaces.h"
 #include "copy/server_file.h"
@@ -203,6 +204,20 @@ Result<Value> list_log_files(Backend& session, const std::vector<Value>&) {
     return list_regular_files(session, server_log_directory(session));
 }
 
+Result<Value> list_wal_segments(Backend& session, const std::vector<Value>&) {
+    return list_regular_files(session, "log");
+}
+
+/// There is no control file, so the columns that describe one are NULL.
+Result<Value> control_system_row(Backend& session, const std::vector<Value>&) {
+    const std::int64_t identifier = TRY(timeline_of(session.storage()));
+    const Value no_version = Value::null({type_oid::kInt4});
+    FileRows rows;
+    rows.add(
+        {no_version, no_version, Value::int8(identifier), Value::null({type_oid::kTimestamptz})});
+    return rows.finish();
+}
+
 Result<Value> list_temporary_files(Backend& session, const std::vector<Value>& arguments) {
     const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
     if (tablespace == kDefaultTablespace || tablespace == kGlobalTablespace)
@@ -226,10 +241,11 @@ Result<Value> current_log_file(Backend& session, const std::vector<Value>& argum
 }
 
 constexpr CatalogFunction kServerFileCalls[] = {
-    {"pg_read_file", read_text_server_file},  {"pg_read_binary_file", read_binary_server_file},
-    {"pg_stat_file", stat_server_file},       {"pg_ls_dir", list_server_directory},
-    {"pg_ls_logdir", list_log_files},         {"pg_ls_tmpdir", list_temporary_files},
-    {"pg_current_logfile", current_log_file},
+    {"pg_read_file", read_text_server_file},   {"pg_read_binary_file", read_binary_server_file},
+    {"pg_stat_file", stat_server_file},        {"pg_ls_dir", list_server_directory},
+    {"pg_ls_logdir", list_log_files},          {"pg_ls_tmpdir", list_temporary_files},
+    {"pg_current_logfile", current_log_file},  {"pg_ls_waldir", list_wal_segments},
+    {"pg_control_system", control_system_row},
 };
 
 }  // namespace
