@@ -1,5 +1,6 @@
 #include "planner/bind/query/groups.h"
 
+#include "catalog/virtual_table.h"
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -65,10 +66,19 @@ bool is_grouped(const std::vector<ProjectItem>& groups, ColumnId id) {
     return false;
 }
 
+bool system_key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
+    const RelationPtr system = VirtualTables::keys().relation(table.source);
+    const IndexDescriptor* key = system ? system->primary_key() : nullptr;
+    return key && std::ranges::all_of(key->columns, [&](const IndexColumn& part) {
+               return is_group(table.columns[static_cast<std::size_t>(part.number) - 1].id);
+           });
+}
+
 /// Returns whether the grouping keys include the table's primary key, on which all its columns are functionally
 /// dependent.
 bool key_is_grouped(const ScopeTable& table, const std::function<bool(ColumnId)>& is_group) {
-    const IndexDescriptor* key = table.relation ? table.relation->primary_key() : nullptr;
+    if (!table.relation) return system_key_is_grouped(table, is_group);
+    const IndexDescriptor* key = table.relation->primary_key();
     if (!key || table.relation->constraint_of(*key)->deferrable) return false;
     for (const IndexColumn& part : key->columns) {
         bool found = false;
@@ -136,7 +146,8 @@ Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) 
                    });
         };
         if (key_is_grouped(*table, is_in_all_sets)) {
-            context.symbols.note_use({table->relation->primary_key()->constraint});
+            if (table->relation)
+                context.symbols.note_use({table->relation->primary_key()->constraint});
             for (const ScopeColumn& column : table->columns) {
                 if (column.id != id) continue;
                 for (auto& set : level.grouping_sets) set.push_back(level.groups.size());
