@@ -256,6 +256,8 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
         for (const Catalog* among : {&catalog, &VirtualTables::keys()})
             if (const IndexDescriptor* index = among->find_index(schema, name).index)
                 return index->oid;
+        if (const TypePtr type = catalog.types().find(schema, name); type && type->kind == 'c')
+            return type->relation;
         const SchemaDescriptor* descriptor = catalog.schema(schema);
         const VirtualTable* table =
             descriptor ? VirtualTables::find(descriptor->name, name) : nullptr;
