@@ -180,13 +180,30 @@ std::optional<Acl> built_in_acl(const Catalog& catalog, AclKind kind, Oid object
     return initial_built_in_acl(kind, object);
 }
 
+std::optional<Acl> initial_system_column_acl(Oid table, std::int16_t column) {
+    // PostgreSQL's only initial column privileges. pg_dump needs them unless a superuser runs it.
+    constexpr Oid kPgSubscription = 6100;
+    if (table != kPgSubscription ||
+        VirtualTables::find(table)->columns[static_cast<std::size_t>(column) - 1].name ==
+            "subconninfo")
+        return std::nullopt;
+    return Acl{{kInvalidOid, kBootstrapRole, privilege::kSelect, 0}};
+}
+
+std::optional<Acl> system_column_acl(const Catalog& catalog, Oid table, std::int16_t column) {
+    const Acl* changed = changed_built_in_acl(catalog, AclKind::kColumn, table, column);
+    if (!changed) return initial_system_column_acl(table, column);
+    return changed->empty() ? std::nullopt : std::optional(*changed);
+}
+
 void set_built_in_acl(SchemaDescriptor& pg_catalog, AclKind kind, Oid object, std::int16_t column,
                       const std::optional<Acl>& acl) {
     std::vector<BuiltInAcl>& entries = pg_catalog.built_in_acls;
     const std::tuple key(static_cast<std::uint8_t>(kind), object, column);
     auto at = std::ranges::lower_bound(entries, key, {}, key_of_entry);
     if (at != entries.end() && key_of_entry(*at) == key) at = entries.erase(at);
-    if (acl) entries.insert(at, {static_cast<std::uint8_t>(kind), object, column, *acl});
+    if (acl || (column != 0 && initial_system_column_acl(object, column)))
+        entries.insert(at, {static_cast<std::uint8_t>(kind), object, column, acl.value_or(Acl())});
 }
 
 std::string describe(const BuiltInAcl& entry) {
@@ -220,9 +237,7 @@ RelationDescriptor system_relation(const VirtualTable& table, const Catalog& cat
         column.number = static_cast<std::int16_t>(relation.columns.size());
         column.name = known.name;
         column.type = known.type;
-        if (const Acl* acl =
-                changed_built_in_acl(catalog, AclKind::kColumn, table.oid, column.number))
-            column.acl = *acl;
+        column.acl = system_column_acl(catalog, table.oid, column.number);
     }
     return relation;
 }

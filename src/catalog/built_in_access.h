@@ -65,8 +65,12 @@ const Acl* changed_built_in_acl(const Catalog& catalog, AclKind kind, Oid object
                                 std::int16_t column = 0);
 /// Returns the current ACL of a built-in object; nullopt means default_acl().
 std::optional<Acl> built_in_acl(const Catalog& catalog, AclKind kind, Oid object);
-/// Stores the ACL of a built-in object in the descriptor of pg_catalog; nullopt restores the initial ACL. `column` is
-/// an attnum, or 0 for the whole object.
+/// Returns the ACL that a column of a system table has in a new database, or nullopt if it has none.
+std::optional<Acl> initial_system_column_acl(Oid table, std::int16_t column);
+/// Returns the current ACL of a column of a system table, or nullopt if it has none.
+std::optional<Acl> system_column_acl(const Catalog& catalog, Oid table, std::int16_t column);
+/// Stores the ACL of a built-in object in the descriptor of pg_catalog. `column` is an attnum, or 0 for the whole
+/// object. nullopt restores the initial ACL of an object, and removes all privileges on a column.
 void set_built_in_acl(SchemaDescriptor& pg_catalog, AclKind kind, Oid object, std::int16_t column,
                       const std::optional<Acl>& acl);
 /// Returns the object's description for messages, such as "function pg_sleep(double precision)" or "table pg_proc".

@@ -34,17 +34,24 @@ Status produce_pg_init_privs(SystemViewContext& context, const VirtualTable::Emi
                 .set("initprivs", acl_array(context.session, *schema.acl))
                 .emit());
     }
-    const auto emit_built_in = [&](Oid object, Oid system_table, AclKind kind) -> Status {
-        const std::optional<Acl> acl = initial_built_in_acl(kind, object);
+    const auto emit_acl = [&](Oid object, Oid system_table, int column,
+                              const std::optional<Acl>& acl) -> Status {
         if (!acl) return {};
-        row.set("objoid", object).set("classoid", system_table).set("objsubid", 0);
+        row.set("objoid", object).set("classoid", system_table).set("objsubid", column);
         return row.set("privtype", 'i').set("initprivs", acl_array(context.session, *acl)).emit();
+    };
+    const auto emit_built_in = [&](Oid object, Oid system_table, AclKind kind) {
+        return emit_acl(object, system_table, 0, initial_built_in_acl(kind, object));
     };
     for (const BuiltInFunction& function : built_in_functions())
         TRY(emit_built_in(function.oid, kClassOfProcedures, AclKind::kFunction));
-    for (const VirtualTable& table : VirtualTables::all())
-        if (table.schema != "information_schema")
-            TRY(emit_built_in(table.oid, kClassOfRelations, AclKind::kTable));
+    for (const VirtualTable& table : VirtualTables::all()) {
+        if (table.schema == "information_schema") continue;
+        TRY(emit_built_in(table.oid, kClassOfRelations, AclKind::kTable));
+        for (std::int16_t column = 1; column <= std::ssize(table.columns); ++column)
+            TRY(emit_acl(table.oid, kClassOfRelations, column,
+                         initial_system_column_acl(table.oid, column)));
+    }
     return emit_extension_privileges(row, context.session);
 }
 
