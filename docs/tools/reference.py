@@ -160,13 +160,15 @@ def settings(cluster):
 
 def views(cluster, descriptions):
     columns = dict(grouped(cluster.rows("""
-        SELECT relname, attname, format_type(atttypid, atttypmod)
+        SELECT substr(relname, 10), attname, format_type(atttypid, atttypmod)
         FROM pg_class c JOIN pg_attribute ON attrelid = c.oid
-        WHERE relnamespace = 'aerolith'::regnamespace AND attnum > 0 ORDER BY relname, attnum""")))
+        WHERE relnamespace = 'pg_catalog'::regnamespace AND relname ^@ 'aerolith_' AND attnum > 0
+        ORDER BY relname, attnum""")))
     for name in columns.keys() ^ descriptions.keys():
         log.warning("the view aerolith.%s is in only one of the server and docs/tools/descriptions.toml", name)
     yield "# System views"
     yield "The views in the schema `aerolith` complement PostgreSQL's `pg_catalog` and `information_schema`."
+    yield "The catalog lists `aerolith.jobs` as `pg_catalog.aerolith_jobs`, and so on. Both names work."
     for name, rows in columns.items():
         yield f"## aerolith.{name}"
         yield descriptions.get(name, "")

@@ -31,6 +31,8 @@ void VirtualTables::install(std::vector<VirtualTable> tables, Catalog keys) {
 }
 
 const VirtualTable* VirtualTables::find(std::string_view schema, std::string_view name) {
+    if (name.starts_with(kListedViewPrefix) && schema == "pg_catalog")
+        return find("aerolith", name.substr(kListedViewPrefix.size()));
     schema = stored_schema_name(schema);
     for (auto [each, end] = installed_by_name().equal_range(name); each != end; ++each) {
         if (each->second->schema == schema) return each->second;

@@ -1,8 +1,10 @@
 #include "sysviews/facts.h"
 
+#include <deque>
 #include <map>
 #include <vector>
 
+#include "catalog/aerolith_schema.h"
 #include "catalog/system_domains.h"
 #include "types/type_info.h"
 
@@ -45,9 +47,16 @@ struct Facts {
                               std::span(columns).subspan(first, columns.size() - first)});
         }
         for (const SystemTableDef& table : tables) by_oid[table.oid] = &table;
+        listed = tables;
+        for (SystemTableDef& table : listed) {
+            if (table.schema != "aerolith") continue;
+            table.schema = "pg_catalog";
+            table.name = listed_names.emplace_back(kListedViewPrefix).append(table.name);
+        }
     }
     std::vector<SystemColumnDef> columns;
-    std::vector<SystemTableDef> tables;
+    std::vector<SystemTableDef> tables, listed;
+    std::deque<std::string> listed_names;
     std::map<Oid, const SystemTableDef*> by_oid;
 };
 
@@ -60,6 +69,10 @@ const Facts& facts() {
 
 std::span<const SystemTableDef> system_table_defs() {
     return facts().tables;
+}
+
+std::span<const SystemTableDef> listed_system_tables() {
+    return facts().listed;
 }
 
 const SystemTableDef* find_system_table_def(Oid oid) {

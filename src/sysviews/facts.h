@@ -24,6 +24,8 @@ struct SystemTableDef {
 };
 
 std::span<const SystemTableDef> system_table_defs();
+/// Returns system_table_defs() with the schemas and names under which the catalog lists them; see kListedViewPrefix.
+std::span<const SystemTableDef> listed_system_tables();
 /// Returns the system table or view with this OID, or nullptr if there is none.
 const SystemTableDef* find_system_table_def(Oid oid);
 /// Returns the type that the catalog reports for `column`. For a column in information_schema, this is a domain over

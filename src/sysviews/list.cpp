@@ -6,6 +6,7 @@
 #include "catalog/catalog.h"
 #include "catalog/system_row_types.h"
 #include "sysviews/facts.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_versions.h"
 #include "sysviews/sources.h"
@@ -100,6 +101,7 @@ void install_system_views() {
             table.columns.push_back({std::string(column.name), column.type});
         table.is_view = fact.kind == 'v';
         attach_source(table);
+        attach_filtered_source(table);
         attach_row_version(table);
         tables.push_back(std::move(table));
     }

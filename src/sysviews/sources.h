@@ -23,8 +23,8 @@ struct ViewSource {
 
 std::span<const ViewSource> view_sources();
 
-/// The OID of the extension that owns the schema `aerolith` and its views, in pg_extension and pg_depend, when plpgsql
-/// is not installed.
+/// The OID of the extension that owns the schema `aerolith` and its functions, in pg_extension and pg_depend, when
+/// plpgsql is not installed.
 inline constexpr Oid kAerolithExtension = 13099;
 /// Returns the extension that the schema `aerolith` is reported to belong to, so that pg_dump does not dump it. This is
 /// plpgsql while that is installed, because migration tools record every extension that they find.

@@ -29,6 +29,14 @@ class SystemRowsCache {
         return found->rows;
     }
 
+    /// Counts a lookup in a version whose rows are not cached, and returns the count so far.
+    std::size_t count_miss(Oid table, const std::string& version) {
+        constexpr std::size_t kMaxCounters = 1024;
+        const std::scoped_lock lock(mutex_);
+        if (misses_.size() >= kMaxCounters) misses_.clear();
+        return ++misses_[{table, version}];
+    }
+
     void add(Oid table, std::string version, SystemRowsPtr rows) {
         // The indexes take about as much again as the rows.
         const std::size_t bytes = 2 * rows->rows().bytes();
@@ -36,6 +44,7 @@ class SystemRowsCache {
         const std::scoped_lock lock(mutex_);
         entries_.remove_if(
             [&](const Entry& entry) { return entry.table == table && entry.version == version; });
+        misses_.erase({table, version});
         entries_.push_front({table, std::move(version), std::move(rows), bytes});
         std::size_t kept_bytes = 0, versions = 0;
         entries_.remove_if([&](const Entry& entry) {
@@ -60,6 +69,7 @@ class SystemRowsCache {
 
     std::mutex mutex_;
     std::list<Entry> entries_;
+    std::map<std::pair<Oid, std::string>, std::size_t> misses_;
 };
 
 KeyEncoder system_key_encoder(const RowStore& rows, const std::vector<std::int16_t>& columns) {
@@ -69,6 +79,31 @@ KeyEncoder system_key_encoder(const RowStore& rows, const std::vector<std::int16
         key.push_back({is_integer_type(type) ? type_oid::kInt8 : type});
     }
     return KeyEncoder(std::move(key));
+}
+
+Status push_system_rows(const VirtualTable& table, const std::vector<std::int16_t>& columns,
+                        ExecContext& context, PushTarget& target,
+                        const std::function<Status(const VirtualTable::Emit&)>& produce) {
+    constexpr std::size_t kChunkRows = 256;
+    Chunk chunk;
+    bool wants_more = true;
+    const auto flush = [&]() -> Status {
+        TRY(context.eval.check_interrupts());
+        Chunk full = std::exchange(chunk, {});
+        wants_more = TRY(target.push(full));
+        return {};
+    };
+    TRY(produce([&](std::vector<Value> row) -> Status {
+        if (!wants_more) return {};
+        for (std::size_t i = 0; i < columns.size(); ++i) {
+            const auto position = static_cast<std::size_t>(columns[i]) - 1;
+            if (chunk.size == 0)
+                chunk.columns.emplace_back(table.columns[position].type, kChunkRows);
+            chunk.columns[i].set_value(chunk.size, row[position]);
+        }
+        return ++chunk.size == kChunkRows ? flush() : Status();
+    }));
+    return chunk.size > 0 ? flush() : Status();
 }
 
 }  // namespace
@@ -104,14 +139,37 @@ const SystemRows::Index& SystemRows::index(const std::vector<std::int16_t>& colu
     return indexes_.try_emplace(columns, rows_, columns).first->second;
 }
 
-Result<SystemRowsPtr> SystemRows::of(const VirtualTable& table, ExecContext& context) {
-    const std::string version =
-        table.version ? table.version(*context.session.views) : std::string();
-    if (table.version)
-        if (SystemRowsPtr cached = SystemRowsCache::instance().find(table.oid, version))
-            return cached;
+SystemTableReader::SystemTableReader(const VirtualTable& table, ExecContext& context)
+    : table_(table), context_(context) {
+    if (!table.version) return;
+    version_ = table.version(*context.session.views);
+    all_ = SystemRowsCache::instance().find(table.oid, version_);
+    if (all_) return;
+    if (const FilteredSource* source = FilteredSource::find(table.oid))
+        source_ = source->open(*context.session.views);
+}
+
+Result<const SystemRows*> SystemTableReader::read(const ObjectFilter& filter) {
+    // Building the whole table pays once the catalog has stayed the same for this many lookups.
+    constexpr std::size_t kMaxFilteredReads = 24;
+    if (all_) return all_.get();
+    SystemRowsCache& cache = SystemRowsCache::instance();
+    if (source_ && (filter.oid || filter.name) && filtered_.size() < kMaxFilteredReads &&
+        cache.count_miss(table_.oid, version_) <= kMaxFilteredReads) {
+        filtered_.push_back(TRY(build(filter)));
+        return filtered_.back().get();
+    }
+    if (source_) all_ = cache.find(table_.oid, version_);
+    if (all_) return all_.get();
+    all_ = TRY(build({}));
+    if (table_.version && version_ == table_.version(*context_.session.views))
+        cache.add(table_.oid, version_, all_);
+    return all_.get();
+}
+
+Result<SystemRowsPtr> SystemTableReader::build(const ObjectFilter& filter) {
     std::vector<Type> types;
-    for (const VirtualTable::Column& column : table.columns) types.push_back(column.type);
+    for (const VirtualTable::Column& column : table_.columns) types.push_back(column.type);
     std::vector<std::int16_t> columns(types.size());
     std::iota(columns.begin(), columns.end(), 1);
     auto made = std::make_shared<SystemRows>(std::move(types));
@@ -123,34 +181,17 @@ Result<SystemRowsPtr> SystemRows::of(const VirtualTable& table, ExecContext& con
         }
         RowStore& rows;
     } store(made->rows_);
-    TRY(produce_rows(table, columns, context, store));
-    if (table.version && version == table.version(*context.session.views))
-        SystemRowsCache::instance().add(table.oid, version, made);
+    TRY(push_system_rows(table_, columns, context_, store, [&](const VirtualTable::Emit& emit) {
+        return source_ ? source_(filter, emit) : table_.produce(*context_.session.views, emit);
+    }));
     return SystemRowsPtr(std::move(made));
 }
 
 Status produce_rows(const VirtualTable& table, const std::vector<std::int16_t>& columns,
                     ExecContext& context, PushTarget& target) {
-    constexpr std::size_t kChunkRows = 256;
-    Chunk chunk;
-    bool wants_more = true;
-    const auto flush = [&]() -> Status {
-        TRY(context.eval.check_interrupts());
-        Chunk full = std::exchange(chunk, {});
-        wants_more = TRY(target.push(full));
-        return {};
-    };
-    TRY(table.produce(*context.session.views, [&](std::vector<Value> row) -> Status {
-        if (!wants_more) return {};
-        for (std::size_t i = 0; i < columns.size(); ++i) {
-            const auto position = static_cast<std::size_t>(columns[i]) - 1;
-            if (chunk.size == 0)
-                chunk.columns.emplace_back(table.columns[position].type, kChunkRows);
-            chunk.columns[i].set_value(chunk.size, row[position]);
-        }
-        return ++chunk.size == kChunkRows ? flush() : Status();
-    }));
-    return chunk.size > 0 ? flush() : Status();
+    return push_system_rows(table, columns, context, target, [&](const VirtualTable::Emit& emit) {
+        return table.produce(*context.session.views, emit);
+    });
 }
 
 }  // namespace aerolith

@@ -3,7 +3,7 @@
 #include <map>
 #include <mutex>
 
-#include "catalog/virtual_table.h"
+#include "catalog/filtered_source.h"
 #include "executor/operators/key_table.h"
 #include "executor/operators/row_store.h"
 
@@ -30,19 +30,39 @@ class SystemRows {
 
     explicit SystemRows(std::vector<Type> types) : rows_(std::move(types)) {}
 
-    /// Returns the table's current rows. If the table reports a version and it is unchanged, they come from a
-    /// process-wide cache. Fails if the row source fails or the statement is cancelled.
-    static Result<std::shared_ptr<const SystemRows>> of(const VirtualTable& table,
-                                                        ExecContext& context);
-
     const RowStore& rows() const { return rows_; }
     /// Returns the index on `columns`, which are 1-based positions of types that have a key encoding.
     const Index& index(const std::vector<std::int16_t>& columns) const;
 
   private:
+    friend class SystemTableReader;
+
     RowStore rows_;
     mutable std::mutex mutex_;
     mutable std::map<std::vector<std::int16_t>, Index> indexes_;
+};
+
+/// Reads a system table for one scan. All results show the table as it was at the first read or, if it has a
+/// FilteredSource, at the construction. If the table has a version, its rows are shared through a process-wide cache.
+class SystemTableReader {
+  public:
+    SystemTableReader(const VirtualTable& table, ExecContext& context);
+
+    /// Returns at least the rows of the objects that `filter` accepts. They stay valid as long as the reader. Fails if
+    /// the row source fails or the statement is cancelled.
+    Result<const SystemRows*> read(const ObjectFilter& filter);
+    /// Returns whether read() ignores its filter from now on, because the reader has the whole table.
+    bool has_all_rows() const { return all_ != nullptr; }
+
+  private:
+    Result<std::shared_ptr<const SystemRows>> build(const ObjectFilter& filter);
+
+    const VirtualTable& table_;
+    ExecContext& context_;
+    std::string version_;
+    FilteredSource::Reader source_;
+    std::shared_ptr<const SystemRows> all_;
+    std::vector<std::shared_ptr<const SystemRows>> filtered_;
 };
 
 /// Runs the table's row source and pushes the given `columns` (1-based positions) of its rows.

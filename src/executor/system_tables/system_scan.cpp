@@ -23,7 +23,9 @@ class SystemScanOperator final : public Operator, PushTarget {
         if (node_.keys.empty() && !node_.table->version)
             return produce_rows(*node_.table, node_.output, context_, *this);
         // All runs within the statement see the same rows.
-        if (!rows_) rows_ = TRY(SystemRows::of(*node_.table, context_));
+        if (!reader_) reader_.emplace(*node_.table, context_);
+        // Only a filtered source can still read the same rows after the keys have been evaluated.
+        if (!rows_ && (node_.keys.empty() || !source_)) rows_ = TRY(reader_->read({}));
         Selection found(node_.keys.empty() ? rows_->rows().size() : 0);
         std::iota(found.begin(), found.end(), 0);
         if (!node_.keys.empty()) TRY(look_up(found));
@@ -44,13 +46,28 @@ class SystemScanOperator final : public Operator, PushTarget {
   private:
     Result<bool> push(Chunk& chunk) override { return filter_.push(chunk, *target_); }
 
+    ObjectFilter object_filter(const std::vector<Vector>& values) const {
+        ObjectFilter filter;
+        for (std::size_t i = 0; source_ && i < values.size(); ++i) {
+            if (node_.keys[i].is_array) continue;
+            const Value value = values[i].value(0);
+            if (key_columns_[i] == source_->oid_column)
+                filter.oid = static_cast<Oid>(value.as<std::int32_t>());
+            if (key_columns_[i] == source_->name_column) filter.name = value.as<std::string_view>();
+        }
+        return filter;
+    }
+
     Status look_up(Selection& found) {
-        if (!index_) index_ = &rows_->index(key_columns_);
         std::vector<Vector> values;
         values.reserve(key_values_.size());
         for (const EvaluatorPtr& value : key_values_) {
             values.push_back(TRY(value->evaluate(single_row())));
             if (values.back().is_null(0)) return {};
+        }
+        if (!index_ || !reader_->has_all_rows()) {
+            rows_ = TRY(reader_->read(object_filter(values)));
+            index_ = &rows_->index(key_columns_);
         }
         const auto list = std::ranges::find(node_.keys, true, &PhysicalVirtualScan::Key::is_array);
         if (list == node_.keys.end()) {
@@ -80,7 +97,9 @@ class SystemScanOperator final : public Operator, PushTarget {
     ExecContext& context_;
     std::vector<std::int16_t> key_columns_;
     std::vector<EvaluatorPtr> key_values_;
-    std::shared_ptr<const SystemRows> rows_;
+    const FilteredSource* source_ = FilteredSource::find(node_.table->oid);
+    std::optional<SystemTableReader> reader_;
+    const SystemRows* rows_ = nullptr;
     const SystemRows::Index* index_ = nullptr;
     PushTarget* target_ = nullptr;
 };

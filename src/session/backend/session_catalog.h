@@ -46,6 +46,10 @@ class SessionCatalog {
     ScopedValue<CatalogPtr> replaced_by(CatalogPtr other) { return {catalog_, std::move(other)}; }
     /// Empties the search path until the result is destroyed, so that definitions are printed as they are stored.
     ScopedValue<std::vector<Oid>> without_search_path() { return {search_path_, {}}; }
+    /// Replaces the resolved search path until the result is destroyed.
+    ScopedValue<std::vector<Oid>> with_search_path(std::vector<Oid> path) {
+        return {search_path_, std::move(path)};
+    }
 
     void begin_transaction(Transaction& transaction);
     void end_transaction();

@@ -1,7 +1,9 @@
 #include <algorithm>
 
+#include "catalog/aerolith_schema.h"
 #include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
+#include "catalog/virtual_table.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/function.h"
 #include "session/catalog_functions/list.h"
@@ -29,6 +31,9 @@ Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& a
             if (type->relation == oid) return Value::boolean(is_bare(shown_type(session, {own})));
     std::string name = session.eval().relation_name(oid);
     if (name.empty()) return Value::null({type_oid::kBool});
+    if (const VirtualTable* view = oid < kFirstUserOid ? VirtualTables::find(oid) : nullptr;
+        view && view->schema == "aerolith")
+        name = std::string(kListedViewPrefix) + view->name;
     Result<Oid> found = session.eval().relation_oid(name);
     return Value::boolean(is_bare(name) && found.ok() && *found == oid);
 }

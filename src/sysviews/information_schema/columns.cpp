@@ -5,6 +5,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -97,12 +98,14 @@ void set_identity(RowBuilder& row, const Catalog& catalog, Oid table,
 
 }  // namespace
 
-Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_columns(SystemViewContext& context, const ObjectFilter& filter,
+                       const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "columns", emit);
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
     const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
+        if (!filter.accepts(oid, relation->name)) continue;
         if (relation->sequence || relation->kind == RelationKind::kMaterializedView) continue;
         Owner owner{catalog, database, catalog.schema(relation->schema)->name, relation->name,
                     relation->kind == RelationKind::kTable};
@@ -130,7 +133,8 @@ Status produce_columns(SystemViewContext& context, const VirtualTable::Emit& emi
             TRY(row.emit());
         }
     }
-    for (const SystemTableDef& fact : system_table_defs()) {
+    for (const SystemTableDef& fact : listed_system_tables()) {
+        if (!filter.accepts(fact.oid, fact.name)) continue;
         if (!role.has(fact)) continue;
         std::int64_t number = 0;
         for (const SystemColumnDef& column : fact.columns) {

@@ -1,5 +1,6 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
@@ -8,10 +9,11 @@
 namespace aerolith {
 namespace {
 
-/// Calls `visit(table, schema_name, constraint)` for every table constraint.
+/// Calls `visit(table, schema_name, constraint)` for every constraint of the tables that `filter` accepts.
 template <class Visit>
-Status visit_constraints(const Catalog& catalog, Visit&& visit) {
+Status visit_constraints(const Catalog& catalog, Visit&& visit, const ObjectFilter& filter = {}) {
     for (const auto& [oid, relation] : catalog.relations()) {
+        if (!filter.accepts(oid, relation->name)) continue;
         const std::string& schema = catalog.schema(relation->schema)->name;
         for (const ConstraintDescriptor& constraint : relation->constraints)
             TRY(visit(*relation, schema, constraint));
@@ -56,7 +58,8 @@ const char* constraint_word(char kind) {
 
 }  // namespace
 
-Status produce_table_constraints(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_table_constraints(SystemViewContext& context, const ObjectFilter& filter,
+                                 const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "table_constraints", emit);
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
@@ -76,8 +79,9 @@ Status produce_table_constraints(SystemViewContext& context, const VirtualTable:
         }
         return row.emit();
     };
-    TRY(visit_constraints(catalog, emit_one));
+    TRY(visit_constraints(catalog, emit_one, filter));
     for (const auto& [oid, relation] : catalog.relations()) {
+        if (!filter.accepts(oid, relation->name)) continue;
         if (relation->kind != RelationKind::kTable) continue;
         for (const ColumnDescriptor& column : relation->columns) {
             if (column.dropped || !column.not_null) continue;
@@ -120,7 +124,8 @@ Status produce_check_constraints(SystemViewContext& context, const VirtualTable:
     return {};
 }
 
-Status produce_key_column_usage(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_key_column_usage(SystemViewContext& context, const ObjectFilter& filter,
+                                const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "key_column_usage", emit);
     const Catalog& catalog = context.session.catalog();
     std::string database = context.session.database_name();
@@ -142,7 +147,7 @@ Status produce_key_column_usage(SystemViewContext& context, const VirtualTable::
         }
         return {};
     };
-    return visit_constraints(context.session.catalog(), emit_columns);
+    return visit_constraints(context.session.catalog(), emit_columns, filter);
 }
 
 Status produce_constraint_column_usage(SystemViewContext& context, const VirtualTable::Emit& emit) {

@@ -2,6 +2,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/system_view_context.h"
 #include "sysviews/facts.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/information_schema/visibility_filter.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -42,11 +43,13 @@ Status produce_schemata(SystemViewContext& context, const VirtualTable::Emit& em
     return {};
 }
 
-Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_tables(SystemViewContext& context, const ObjectFilter& filter,
+                      const VirtualTable::Emit& emit) {
     RowBuilder row("information_schema", "tables", emit);
     const Catalog& catalog = context.session.catalog();
     const VisibilityFilter role(context.session);
     for (const auto& [oid, relation] : catalog.relations()) {
+        if (!filter.accepts(oid, relation->name)) continue;
         if (relation->sequence || relation->kind == RelationKind::kMaterializedView) continue;
         if (!role.has(*relation)) continue;
         const TypePtr type = catalog.types().find(relation->of_type);
@@ -55,7 +58,8 @@ Status produce_tables(SystemViewContext& context, const VirtualTable::Emit& emit
                        relation->name, static_cast<char>(relation->kind),
                        is_insertable(*relation, context.session.bind_environment()), type.get()));
     }
-    for (const SystemTableDef& fact : system_table_defs()) {
+    for (const SystemTableDef& fact : listed_system_tables()) {
+        if (!filter.accepts(fact.oid, fact.name)) continue;
         if (!role.has(fact)) continue;
         TRY(emit_table(row, context.session.database_name(), fact.schema, fact.name, fact.kind,
                        fact.kind == 'r'));

@@ -7,6 +7,7 @@
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 #include "types/text/collation.h"
@@ -114,30 +115,35 @@ Status emit_sequence_columns(RowBuilder& row, Oid sequence) {
 
 }  // namespace
 
-Status produce_pg_attribute(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_attribute(SystemViewContext& context, const ObjectFilter& filter,
+                            const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_attribute", emit);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
-        if (relation->sequence) TRY(emit_sequence_columns(row, oid));
-        if (relation->kind != RelationKind::kView) TRY(emit_system_columns(row, oid));
-        for (const ColumnDescriptor& column : relation->columns)
-            TRY(emit_column(row, context.session, oid, column));
+        if (filter.accepts(oid, relation->name)) {
+            if (relation->sequence) TRY(emit_sequence_columns(row, oid));
+            if (relation->kind != RelationKind::kView) TRY(emit_system_columns(row, oid));
+            for (const ColumnDescriptor& column : relation->columns)
+                TRY(emit_column(row, context.session, oid, column));
+        }
         for (const IndexDescriptor& index : relation->indexes)
-            TRY(emit_index_columns(row, *relation, index));
+            if (filter.accepts(index.oid, index.name))
+                TRY(emit_index_columns(row, *relation, index));
     }
     for (const auto& [oid, type] : context.session.catalog().types()) {
+        if (!filter.accepts(type->relation, type->name)) continue;
         for (const ColumnDescriptor& attribute : type->attributes)
             TRY(emit_column(row, context.session, type->relation, attribute));
     }
     for (const auto& [oid, table] : VirtualTables::keys().relations()) {
         for (const IndexDescriptor& index : table->indexes)
-            TRY(emit_index_columns(row, *table, index));
+            if (filter.accepts(index.oid, index.name)) TRY(emit_index_columns(row, *table, index));
     }
     for (const SystemTableDef& fact : system_table_defs()) {
+        if (!filter.accepts(fact.oid, fact.name)) continue;
         if (fact.kind == 'r') TRY(emit_system_columns(row, fact.oid));
         std::int16_t number = 0;
         for (const SystemColumnDef& column : fact.columns) {
-            if (const Acl* acl = changed_built_in_acl(context.session.catalog(), AclKind::kColumn,
-                                                      fact.oid, ++number))
+            if (const auto acl = system_column_acl(context.session.catalog(), fact.oid, ++number))
                 row.set("attacl", acl_array(context.session, *acl));
             TRY(attribute_part(row, fact.oid, number, column.name, declared_type(fact, column))
                     .set("attnotnull", column.not_null)

@@ -9,6 +9,7 @@
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -93,6 +94,18 @@ Status emit_index(RowBuilder& row, const RelationDescriptor& table, const IndexD
     return row.set("relpersistence", persistence_of(table)).emit();
 }
 
+Status emit_system_class(RowBuilder& row, CatalogView& session, const SystemTableDef& fact,
+                         bool has_index) {
+    const SchemaDescriptor* schema = session.catalog().find_schema(fact.schema);
+    if (!schema) return {};
+    common_part(row, fact.oid, fact.name, schema->oid, kBootstrapRole, fact.kind);
+    row.set("relam", fact.kind == 'r' ? kHeapMethod : kInvalidOid)
+        .set("reltype", system_row_type(fact.oid))
+        .set("relnatts", fact.columns.size());
+    show_built_in_acl(row, "relacl", session, AclKind::kTable, fact.oid);
+    return row.set("relhasrules", fact.kind == 'v').set("relhasindex", has_index).emit();
+}
+
 }  // namespace
 
 Status produce_pg_inherits(SystemViewContext& context, const VirtualTable::Emit& emit) {
@@ -115,7 +128,8 @@ Status produce_pg_inherits(SystemViewContext& context, const VirtualTable::Emit&
     return {};
 }
 
-Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter,
+                        const VirtualTable::Emit& emit) {
     const Catalog& catalog = context.session.catalog();
     RowBuilder row("pg_catalog", "pg_class", emit);
     std::set<Oid> referenced;
@@ -124,8 +138,10 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
             referenced.insert(constraint.referenced_table);
     }
     for (const auto& [oid, relation] : catalog.relations()) {
-        TRY(emit_relation(row, context.session, *relation, referenced));
+        if (filter.accepts(oid, relation->name))
+            TRY(emit_relation(row, context.session, *relation, referenced));
         for (const IndexDescriptor& index : relation->indexes) {
+            if (!filter.accepts(index.oid, index.name)) continue;
             row.set("reltablespace", existing_tablespace(index.tablespace, catalog));
             row.set("relhassubclass", std::ranges::any_of(catalog.children(oid), [&](Oid child) {
                         return partition_of_index(*catalog.relation(child), index.oid);
@@ -134,7 +150,7 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
         }
     }
     for (const auto& [oid, type] : catalog.types()) {
-        if (type->kind != 'c') continue;
+        if (type->kind != 'c' || !filter.accepts(type->relation, type->name)) continue;
         common_part(row, type->relation, type->name, type->schema, type->owner, 'c');
         TRY(row.set("relfilenode", kInvalidOid)
                 .set("reltype", oid)
@@ -142,18 +158,13 @@ Status produce_pg_class(SystemViewContext& context, const VirtualTable::Emit& em
                 .set("reltuples", 0.0F)
                 .emit());
     }
-    for (const SystemTableDef& fact : system_table_defs()) {
-        const SchemaDescriptor* schema = catalog.find_schema(fact.schema);
-        if (!schema) continue;
-        common_part(row, fact.oid, fact.name, schema->oid, kBootstrapRole, fact.kind);
-        row.set("relam", fact.kind == 'r' ? kHeapMethod : kInvalidOid)
-            .set("reltype", system_row_type(fact.oid))
-            .set("relnatts", fact.columns.size());
-        show_built_in_acl(row, "relacl", context.session, AclKind::kTable, fact.oid);
+    for (const SystemTableDef& fact : listed_system_tables()) {
         const RelationPtr keyed = VirtualTables::keys().relation(fact.oid);
-        TRY(row.set("relhasrules", fact.kind == 'v').set("relhasindex", keyed != nullptr).emit());
+        if (filter.accepts(fact.oid, fact.name))
+            TRY(emit_system_class(row, context.session, fact, keyed != nullptr));
         if (!keyed) continue;
-        for (const IndexDescriptor& index : keyed->indexes) TRY(emit_index(row, *keyed, index));
+        for (const IndexDescriptor& index : keyed->indexes)
+            if (filter.accepts(index.oid, index.name)) TRY(emit_index(row, *keyed, index));
     }
     return {};
 }

@@ -3,6 +3,7 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "session/system_view_context.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/referenced_index.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -77,9 +78,11 @@ Oid referenced_index(const RelationDescriptor& referenced, const ConstraintDescr
     return kInvalidOid;
 }
 
-Status produce_pg_constraint(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_constraint(SystemViewContext& context, const ObjectFilter& filter,
+                             const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_constraint", emit);
     for (const auto& [oid, relation] : context.session.catalog().relations()) {
+        if (!filter.accepts(oid, relation->name)) continue;
         for (const ConstraintDescriptor& constraint : relation->constraints) {
             row.set("oid", constraint.oid)
                 .set("conname", constraint.name)

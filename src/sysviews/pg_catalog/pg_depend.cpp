@@ -1,3 +1,4 @@
+#include "catalog/built_in_access.h"
 #include "catalog/index_methods.h"
 #include "catalog/object_parts.h"
 #include "catalog/plpgsql_oids.h"
@@ -127,11 +128,9 @@ Status add_plpgsql_members(DependencyRows& rows) {
 Status add_own_schema(DependencyRows& rows) {
     const DependencyRows::End extension{kClassOfExtensions, extension_of_server(rows.session)};
     TRY(rows.add({kClassOfSchemas, kAerolithSchema}, extension, 'e'));
-    for (const SystemTableDef& fact : system_table_defs())
-        if (fact.schema == "aerolith") TRY(rows.add({kClassOfRelations, fact.oid}, extension, 'e'));
-    for (const ScalarFunction& function : Registry::instance().all_scalars())
-        if (function.signature.schema == "aerolith")
-            TRY(rows.add({kClassOfProcedures, function.spec->oid}, extension, 'e'));
+    for (const BuiltInFunction& function : built_in_functions())
+        if (function.schema() == kAerolithSchema)
+            TRY(rows.add({kClassOfProcedures, function.oid}, extension, 'e'));
     return {};
 }
 

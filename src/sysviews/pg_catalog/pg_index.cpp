@@ -1,5 +1,6 @@
 #include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
@@ -48,12 +49,14 @@ Status emit_index_row(RowBuilder& row, const RelationDescriptor& table,
 
 }  // namespace
 
-Status produce_pg_index(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_index(SystemViewContext& context, const ObjectFilter& filter,
+                        const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_index", emit);
     for (const Catalog* catalog : {&context.session.catalog(), &VirtualTables::keys()}) {
         for (const auto& [oid, relation] : catalog->relations())
-            for (const IndexDescriptor& index : relation->indexes)
-                TRY(emit_index_row(row, *relation, index));
+            if (filter.accepts(oid, relation->name))
+                for (const IndexDescriptor& index : relation->indexes)
+                    TRY(emit_index_row(row, *relation, index));
     }
     return {};
 }

@@ -9,6 +9,7 @@
 #include "session/names.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
+#include "sysviews/filtered_sources.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -25,7 +26,9 @@ struct ProcedureFacts {
     bool strict;
 };
 
-Status emit_procedure(RowBuilder& row, CatalogView& session, const ProcedureFacts& facts) {
+Status emit_procedure(RowBuilder& row, CatalogView& session, const ObjectFilter& filter,
+                      const ProcedureFacts& facts) {
+    if (!filter.accepts(facts.oid, facts.signature->name)) return {};
     show_built_in_acl(row, "proacl", session, AclKind::kFunction, facts.oid);
     const Signature& signature = *facts.signature;
     row.set("oid", facts.oid)
@@ -127,34 +130,37 @@ Status emit_type_function(RowBuilder& row, const TypeFunction& function) {
 
 }  // namespace
 
-Status produce_pg_proc(SystemViewContext& context, const VirtualTable::Emit& emit) {
+Status produce_pg_proc(SystemViewContext& context, const ObjectFilter& filter,
+                       const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_proc", emit);
     const Registry& registry = Registry::instance();
     for (const ScalarFunction& function : registry.all_scalars()) {
         const FunctionSpec& spec = *function.spec;
-        TRY(emit_procedure(row, context.session,
+        TRY(emit_procedure(row, context.session, filter,
                            {spec.oid, &function.signature, 'f', spec.volatility,
                             spec.nulls == Nulls::kReturnNull}));
     }
     for (const AggregateFunction& function : registry.all_aggregates()) {
         TRY(emit_procedure(
-            row, context.session,
+            row, context.session, filter,
             {function.spec->oid, &function.signature, 'a', Volatility::kImmutable, false}));
     }
     for (const WindowFunction& function : registry.all_windows()) {
         TRY(emit_procedure(
-            row, context.session,
+            row, context.session, filter,
             {function.spec->oid, &function.signature, 'w', Volatility::kImmutable, false}));
     }
     for (const SetFunction& function : registry.all_sets()) {
         const SetFunctionSpec& spec = *function.spec;
-        TRY(emit_procedure(row, context.session,
+        TRY(emit_procedure(row, context.session, filter,
                            {spec.oid, &function.signature, 'f', spec.volatility,
                             spec.nulls == Nulls::kReturnNull}));
     }
-    for (const TypeFunction& function : type_functions()) TRY(emit_type_function(row, function));
+    for (const TypeFunction& function : type_functions())
+        if (filter.accepts(function.oid, function.name)) TRY(emit_type_function(row, function));
     for (const auto& [oid, routine] : context.session.catalog().routines())
-        TRY(emit_routine(row, context.session, *routine));
+        if (filter.accepts(oid, routine->descriptor.name))
+            TRY(emit_routine(row, context.session, *routine));
     return {};
 }
 

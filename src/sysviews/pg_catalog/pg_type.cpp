@@ -167,7 +167,7 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
     }
     for (const auto& [oid, type] : context.session.catalog().types())
         TRY(emit_user_type(row, context.session, *type));
-    for (const SystemTableDef& fact : system_table_defs()) {
+    for (const SystemTableDef& fact : listed_system_tables()) {
         const SchemaDescriptor* schema = context.session.catalog().find_schema(fact.schema);
         if (!schema) continue;
         const ObjectHead head{.schema = schema->oid, .owner = kBootstrapRole};
@@ -176,7 +176,10 @@ Status produce_pg_type(SystemViewContext& context, const VirtualTable::Emit& emi
                 .set("typrelid", fact.oid)
                 .set("typarray", type.array)
                 .emit());
-        TRY(emit_user_array_type(row, head, type.array, type.oid));
+        TRY(own_part(row, head,
+                     {type.array, fmt::format("_{}", fact.name), 'b', 'A', kArrayIo, -1, 'd'})
+                .set("typelem", type.oid)
+                .emit());
     }
     return {};
 }
