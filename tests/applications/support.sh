@@ -21,3 +21,9 @@ sql() { psql -XqAt -v ON_ERROR_STOP=1 "$@"; }
 expect() {
     [[ $1 == "$2" ]] || { printf 'expected: %s\nbut got:  %s\n' "$1" "$2" >&2; exit 1; }
 }
+
+# Makes later connections use a new database `app` as its owner, who is not a superuser.
+become_database_owner() {
+    sql -c 'CREATE ROLE app CREATEDB' -c 'CREATE DATABASE app OWNER app'
+    export PGDATABASE=app PGOPTIONS='-c role=app'
+}
