@@ -58,8 +58,23 @@ check "SET ROLE clerk; SELECT dblink_connect('$far'); SELECT dblink_connect('$fa
 check "CREATE FUNCTION conflict(text) RETURNS int LANGUAGE plpgsql AS 'BEGIN RAISE serialization_failure; END';
     SELECT conflict(dblink_exec('far', 'INSERT INTO log VALUES (3)'));
     SELECT * FROM dblink('far', 'SELECT count(*) FROM log') AS t(n int)" "40001 3"
+check "DO \$\$ BEGIN PERFORM FROM dblink('far', 'INSERT INTO log VALUES (4)') AS t(tag text); PERFORM conflict('');
+    EXCEPTION WHEN OTHERS THEN NULL; END \$\$; SELECT * FROM dblink('far', 'SELECT count(*) FROM log') AS t(n int)" 4
+check "SELECT dblink_connect('far'); SELECT dblink_exec('SET DateStyle = SQL, DMY');
+    SELECT * FROM dblink('SELECT make_date(2020, 2, 1)') AS t(d date)" "OK SET 2020-02-01"
+# Rules that PostgreSQL does not have.
+if [[ $(sql "SELECT to_regnamespace('aerolith')") ]]; then
+    for option in passfile service sslcert sslkey sslrootcert; do
+        check "SET ROLE clerk; SELECT dblink_connect('$far password=unused $option=/dev/null'); RESET ROLE;
+            BEGIN; GRANT USAGE ON FOREIGN DATA WRAPPER dblink_fdw TO clerk; SET ROLE clerk;
+            CREATE SERVER mine FOREIGN DATA WRAPPER dblink_fdw OPTIONS ($option '/dev/null')" "42501 42501"
+    done
+    check "SELECT * FROM dblink('far', 'SET DateStyle = SQL; SELECT current_date') AS t(d date)" 0A000
+fi
 
 # postgres_fdw
+check "BEGIN; CREATE FOREIGN TABLE cursors (name text) SERVER far OPTIONS (schema_name 'pg_catalog', table_name 'pg_cursors');
+    DO 'BEGIN FOR i IN 1..9 LOOP PERFORM FROM items LIMIT 1; END LOOP; END'; SELECT count(*) < 3 FROM cursors" t
 check "SELECT count(*) FROM items a JOIN items b USING (id); SELECT i FROM items i WHERE id = 9" "5000 (9,n9)"
 check "BEGIN; SELECT count(*) FROM items; SELECT dblink_exec('far', 'DELETE FROM items WHERE id = 5000');
     SAVEPOINT s; TABLE absent; ROLLBACK TO s; SELECT count(*) FROM items; COMMIT; SELECT count(*) FROM items" \

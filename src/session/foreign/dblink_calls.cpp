@@ -25,6 +25,7 @@ Result<std::shared_ptr<RemoteConnection>> connect_to(const std::string& target,
         options = TRY(mapped_server_options(server, role, session.catalog()));
     } else {
         options = TRY(parse_connection_string(target));
+        if (!is_unrestricted) TRY(check_connection_files(options, session));
     }
     return RemoteConnection::open(options,
                                   !is_unrestricted && !authority_of(session).is_superuser(role),
@@ -65,10 +66,17 @@ struct Call {
 
     /// Runs `sql`. A name that no connection has is the target of a connection for this call alone.
     Result<RemoteResult> run(const std::string& sql) const {
+        std::shared_ptr<RemoteConnection> connection;
         if (!name || links.contains(name))
-            return checked(TRY(TRY(link())->connection->attempt(sql)));
-        const auto connection = TRY(connect_to(*name, false, session));
-        return checked(TRY(connection->attempt(sql)));
+            connection = TRY(link())->connection;
+        else
+            connection = TRY(connect_to(*name, false, session));
+        TRY(connection->restore_styles());
+        RemoteResult result = TRY(connection->attempt(sql));
+        if (!result.failure && !result.rows.empty() && !connection->has_portable_styles())
+            return not_supported(
+                "changing DateStyle or IntervalStyle in a dblink call that returns rows");
+        return checked(std::move(result));
     }
 
     Backend& session;
@@ -80,7 +88,7 @@ struct Call {
 
 template <bool is_unrestricted>
 Result<Value> add_link(Backend& session, const Arguments& arguments) {
-    // All sessions share the file descriptors of the server process.
+    // All sessions share the limit of reserve_remote_slot().
     constexpr std::size_t kMaxLinks = 64;
     const Call call(session, arguments, 1);
     if (call.name && call.links.contains(call.name))
@@ -134,6 +142,7 @@ Result<Value> close_cursor(Backend& session, const Arguments& arguments) {
 Result<Value> send_query(Backend& session, const Arguments& arguments) {
     const Call call(session, arguments, 1);
     RemoteConnection& connection = *TRY(call.link())->connection;
+    TRY(connection.restore_styles());
     const bool is_sent = TRY(connection.send(call.text(0)));
     if (!is_sent)
         session.notice(Severity::kNotice, "could not send query: " + connection.last_error());

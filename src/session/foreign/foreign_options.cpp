@@ -1,4 +1,6 @@
 // The options of the built-in foreign-data wrappers, and their validator functions.
+#include <filesystem>
+
 #include "common/name_list.h"
 #include "copy/copy_options.h"
 #include "ddl/access/authorize.h"
@@ -85,8 +87,10 @@ Result<ForeignOptions> checked_wrapper_options(const std::vector<Value>& argumen
     return options;
 }
 
-Result<Value> dblink_fdw_validator(CatalogView&, const std::vector<Value>& arguments) {
-    TRY(checked_wrapper_options(arguments, kDblinkOptions, true, SqlState::kFdwOptionNameNotFound));
+Result<Value> dblink_fdw_validator(StatementContext& session, const std::vector<Value>& arguments) {
+    const ForeignOptions options = TRY(
+        checked_wrapper_options(arguments, kDblinkOptions, true, SqlState::kFdwOptionNameNotFound));
+    TRY(check_connection_files(options, session));
     return no_text();
 }
 
@@ -98,6 +102,7 @@ Result<Value> postgres_fdw_validator(StatementContext& session,
         return Error(SqlState::kInsufficientPrivilege, "password_required=false is superuser-only");
     if (options.contains("sslcert") || options.contains("sslkey"))
         return Error(SqlState::kInsufficientPrivilege, "sslcert and sslkey are superuser-only");
+    TRY(check_connection_files(options, session));
     return no_text();
 }
 
@@ -125,6 +130,23 @@ constexpr CatalogFunction kWrapperValidators[] = {
 
 std::span<const CatalogFunction> wrapper_validator_calls() {
     return kWrapperValidators;
+}
+
+Status check_connection_files(const ForeignOptions& options, StatementContext& session) {
+    if (authority_of(session).acts_as(session.current_role(), kReadServerFilesRole)) return {};
+    for (const auto& [name, value] : options) {
+        const bool holds_credentials =
+            name == "passfile" || name == "service" || name == "sslcert" || name == "sslkey";
+        // Any role may verify the other server, but libpq might never finish reading a device or pipe.
+        std::error_code ignored;
+        const bool is_special = (name == "sslrootcert" || name == "sslcrl") &&
+                                std::filesystem::is_other(value, ignored);
+        if (holds_credentials || is_special)
+            return error(SqlState::kInsufficientPrivilege,
+                         "permission denied to set connection option \"{}\"", name)
+                .detail("Only roles with privileges of pg_read_server_files may use this file.");
+    }
+    return {};
 }
 
 ForeignOptions split_foreign_options(const std::vector<std::string>& stored) {

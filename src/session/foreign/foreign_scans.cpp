@@ -52,15 +52,31 @@ std::string remote_select(const RelationDescriptor& table, const Catalog& catalo
                        name(table.options, "table_name", table.name));
 }
 
+/// Closes the cursors of scans that ended early, which a loop would otherwise accumulate on the other server.
+Status close_abandoned_cursors(RemoteConnection& connection) {
+    for (auto next = connection.cursors.begin(); next != connection.cursors.end();) {
+        const auto cursor = next++;
+        if (!cursor->second.expired()) continue;
+        const std::string sql = "CLOSE " + cursor->first;
+        connection.cursors.erase(cursor);
+        // The other server may have dropped a cursor that failed.
+        if (TRY(connection.attempt(sql)).failure) TRY(connection.run("ROLLBACK TO scan"));
+    }
+    return {};
+}
+
 Result<std::unique_ptr<SetSource>> scan_remote_table(const RelationDescriptor& table, Oid role,
                                                      Backend& session) {
     const std::weak_ptr<RemoteConnection> link =
         TRY(connection_for_scans(table.server, role, session));
-    const std::uint64_t cursor = ++session.routines().remote_links().last_cursor;
+    TRY(close_abandoned_cursors(*link.lock()));
+    const auto cursor = std::make_shared<std::string>(
+        fmt::format("c{}", ++session.routines().remote_links().last_cursor));
     // Moving the savepoint lets this cursor survive the failure of a later scan.
     TRY(link.lock()->run(
-        fmt::format("DECLARE c{} NO SCROLL CURSOR FOR {}; RELEASE scan; SAVEPOINT scan", cursor,
+        fmt::format("DECLARE {} NO SCROLL CURSOR FOR {}; RELEASE scan; SAVEPOINT scan", *cursor,
                     remote_select(table, session.catalog()))));
+    link.lock()->cursors[*cursor] = cursor;
     return produced_rows([=](EvalContext& context, std::span<const Type> columns,
                              PendingRows& rows) -> Result<bool> {
         const auto connection = link.lock();
@@ -68,9 +84,12 @@ Result<std::unique_ptr<SetSource>> scan_remote_table(const RelationDescriptor& t
             return Error(SqlState::kConnectionDoesNotExist, "the remote transaction has ended");
         if (!connection->is_usable()) TRY(connection->run("ROLLBACK TO scan"));
         RemoteResult batch =
-            TRY(connection->run(fmt::format("FETCH {} FROM c{}", kVectorSize, cursor)));
+            TRY(connection->run(fmt::format("FETCH {} FROM {}", kVectorSize, *cursor)));
         const bool has_more = batch.rows.size() == kVectorSize;
-        if (!has_more) TRY(connection->run(fmt::format("CLOSE c{}", cursor)));
+        if (!has_more) {
+            connection->cursors.erase(*cursor);
+            TRY(connection->run("CLOSE " + *cursor));
+        }
         TRY(batch.take_rows(columns, context, rows));
         return has_more;
     });

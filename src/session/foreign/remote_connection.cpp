@@ -5,15 +5,16 @@
 
 #include <thread>
 
+#include "common/unmetered.h"
 #include "ddl/catalog/catalog_view.h"
 #include "extensions/support/definitions.h"
 #include "runtime/blocking.h"
+#include "session/foreign/connection_attempt.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
 
-constexpr int kRemotePollMilliseconds = 50;
 using LibpqOptions = std::unique_ptr<PQconninfoOption[], decltype(&PQconninfoFree)>;
 
 /// Returns a message of libpq or of the other server as valid UTF-8, without its final line break.
@@ -37,35 +38,19 @@ Error remote_error(const PGresult* result) {
         .hint(field(PG_DIAG_MESSAGE_HINT));
 }
 
-bool poll_remote(const PGconn* connection, short events) {
-    pollfd socket{PQsocket(connection), events, 0};
-    return socket.fd < 0 || poll(&socket, 1, kRemotePollMilliseconds) > 0;
+/// Returns the statements that select output formats with the same meaning under all local settings, if any are needed.
+std::string style_corrections(const PGconn* connection) {
+    const char* dates = PQparameterStatus(connection, "DateStyle");
+    std::string sql = dates && !remote_text(dates).starts_with("ISO") ? "SET DateStyle = ISO;" : "";
+    if (remote_text(PQparameterStatus(connection, "IntervalStyle")) == "sql_standard")
+        sql += "SET IntervalStyle = postgres";
+    return sql;
 }
 
-/// Blocks until the attempt succeeds, fails, is cancelled or exceeds connect_timeout.
-PGconn* connect_remote(const ForeignOptions& options, const std::atomic<bool>& cancelled) {
-    std::vector<const char*> names{"client_encoding"}, values{"UTF8"};
-    std::int64_t timeout = 0;
-    for (const auto& [name, value] : options) {
-        if (std::ranges::count(connection_parameters(), name) == 0) continue;
-        if (name == "connect_timeout") timeout = std::int64_t{1000} * std::atoi(value.c_str());
-        names.push_back(name.c_str());
-        values.push_back(value.c_str());
-    }
-    names.push_back(nullptr);
-    values.push_back(nullptr);
-    PGconn* connection = PQconnectStartParams(names.data(), values.data(), 0);
-    PQsetNoticeProcessor(
-        connection, [](void*, const char*) {}, nullptr);
-    auto state = PGRES_POLLING_WRITING;
-    for (std::int64_t waited = 0; state != PGRES_POLLING_OK && state != PGRES_POLLING_FAILED &&
-                                  !cancelled && (timeout <= 0 || waited < timeout);) {
-        if (poll_remote(connection, state == PGRES_POLLING_READING ? POLLIN : POLLOUT))
-            state = PQconnectPoll(connection);
-        else
-            waited += kRemotePollMilliseconds;
-    }
-    return connection;
+/// Like PQisBusy(). Discards notifications, which libpq would keep without limit.
+bool needs_remote_input(PGconn* connection) {
+    while (PGnotify* notification = PQnotifies(connection)) PQfreemem(notification);
+    return PQisBusy(connection);
 }
 
 void append_remote_rows(const PGresult* from, RemoteResult& to) {
@@ -112,10 +97,8 @@ Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions 
             "Non-superusers must provide a password in the connection string or user mapping.");
     auto remote = std::make_shared<RemoteConnection>(session);
     PGconn*& connection = remote->connection_;
-    run_blocking(&session.cancel_token(), [&](std::atomic<bool>& cancelled) {
-        connection = connect_remote(options, cancelled);
-    });
-    TRY(session.cancel_token().check());
+    remote->slot_ = TRY(reserve_remote_slot());
+    connection = TRY(connect_in_background(options, remote->slot_, session.cancel_token()));
     if (PQstatus(connection) != CONNECTION_OK)
         return Error(SqlState::kSqlclientUnableToEstablishSqlconnection, failure)
             .detail(PQstatus(connection) == CONNECTION_BAD ? remote->last_error()
@@ -125,12 +108,17 @@ Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions 
             .detail("Non-superuser cannot connect if the server does not request a password.")
             .hint("Target server's authentication method must be changed.");
     PQsetnonblocking(connection, 1);
-    // These output formats have the same meaning under all local settings.
-    if (!remote_text(PQparameterStatus(connection, "DateStyle")).starts_with("ISO"))
-        TRY(remote->run("SET DateStyle = ISO"));
-    if (remote_text(PQparameterStatus(connection, "IntervalStyle")) == "sql_standard")
-        TRY(remote->run("SET IntervalStyle = postgres"));
+    TRY(remote->restore_styles());
     return remote;
+}
+
+bool RemoteConnection::has_portable_styles() const {
+    return style_corrections(connection_).empty();
+}
+
+Status RemoteConnection::restore_styles() {
+    if (is_usable() && !has_portable_styles()) TRY(run(style_corrections(connection_)));
+    return {};
 }
 
 RemoteConnection::~RemoteConnection() {
@@ -162,7 +150,7 @@ Result<bool> RemoteConnection::send(const std::string& sql) {
 
 Result<std::optional<RemoteResult>> RemoteConnection::receive() {
     for (RemoteResult result;;) {
-        while (PQisBusy(connection_)) TRY(await_socket(POLLIN));
+        while (needs_remote_input(connection_)) TRY(await_socket(POLLIN));
         const std::unique_ptr<PGresult, decltype(&PQclear)> part(PQgetResult(connection_), PQclear);
         if (!part) return std::optional<RemoteResult>();
         const ExecStatusType status = PQresultStatus(part.get());
@@ -200,9 +188,10 @@ Result<RemoteResult> RemoteConnection::run(const std::string& sql) {
 void RemoteConnection::cancel() {
     const std::shared_ptr<PGcancel> request(PQgetCancel(connection_), PQfreeCancel);
     if (!request || *is_cancelling_) return;
+    const Unmetered unmetered;  // an aborted allocation would leave the flag set
     *is_cancelling_ = true;
     // PQcancel() cannot be interrupted, and blocks for minutes if the other server is unreachable.
-    std::thread([request, is_cancelling = is_cancelling_] {
+    std::thread([request, held = slot_, is_cancelling = is_cancelling_] {
         char ignored[256];
         PQcancel(request.get(), ignored, sizeof ignored);
         *is_cancelling = false;
@@ -210,7 +199,9 @@ void RemoteConnection::cancel() {
 }
 
 bool RemoteConnection::is_busy() {
-    return PQconsumeInput(connection_) && PQisBusy(connection_);
+    // Reading ahead of a result that is ready would buffer all its rows outside any statement's memory.
+    return needs_remote_input(connection_) && PQconsumeInput(connection_) &&
+           needs_remote_input(connection_);
 }
 
 bool RemoteConnection::is_idle() const {
@@ -241,15 +232,16 @@ Result<ForeignOptions> parse_connection_string(const std::string& text) {
 }
 
 const std::vector<std::string>& connection_parameters() {
-    static const std::vector<std::string> names = [] {
+    // Never destroyed, because an abandoned connection attempt can outlive main().
+    static const auto* const names = [] {
         std::vector<std::string> all;
         const LibpqOptions known(PQconninfoParse("", nullptr), PQconninfoFree);
         for (const PQconninfoOption* each = known.get(); each && each->keyword; ++each)
             if (*each->dispchar != 'D') all.emplace_back(each->keyword);
         std::erase(all, "client_encoding");
-        return all;
+        return new std::vector<std::string>(std::move(all));
     }();
-    return names;
+    return *names;
 }
 
 }  // namespace aerolith

@@ -54,16 +54,25 @@ class RemoteConnection {
     /// Requests the cancellation of the running statement, without waiting.
     void cancel();
 
+    /// Returns whether the other server prints dates and intervals unambiguously.
+    bool has_portable_styles() const;
+    /// Makes it do so again after a SET, unless it is busy or in a failed transaction.
+    Status restore_styles();
+
     bool is_busy();
     bool is_idle() const;    ///< not in a transaction
     bool is_usable() const;  ///< connected, and not in a failed transaction
     /// Returns the last error message, or an empty string.
     std::string last_error() const;
 
+    /// The names of postgres_fdw's open cursors. A pointer expires when its scan is destroyed.
+    std::map<std::string, std::weak_ptr<void>> cursors;
+
   private:
     Status await_socket(short events);
 
     CatalogView& session_;
+    std::shared_ptr<void> slot_;  // from reserve_remote_slot()
     pg_conn* connection_ = nullptr;
     // Shared with the thread that sends a cancel request, which can outlive the connection.
     std::shared_ptr<std::atomic<bool>> is_cancelling_ = std::make_shared<std::atomic<bool>>();

@@ -11,6 +11,7 @@
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
 #include "session/event_triggers/event_triggers.h"
+#include "session/routines/routine_calls.h"
 #include "session/run/full_disk.h"
 #include "session/run/local_reads.h"
 #include "session/statements/session_statements.h"
@@ -94,6 +95,10 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
         }
         if (tag.ok()) backend.transaction().keep_statement(before);
         if (tag.ok() || !conflict) return tag;
+        // A retry would repeat remote statements, which the undo does not reach.
+        if (backend.routines().remote_links().dblink_transaction ==
+            backend.eval().transaction_time())
+            return tag;
         backend.transaction().undo_statement(before);
         backend.catalog_state().own_changes_undone(had_changes);
         while (backend.storage().transactions().visible() < *conflict) {
