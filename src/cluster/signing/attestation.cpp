@@ -13,12 +13,6 @@ Error malformed() {
     return Error(SqlState::kProtocolViolation, "malformed signed attestation");
 }
 
-template <std::size_t size>
-Status read_octets(ByteReader& reader, std::array<std::uint8_t, size>& octets) {
-    for (std::uint8_t& octet : octets) octet = TRY(reader.get<std::uint8_t>());
-    return {};
-}
-
 void append_plain(std::string& bytes, const Attestation& statement) {
     append_little(bytes, kAttestationVersion);
     append_little(bytes, statement.kind);
@@ -43,13 +37,13 @@ Result<Attestation> read_plain(ByteReader& reader) {
     statement.signer = TRY(reader.get<RaftNode>());
     statement.term = TRY(reader.get<RaftTerm>());
     statement.index = TRY(reader.get<RaftIndex>());
-    TRY(read_octets(reader, statement.head));
-    TRY(read_octets(reader, statement.configuration));
-    TRY(read_octets(reader, statement.about));
+    statement.head = TRY(reader.get<Digest>());
+    statement.configuration = TRY(reader.get<Digest>());
+    statement.about = TRY(reader.get<Digest>());
     statement.candidate = TRY(reader.get<RaftNode>());
     statement.certified_term = TRY(reader.get<RaftTerm>());
     statement.certified_index = TRY(reader.get<RaftIndex>());
-    TRY(read_octets(reader, statement.certified_head));
+    statement.certified_head = TRY(reader.get<Digest>());
     return statement;
 }
 
@@ -119,8 +113,8 @@ Result<SignedAttestation> decode_attestation(ByteReader& reader) {
     const auto siblings = TRY(reader.get<std::uint8_t>());
     if (siblings > kMaxSiblings) return malformed();
     statement.path.siblings.resize(siblings);
-    for (Digest& sibling : statement.path.siblings) TRY(read_octets(reader, sibling));
-    TRY(read_octets(reader, statement.signature));
+    for (Digest& sibling : statement.path.siblings) sibling = TRY(reader.get<Digest>());
+    statement.signature = TRY(reader.get<Ed25519Signature>());
     return statement;
 }
 
