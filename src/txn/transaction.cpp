@@ -440,7 +440,7 @@ void Transaction::finish() {
     active_ = false;
     if (serializable_since_)
         manager_.commits_.end_serializable(session_.locks_, *serializable_since_);
-    manager_.locks_.release_after(session_.locks_, 0);
+    manager_.locks_.end_transaction(session_.locks_);
     session_.locks_.set_transaction_id(0);
     session_.oldest_snapshot_.store(SessionSlot::kNoSnapshot, std::memory_order_release);
     session_.transaction_start_micros_.store(0, std::memory_order_relaxed);

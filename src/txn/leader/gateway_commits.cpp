@@ -196,13 +196,7 @@ Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelTok
             session.has_begun = true;
             return {};
         }));
-    session.is_serializable = true;
     return snapshot;
-}
-
-// The leader ends the serializable snapshot when it releases the transaction's locks, or when the next one begins.
-void GatewayCommits::end_serializable(LockOwner& owner, Timestamp) {
-    GatewayLocks::session_of(owner).is_serializable = false;
 }
 
 }  // namespace aerolith

@@ -29,7 +29,8 @@ class GatewayCommits final : public CommitManager {
     std::optional<Timestamp> recent() const override;
     Status close(Timestamp timestamp, CancelToken& cancel) override;
     Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) override;
-    void end_serializable(LockOwner& session, Timestamp snapshot) override;
+    /// Does nothing: the leader ends the snapshot together with the transaction, or when the next snapshot begins.
+    void end_serializable(LockOwner&, Timestamp) override {}
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
     // --- Request builders, also used by ByzantineCommits

@@ -295,7 +295,6 @@ Result<std::vector<LockName>> GatewayLocks::held(LockOwner& owner) {
 
 void GatewayLocks::release_after(LockOwner& owner, std::size_t position) {
     GatewaySession& session = session_of(owner);
-    if (position == 0 && !session.is_serializable) return end_transaction(session);
     bool needs_confirmation = false;
     {
         std::lock_guard lock(session.mutex);
@@ -305,7 +304,8 @@ void GatewayLocks::release_after(LockOwner& owner, std::size_t position) {
     send_release(session, false, needs_confirmation);
 }
 
-void GatewayLocks::end_transaction(GatewaySession& session) {
+void GatewayLocks::end_transaction(LockOwner& owner) {
+    GatewaySession& session = session_of(owner);
     bool needs_confirmation = false;
     {
         std::lock_guard lock(session.mutex);

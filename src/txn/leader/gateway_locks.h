@@ -39,6 +39,7 @@ class GatewayLocks final : public LockManager {
     Status bound_memory(LockOwner& owner, const StopRequest* cancel) override;
     Result<std::vector<LockName>> held(LockOwner& owner) override;
     void release_after(LockOwner& owner, std::size_t position) override;
+    void end_transaction(LockOwner& owner) override;
     Result<LockOutcome> acquire_advisory(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                          LockDuration duration, WaitPolicy policy,
                                          CancelToken& cancel) override;
@@ -66,8 +67,6 @@ class GatewayLocks final : public LockManager {
     Result<bool> prepare(GatewaySession& session, const Leadership& leader);
     /// Marks the session's locks as lost, which fails its transaction. REQUIRES: session.mutex is held.
     void lose(GatewaySession& session);
-    /// Releases the transaction's locks, and notifies the leader if it may hold any state for the transaction.
-    void end_transaction(GatewaySession& session);
 
   private:
     Result<LockOutcome> acquire_as(LockOwner& owner, AcquireKind kind, const LockTag& tag,

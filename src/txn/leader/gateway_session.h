@@ -50,8 +50,6 @@ struct GatewaySession {
     /// True if the leader has state for the transaction besides locks: writes streamed ahead of the commit, or a
     /// serializable snapshot.
     bool has_begun = false;
-    /// True while a serializable transaction runs. Releasing all its locks, as ROLLBACK TO can, does not end it.
-    bool is_serializable = false;
     bool end_unconfirmed = false;  ///< The leader has not yet confirmed the end of the transaction.
     /// True if a request was sent for this session, so that the leader may have state for it.
     bool introduced = false;

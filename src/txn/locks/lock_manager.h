@@ -62,6 +62,9 @@ class LockManager {
     /// Releases the locks acquired since LockOwner::position() returned `position`. Modes that were already held at
     /// that point are kept.
     virtual void release_after(LockOwner& owner, std::size_t position) = 0;
+    /// Releases all locks of the owner's transaction, and any other state that is kept for it. Unlike release_after(),
+    /// which also serves ROLLBACK TO, it allows the owner to begin a new transaction.
+    virtual void end_transaction(LockOwner& owner) { release_after(owner, 0); }
 
     // --- Advisory locks. Session-level locks are reference-counted.
     virtual Result<LockOutcome> acquire_advisory(LockOwner& owner, const LockTag& tag,

@@ -60,7 +60,22 @@ void ListSession::run() {
         transact();
         sleep_up_to(40);
     }
+    check_recovered();
     node_.close_session(std::move(slot_));
+}
+
+void ListSession::check_recovered() {
+    constexpr int kAttempts = 5;  // an election may still be under way
+    const std::string key =
+        ListWorld::key_of(ListWorld::kKeys, static_cast<std::uint32_t>(slot_->process_id()));
+    for (int attempt = 1; node_.alive(); ++attempt) {
+        const auto locked = node_.transactions().begin(*slot_)->lock_row(key, RowLockMode::kUpdate);
+        if (locked.ok()) return;
+        if (attempt < kAttempts) continue;
+        world_.failure = fmt::format("a session at node {} does not recover: {}", node_.id(),
+                                     locked.error().message());
+        return;
+    }
 }
 
 void ListSession::change_shards() {

@@ -49,6 +49,8 @@ class ListSession {
     void place();
     void label_node();
     void transact();
+    /// Reports a failure if the session cannot lock a row of its own after the faults have ended.
+    void check_recovered();
     Status work(Transaction& transaction, history::Transaction& record);
     Status read(Transaction& transaction, history::Transaction& record);
     Status append(Transaction& transaction, history::Transaction& record);

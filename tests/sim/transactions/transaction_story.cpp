@@ -104,9 +104,9 @@ void TransactionStory::check_inserted(RaftNode id) {
 }
 
 void TransactionStory::check_content() {
-    if (!world_.failure.empty()) return fail(world_.failure);
     history::History& seen = world_.history;
     if (!await_sessions()) return fail("sessions do not end:" + where());
+    if (!world_.failure.empty()) return fail(world_.failure);
     for (RaftNode id = 1; id <= count(); ++id) {
         if (!is_believed(id)) continue;
         const auto lists = read_lists(id);
