@@ -7,7 +7,6 @@
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
-#include "session/backend/oid_allocation.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
 #include "session/catalog_functions/signals.h"
@@ -196,7 +195,7 @@ std::unique_ptr<ExecContext> Backend::make_exec_context() {
 }
 
 Result<Oid> Backend::new_oid() {
-    return static_cast<Oid>(TRY(allocate_oids(storage(), 1)).first);
+    return static_cast<Oid>(TRY(oids_.next(storage(), eval_.statement_time())));
 }
 
 double Backend::stored_bytes(const RelationDescriptor& table) {

@@ -5,6 +5,7 @@
 #include "ddl/statement_context.h"
 #include "portal/statement_frame.h"
 #include "session/backend/constraint_queries.h"
+#include "session/backend/oid_allocation.h"
 #include "session/backend/portals.h"
 #include "session/backend/session_catalog.h"
 #include "session/backend/session_log.h"
@@ -133,6 +134,7 @@ class Backend final : public StatementContext {
     TablesInUse tables_in_use_;
     SystemViewContext view_context_{*this, *this};
     SequenceCache sequence_cache_;
+    OidAllocator oids_;
     StatementFrame frame_;
     SessionTransaction transaction_{*this};
     std::unique_ptr<RoutineCalls> routines_;

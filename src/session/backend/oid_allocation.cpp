@@ -91,12 +91,25 @@ Result<SequenceValues> take_from_oid_counter(NodeStorage& storage, std::int64_t 
     return values;
 }
 
+bool uses_oid_counter(NodeStorage& storage) {
+    ClusterNode* cluster = storage.cluster();
+    return cluster && cluster->replica().replication() == ReplicationMode::kByzantine;
+}
+
 }  // namespace
 
+Result<std::int64_t> OidAllocator::next(NodeStorage& storage, std::int64_t statement_time) {
+    constexpr std::int64_t kOidsPerCommit = 16;
+    if (unused_.count == 0 || statement_time != statement_time_) {
+        unused_ = TRY(allocate_oids(storage, uses_oid_counter(storage) ? kOidsPerCommit : 1));
+        statement_time_ = statement_time;
+    }
+    --unused_.count;
+    return unused_.first++;
+}
+
 Result<SequenceValues> allocate_oids(NodeStorage& storage, std::int64_t count) {
-    ClusterNode* cluster = storage.cluster();
-    if (!cluster || cluster->replica().replication() != ReplicationMode::kByzantine)
-        return take_from_oid_sequence(storage, count);
+    if (!uses_oid_counter(storage)) return take_from_oid_sequence(storage, count);
     constexpr int kMaxAttempts = 3;
     const std::unique_ptr<SessionSlot> slot =
         storage.transactions().attach_session(0, &statement_cancel_token());

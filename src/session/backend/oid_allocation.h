@@ -13,4 +13,16 @@ namespace aerolith {
 /// left, and with 40001 if the leader does not advance the OID sequence.
 Result<SequenceValues> allocate_oids(NodeStorage& storage, std::int64_t count);
 
+/// Hands out OIDs to one session, one at a time. In byzantine mode it allocates several with one commit. The unused ones
+/// are discarded when the statement ends, so that an object of a later statement has a higher OID. Not thread-safe.
+class OidAllocator {
+  public:
+    /// Returns a new OID for the statement that began at `statement_time`. Fails like allocate_oids().
+    Result<std::int64_t> next(NodeStorage& storage, std::int64_t statement_time);
+
+  private:
+    SequenceValues unused_;
+    std::int64_t statement_time_ = 0;
+};
+
 }  // namespace aerolith
