@@ -1,6 +1,7 @@
 // The data phase of ALTER TABLE: rewrites or validates the rows once the new definition is complete.
 #include <algorithm>
 
+#include "catalog/authority.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -10,6 +11,30 @@
 #include "executor/foreign_keys/foreign_keys.h"
 
 namespace aerolith {
+
+namespace {
+
+/// Returns whether `use` is a foreign key whose keys the current role cannot all read. As in PostgreSQL, validation then
+/// depends on the privileges of the referenced table's owner.
+bool relies_on_referenced_owner(const ForeignKeyUse& use, StatementContext& context) {
+    const ConstraintDescriptor& constraint = use.constraint();
+    if (constraint.kind != 'f' || constraint.not_enforced) return false;
+    const AccessChecker access(context.catalog(), context.database());
+    const Oid role = context.current_role();
+    const auto can_read = [&](const RelationDescriptor& table, std::span<const std::int16_t> key) {
+        if (table.row_security && !access.bypasses_row_security(role) &&
+            !access.acts_as(role, table.owner))
+            return false;
+        if (access.on(role, table) & privilege::kSelect) return true;
+        return std::ranges::all_of(key, [&](std::int16_t column) {
+            return access.on_column(role, table, column) & privilege::kSelect;
+        });
+    };
+    return !can_read(*use.table, constraint.columns) ||
+           !can_read(*use.referenced, constraint.referenced_columns);
+}
+
+}  // namespace
 
 Status TableAlteration::rewrite_or_validate_rows() {
     if (StatementContext::PlannedRewrites* planned = context_.planned_rewrites()) {
@@ -121,9 +146,11 @@ Status TableAlteration::verify_references() {
     std::set<Oid> verified;
     for (const ForeignKeyUse& use : uses) {
         if (use.table->partition_key) continue;  // each partition checks its own rows
+        if (!use.constraint().validated || !verified.insert(use.constraint().oid).second) continue;
+        const bool needs_lookup = relies_on_referenced_owner(use, context_);
         const ScopedRoleSwitch owner(use.table->owner, context_);
-        if (use.constraint().validated && verified.insert(use.constraint().oid).second)
-            TRY(verify_foreign_key(use, context_.internal_queries(), context_.eval().format()));
+        if (needs_lookup) TRY(check_foreign_key_lookup(use, context_.internal_queries()));
+        TRY(verify_foreign_key(use, context_.internal_queries(), context_.eval().format()));
     }
     return {};
 }

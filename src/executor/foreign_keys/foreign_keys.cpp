@@ -110,6 +110,14 @@ std::string unmatched_key_query(const ForeignKeyUse& use, std::string_view filte
         table_name(use.referenced_schema, *use.referenced), join);
 }
 
+std::string quoted_names_of(const RelationDescriptor& table,
+                            std::span<const std::int16_t> columns) {
+    std::string text;
+    for (std::int16_t number : columns)
+        text += (text.empty() ? "" : ", ") + quoted_name(table.column(number).name);
+    return text;
+}
+
 std::string names_of(const RelationDescriptor& table, const std::vector<std::int16_t>& columns) {
     std::string text;
     for (std::int16_t number : columns)
@@ -452,11 +460,7 @@ namespace {
 Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
                          const FormatSettings& settings) {
     const ConstraintDescriptor& constraint = use.constraint();
-    std::string columns;
-    for (std::int16_t number : constraint.columns) {
-        const std::string column = quoted_name(use.table->column(number).name);
-        columns += (columns.empty() ? "" : ", ") + column;
-    }
+    const std::string columns = quoted_names_of(*use.table, constraint.columns);
     const std::string filled = use.table->find_index(constraint.index)->nulls_not_distinct
                                    ? "true"
                                    : fmt::format("pg_catalog.num_nulls({}) = 0", columns);
@@ -477,6 +481,20 @@ Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
 }
 
 }  // namespace
+
+Status check_foreign_key_lookup(const ForeignKeyUse& use, InternalQueries& queries) {
+    const ConstraintDescriptor& constraint = use.constraint();
+    const std::string any_key = fmt::format(
+        "SELECT FROM {} WHERE pg_catalog.num_nulls({}) = 0 LIMIT 1",
+        table_name(use.table_schema, *use.table), quoted_names_of(*use.table, constraint.columns));
+    if (TRY(queries.inspect({use.table->oid}, any_key, {})) == 0) return {};
+    const std::string lookup =
+        fmt::format("SELECT {} FROM {} WHERE false FOR KEY SHARE",
+                    quoted_names_of(*use.referenced, constraint.referenced_columns),
+                    table_name(use.referenced_schema, *use.referenced));
+    TRY(queries.run_as_owner(*use.referenced, lookup, {}));
+    return {};
+}
 
 Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
                           const FormatSettings& settings) {

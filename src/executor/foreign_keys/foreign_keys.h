@@ -111,6 +111,9 @@ Status process_deferred_event(const DeferredEvent& event, InternalQueries& queri
 /// deferrable unique key and 23P01 for an exclusion constraint.
 Status verify_foreign_key(const ForeignKeyUse& use, InternalQueries& queries,
                           const FormatSettings& settings);
+/// Fails with 42501 if the referencing table has a key to check, and the owner of the referenced table lacks the
+/// privileges to look it up.
+Status check_foreign_key_lookup(const ForeignKeyUse& use, InternalQueries& queries);
 
 /// Returns " COLLATE schema.name" for the collation whose Collation::name is `key`. An empty key means the default.
 std::string collate_clause(std::string_view key, const Catalog& catalog);
