@@ -156,6 +156,12 @@ Error CancelToken::error() const {
             timeout.diagnostic().custom_code = "25P04";  // defined by PostgreSQL 17
             return std::move(timeout).severity(Severity::kFatal);
         }
+        case CancelReason::kAdvisoryLocksLost:
+            return Error(SqlState::kAdminShutdown,
+                         "terminating connection because the session has lost its advisory locks")
+                .detail("The cluster's leader no longer has the locks of this session.")
+                .hint("Reconnect and acquire the locks again.")
+                .severity(Severity::kFatal);
         case CancelReason::kAdministrator:
         case CancelReason::kShutdown:
             return Error(SqlState::kAdminShutdown,

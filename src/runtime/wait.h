@@ -41,6 +41,7 @@ enum class CancelReason : std::uint8_t {
     kStatementTimeout,
     kIdleInTransactionTimeout,
     kTransactionTimeout,
+    kAdvisoryLocksLost,
     kAdministrator,
     kShutdown
 };

@@ -3,6 +3,7 @@
 
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/test_cluster.h"
+#include "txn/locks/advisory_tag.h"
 
 namespace aerolith {
 namespace {
@@ -98,6 +99,59 @@ TEST_CASE("failover: who registers too late has lost its locks") {
     CHECK(a.read(1) == "b");
     a.write(1, "later");
     CHECK(b.read(1) == "later");
+}
+
+struct AdvisoryClient : Client {
+    static constexpr auto kMode = static_cast<std::uint8_t>(RelationLockMode::kExclusive);
+
+    explicit AdvisoryClient(test_cluster::Node& at) : Client(at) {
+        slot->locks().session_token = &slot->cancel();
+    }
+    bool acquire(std::uint64_t key, WaitPolicy policy = WaitPolicy::kNoWait) {
+        const Result<LockOutcome> outcome =
+            node.cluster->locks().acquire_advisory(slot->locks(), advisory_tag(5, key), kMode,
+                                                   LockDuration::kSession, policy, slot->cancel());
+        REQUIRE(outcome.ok());
+        return *outcome != LockOutcome::kNotAvailable;
+    }
+    bool release(std::uint64_t key) {
+        return node.cluster->locks().release_advisory(slot->locks(), advisory_tag(5, key), kMode);
+    }
+};
+
+TEST_CASE("failover: an idle session that has lost an advisory lock is terminated") {
+    World world(3, hasty());
+    AdvisoryClient holder(world[3]), bystander(world[3]), successor(world[2]);
+    REQUIRE(holder.acquire(1));
+    SUBCASE("after a late registration") {
+        world.elect(2, false);
+        CHECK(successor.acquire(1, WaitPolicy::kBlock));
+        world.tell(3, world[2].source.leadership());
+    }
+    SUBCASE("after a partition under the same leader") {
+        world.cut(3);
+        CHECK(successor.acquire(1, WaitPolicy::kBlock));
+        world.mend(3);
+    }
+    testing::wait_until(
+        [&] { return holder.slot->cancel().reason() == CancelReason::kAdvisoryLocksLost; },
+        "the session was not terminated");
+    CHECK_FALSE(bystander.slot->cancel().is_cancelled());
+}
+
+TEST_CASE("failover: advisory locks survive lost replies") {
+    World world(3);
+    AdvisoryClient holder(world[3]), other(world[2]);
+    REQUIRE(holder.acquire(1));
+    world.lose_next_answer = LeaderRequest::kAcquire;
+    CHECK(holder.acquire(2));
+    CHECK_FALSE(other.acquire(2));
+    world.lose_next_answer = LeaderRequest::kReleaseAdvisory;
+    CHECK(holder.release(2));
+    CHECK(world.lost_answers.load() == 2);
+    CHECK(other.acquire(2));
+    CHECK_FALSE(other.acquire(1));
+    CHECK_FALSE(holder.slot->cancel().is_cancelled());
 }
 
 TEST_CASE("failover: locks that others had meanwhile are not brought to a later leader") {

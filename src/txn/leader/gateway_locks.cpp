@@ -65,6 +65,8 @@ void GatewayLocks::lose(GatewaySession& session) {
     DEBUG_ASSERT(is_held(session.mutex));
     session.lost = true;
     session.lease.discard();
+    if (!session.owner.session_held_.empty() && session.owner.session_token)
+        session.owner.session_token->cancel(CancelReason::kAdvisoryLocksLost);
 }
 
 Status GatewayLocks::ask(

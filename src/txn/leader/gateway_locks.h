@@ -65,7 +65,8 @@ class GatewayLocks final : public LockManager {
     /// Moves the session to the Raft term of `leader`, as ask() does before each request. Returns false if the session
     /// is already in a later term, and 40001 if it has lost its locks. REQUIRES: session.mutex is held.
     Result<bool> prepare(GatewaySession& session, const Leadership& leader);
-    /// Marks the session's locks as lost, which fails its transaction. REQUIRES: session.mutex is held.
+    /// Marks the session's locks as lost, which fails its transaction. Terminates the session if it has session-level
+    /// advisory locks. REQUIRES: session.mutex is held.
     void lose(GatewaySession& session);
 
   private:
@@ -76,6 +77,7 @@ class GatewayLocks final : public LockManager {
     Result<bool> lock_under_lease(GatewaySession& session, std::span<const Wanted> rows,
                                   CancelToken& cancel);
     void end_leases();
+    void detect_dropped_advisory_locks();
     /// Requests a batch of locks. `count_held` extracts from the reply how many leading locks of `names` were acquired.
     template <class Request>
     Status ask_for_many(GatewaySession& session, const std::vector<LockName>& names,

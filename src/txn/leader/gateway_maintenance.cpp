@@ -5,8 +5,19 @@
 
 namespace aerolith {
 
+// A transaction learns of the loss when it commits, but a session may hold an advisory lock without sending requests.
+void GatewayLocks::detect_dropped_advisory_locks() {
+    for (const GatewaySessionPtr& session : sessions()) {
+        std::lock_guard lock(session->mutex);
+        if (!session->detached && !session->owner.session_held_.empty() &&
+            session->drops_before != origins_.drops())
+            lose(*session);
+    }
+}
+
 bool GatewayLocks::maintain() {
     end_leases();
+    detect_dropped_advisory_locks();
     const Leadership now = client_.source().leadership();
     if (now.leader == 0 || client_.stopped()) return true;  // woken when a leader is elected
     if (registering_ != now) {

@@ -56,10 +56,22 @@ void LeaderSessions::return_lease(LeaderSession& session, const LeaseReturn& ret
     leases_.end_leases(session.owner);
 }
 
+void LeaderSessions::revoke_unreceived_grant(LeaderSession& session, const SessionHead& head,
+                                             std::uint64_t until) {
+    auto& change = session.last_advisory_change;
+    if (!change || head.release_from == 0 || change->granted_by < head.release_from ||
+        change->granted_by >= until || session.session_held != head.session_held + 1)
+        return;
+    if (locks_.release_advisory(session.owner, change->lock.tag(), change->lock.mode))
+        --session.session_held;
+    change.reset();
+}
+
 bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
                                       const SessionHead& head) {
     DEBUG_ASSERT(session.busy.is_locked());
     return_lease(session, head.lease);
+    revoke_unreceived_grant(session, head, UINT64_MAX);
     if (head.release_from != 0) release(session, head.release_from, UINT64_MAX);
     if (session.acquired.size() != head.held || session.session_held != head.session_held) {
         drop(node, session);
@@ -86,6 +98,7 @@ void LeaderSessions::release(LeaderSession& session, std::uint64_t from, std::ui
 void LeaderSessions::release(LeaderSession& session, const Release& release) {
     DEBUG_ASSERT(session.busy.is_locked());
     return_lease(session, release.session.lease);
+    revoke_unreceived_grant(session, release.session, release.until);
     if (release.session.release_from != 0)
         this->release(session, release.session.release_from, release.until);
     if (release.transaction_ended && session.acquired.empty() &&

@@ -35,6 +35,12 @@ struct LeaderSession {
     /// Request numbers of the lock acquisitions, by LockOwner::position()
     AcquisitionNumbers acquired;
     std::uint64_t session_held = 0;
+    /// The last change of `session_held`, whose reply may have been lost.
+    struct AdvisoryChange {
+        LockName lock;
+        std::uint64_t granted_by = 0;  ///< the request number; 0 if the lock was released
+    };
+    std::optional<AdvisoryChange> last_advisory_change;
     /// The request number of the session's lease (see LeaseRequest); 0 if it has none.
     std::uint64_t lease = 0;
     /// The highest LeaseReturn::through so far. A delayed LeaseRequest up to this number is refused.
@@ -79,6 +85,9 @@ class LeaderSessions {
   private:
     /// Ignores duplicate and outdated returns.
     void return_lease(LeaderSession& session, const LeaseReturn& returned);
+    /// Releases a session-level lock that was granted before request `until`, if `head` does not count it.
+    void revoke_unreceived_grant(LeaderSession& session, const SessionHead& head,
+                                 std::uint64_t until);
 
     LockTable& locks_;
     IndexLeases& leases_;

@@ -52,6 +52,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, Cance
         if (*outcome != LockOutcome::kNotAvailable) {
             if (of_session) {
                 ++session.session_held;
+                session.last_advisory_change = {lock, request.number};
             } else {
                 session.record_acquisition(request.number);
             }
@@ -144,9 +145,17 @@ std::string LeaderTerm::take(RaftNode from, const LeaseRequest& request, CancelT
 
 std::string LeaderTerm::take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken&) {
     if (!request.lock.valid()) return failure(FieldReader::corrupt());
-    return for_session(from, request.session, [&](LeaderSession& session) {
+    const auto answer_retry = [&](LeaderSession& session) -> std::optional<std::string> {
+        const auto& change = session.last_advisory_change;
+        if (change && change->granted_by == 0 && change->lock == request.lock &&
+            session.session_held + 1 == request.session.session_held)
+            return done();
+        return std::nullopt;
+    };
+    return for_session_or(from, request.session, answer_retry, [&](LeaderSession& session) {
         if (locks_.release_advisory(session.owner, request.lock.tag(), request.lock.mode))
             --session.session_held;
+        session.last_advisory_change = {request.lock, 0};
         return done();
     });
 }

@@ -399,6 +399,8 @@ class World {
     std::vector<std::thread> threads;
     /// Commit requests to this node are executed, but their replies are lost.
     std::atomic<RaftNode> lose_commit_answers{0};
+    /// The next request of this kind is executed, but its reply is lost.
+    std::atomic<LeaderRequest> lose_next_answer{};
     std::atomic<int> lost_answers{0};
     /// If true, one-way messages are dropped.
     std::atomic<bool> lose_messages{false};
@@ -449,8 +451,9 @@ inline Result<std::string> FakeNetwork::call(RaftNode to, PeerService, std::stri
         world_.calls.push_back(call);
         world_.threads.emplace_back([this, call, to, request = std::move(request)] {
             auto answer = world_[to].cluster->handler().called(self_, request, call->cancel);
-            const bool commit = request[1] == static_cast<char>(LeaderRequest::kCommit);
-            if (commit && world_.lose_commit_answers.load() == to) {
+            auto kind = static_cast<LeaderRequest>(request[1]);
+            if ((kind == LeaderRequest::kCommit && world_.lose_commit_answers.load() == to) ||
+                world_.lose_next_answer.compare_exchange_strong(kind, {})) {
                 world_.lost_answers.fetch_add(1);
                 answer = World::gone();
             }

@@ -84,6 +84,9 @@ class LockOwner {
     std::chrono::milliseconds deadlock_timeout{1000};
     /// Null unless log_lock_waits is on. Owned by the session.
     LockWaitTimer* wait_timer = nullptr;
+    /// If not null, this token terminates the session when it loses session-level advisory locks. Clients assume that
+    /// they hold such locks for as long as they are connected. Set it before the first lock request.
+    CancelToken* session_token = nullptr;
 
   private:
     friend class LockTable;
