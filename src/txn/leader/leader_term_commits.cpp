@@ -96,8 +96,10 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     PartStager::Staged alone(stager_, request.number);
     const bool is_large = session.staged && session.staged->number() == request.number;
     PartStager::Staged& staged = is_large ? *session.staged : alone;
-    if (staged.bytes() != request.staged)
+    if (staged.bytes() != request.staged) {
+        sessions_.drop(from, session);  // the gateway sends no release after this reply
         return encode_reply(Verdict::kLost, parts_.replica.visible());
+    }
     Result<std::string> entry = stager_.finish(staged, request.entry, request.sync, [&] {
         return !ended_.load() && !cancel.is_cancelled();
     });

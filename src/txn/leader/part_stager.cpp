@@ -120,6 +120,7 @@ Result<std::string> PartStager::finish(Staged& staged, std::string_view entry, b
                                        const GoOn& go_on) {
     if (staged.bytes_ == 0 && (!parts_ || entry.size() <= max_in_record()))
         return std::string(entry);
+    if (!staged.commit_entry_.empty()) return staged.commit_entry_;
     if (!staged.cutter_.is_at_end())
         return Error(SqlState::kDataCorrupted,
                      "could not commit: the staged writes of the transaction are truncated");
@@ -139,8 +140,10 @@ Result<std::string> PartStager::finish(Staged& staged, std::string_view entry, b
     }
     if (!parts.empty()) TRY(place(staged, parts, sync, go_on));
     if (staged.parts_.empty()) return inner;
-    return encode_entry(CommitParts{staged.parts_, staged.keys_of_parts(), inner,
-                                    static_cast<std::uint32_t>(staged.sorted_parts_)});
+    staged.commit_entry_ =
+        encode_entry(CommitParts{staged.parts_, staged.keys_of_parts(), inner,
+                                 static_cast<std::uint32_t>(staged.sorted_parts_)});
+    return staged.commit_entry_;
 }
 
 // Commits of earlier leaders were applied here before this term began, and have already consumed their parts.

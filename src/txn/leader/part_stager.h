@@ -83,6 +83,7 @@ class PartStager {
         std::set<std::uint64_t> numbers_;
         std::vector<PartRef> parts_;
         std::size_t sorted_parts_ = 0;
+        std::string commit_entry_;  // the result of finish(), for a retried commit request
         /// The range of written keys for each Raft group and shard. Set only if the commit record lists key ranges.
         std::optional<std::map<std::pair<std::uint64_t, ShardId>, KeySpan>> spans_;
         bool committed_ = false;
