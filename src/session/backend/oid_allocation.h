@@ -14,7 +14,7 @@ namespace aerolith {
 Result<SequenceValues> allocate_oids(NodeStorage& storage, std::int64_t count);
 
 /// Hands out OIDs to one session, one at a time. In byzantine mode it allocates several with one commit. The unused ones
-/// are discarded when the statement ends, so that an object of a later statement has a higher OID. Not thread-safe.
+/// are discarded when statement_timestamp() changes, so that OIDs roughly follow the order of creation. Not thread-safe.
 class OidAllocator {
   public:
     /// Returns a new OID for the statement that began at `statement_time`. Fails like allocate_oids().
