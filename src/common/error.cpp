@@ -10,8 +10,9 @@ std::string_view severity_name(Severity severity) {
     return kNames[static_cast<std::size_t>(severity)];
 }
 
-Error::Error(SqlState state, std::string message)
-    : diagnostic_(new Diagnostic{.state = state, .message = std::move(message)}) {}
+Error::Error(RaisedState raised, std::string message)
+    : diagnostic_(new Diagnostic{
+          .state = raised.state, .message = std::move(message), .source = raised.source}) {}
 
 void Error::Delete::operator()(Diagnostic* diagnostic) const {
     delete diagnostic;

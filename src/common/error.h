@@ -23,6 +23,25 @@ enum class Severity : std::uint8_t {
 
 std::string_view severity_name(Severity severity);
 
+/// A place in the server's source code. Unlike std::source_location, it has the plain name of the function, without
+/// parameters and template arguments.
+struct SourceLocation {
+    const char* file = "";
+    const char* function = "";
+    int line = 0;  ///< 0 if the place is unknown
+};
+
+/// A SQLSTATE and the place that raises it. The implicit conversion from SqlState records the caller.
+struct RaisedState {
+    // NOLINTNEXTLINE(google-explicit-constructor)
+    RaisedState(SqlState state, const char* file = __builtin_FILE(),
+                const char* function = __builtin_FUNCTION(), int line = __builtin_LINE())
+        : state(state), source{file, function, line} {}
+
+    SqlState state;
+    SourceLocation source;
+};
+
 /// Everything a PostgreSQL ErrorResponse or NoticeResponse can carry
 /// (PostgreSQL manual, "Error and Notice Message Fields").
 struct Diagnostic {
@@ -45,6 +64,7 @@ struct Diagnostic {
     std::string column_name;
     std::string data_type_name;
     std::string constraint_name;
+    SourceLocation source{};
 };
 
 /// Returns the five-character SQLSTATE to send to the client.
@@ -56,7 +76,7 @@ inline std::string_view code_of(const Diagnostic& diagnostic) {
 /// An error as a value. Cheap to move; never empty except after a move.
 class [[nodiscard]] Error {
   public:
-    [[gnu::cold]] Error(SqlState state, std::string message);
+    [[gnu::cold]] Error(RaisedState raised, std::string message);
 
     const Diagnostic& diagnostic() const { return *diagnostic_; }
     Diagnostic& diagnostic() { return *diagnostic_; }
@@ -118,7 +138,7 @@ class [[nodiscard]] Error {
 /// Returns an Error with a formatted message. For example:
 /// error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name)
 template <class... Args>
-Error error(SqlState state, fmt::format_string<Args...> format, Args&&... args) {
+[[gnu::cold]] Error error(RaisedState state, fmt::format_string<Args...> format, Args&&... args) {
     return Error(state, fmt::format(format, std::forward<Args>(args)...));
 }
 

@@ -30,6 +30,7 @@ idle_transaction() {
 }
 expect "$timeout" "$(idle_transaction | run)"
 expect 42P01 "$(run -c "TABLE timed_out")"
+expect "LOCATION:  error, wait.cpp:" "$(run -c "SET statement_timeout = 1" -c "SELECT pg_sleep(300)")"
 
 # The kernel reports the time until the first keepalive probe.
 has_probe_in() { [[ $(ss -Htno "sport = :$PGPORT") =~ keepalive,$1 ]]; }

@@ -38,7 +38,7 @@ std::string_view routine_of(const Diagnostic& diagnostic) {
     if (diagnostic.state == SqlState::kDatatypeMismatch && message.starts_with("column ") &&
         message.find(" but expression is of type ") != message.npos)
         return "transformAssignedExpr";
-    return {};
+    return diagnostic.source.function;
 }
 
 void append_encoded(std::string& out, const Diagnostic& diagnostic, std::string_view statement) {
@@ -66,7 +66,13 @@ void append_encoded(std::string& out, const Diagnostic& diagnostic, std::string_
     field('c', diagnostic.column_name);
     field('d', diagnostic.data_type_name);
     field('n', diagnostic.constraint_name);
-    field('R', routine_of(diagnostic));
+    // The place of a failed login could reveal whether the role exists.
+    if (diagnostic.source.line != 0 && !code_of(diagnostic).starts_with("28")) {
+        const std::string_view path = diagnostic.source.file;
+        field('F', path.substr(path.rfind('/') + 1));
+        field('L', std::to_string(diagnostic.source.line));
+        field('R', routine_of(diagnostic));
+    }
     message.byte('\0');
 }
 
