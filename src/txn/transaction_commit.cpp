@@ -5,7 +5,6 @@
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
-#include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
@@ -99,15 +98,14 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     request.log_index = &log_index_;
     request.prepares = prepares_;
     request.ends_prepared = ends_prepared_;
-    std::shared_ptr<const ReadSpans> all_keys;
     if (read_spans_) {
         read_spans_->settle();
         request.read_spans = read_spans_.get();
-    } else if (options_.isolation == IsolationLevel::kSerializable && snapshot_fixed_ &&
-               !options_.read_only && manager_.commits_.ssi_tracker()) {
-        // Reads at an imported snapshot are not tracked, so assume that the transaction read everything.
-        all_keys = RecentCommits::all_keys();
-        request.read_spans = all_keys.get();
+    } else if (has_effects && options_.isolation == IsolationLevel::kSerializable &&
+               has_snapshot_ && !serializable_since_) {
+        // Conflicts with the reads at an imported snapshot are not tracked.
+        return not_supported("writing in a serializable transaction with an imported snapshot")
+            .hint("Use REPEATABLE READ, or do not run SET TRANSACTION SNAPSHOT.");
     }
     std::optional<CommitConditions> conditions;
     if (basis_) {

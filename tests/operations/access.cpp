@@ -136,6 +136,10 @@ void snapshots_end_with_their_transaction(Client& one, Client& other) {
     };
     other.ask("INSERT INTO counted VALUES (1)");
     other.expect_rows(import(name) + "; SELECT count(*) FROM counted", "0");
+    const std::string serializable = fmt::format(
+        "ROLLBACK; BEGIN ISOLATION LEVEL SERIALIZABLE; SET TRANSACTION SNAPSHOT '{}'; ", name);
+    other.ask(serializable + "TABLE counted; COMMIT");
+    other.expect_error(serializable + "INSERT INTO counted VALUES (2); COMMIT", "0A000");
     other.expect_error(import(name.substr(0, name.rfind('-')) + "-1"), "22023");
     one.ask("COMMIT");
     other.expect_error(import(name), "22023");
