@@ -3,8 +3,7 @@
 #include "catalog/descriptors.h"
 #include "catalog/stored_field.h"
 
-// SQL/MED objects. They do not belong to a schema, and their options have the form "name=value". No wrapper has a
-// handler, so foreign tables can be defined but not read, as in PostgreSQL for such wrappers.
+// SQL/MED objects. They do not belong to a schema, and their options have the form "name=value".
 namespace aerolith {
 
 struct ForeignWrapperDescriptor : ObjectHead {
