@@ -190,6 +190,15 @@ struct Check {
         return TRY(queries.run_as_owner(table, sql, event.key)) > 0;
     }
 
+    /// Takes no lock, because that would need the UPDATE privilege, which an append-only table lacks.
+    Result<bool> was_changed_by_trigger() const {
+        if (std::ranges::count(table.triggers, 'a', &TriggerDescriptor::timing) == 0) return false;
+        const std::string sql =
+            fmt::format("SELECT 1 FROM {} x WHERE {} LIMIT 1", table_name(use.table_schema, table),
+                        match(table, constraint.columns));
+        return TRY(queries.inspect({table.oid}, sql, event.key)) == 0;
+    }
+
     /// Returns "(a, b)=(1, 2) ", or an empty string if the user may not see the values.
     std::string shown_key(const RelationDescriptor& of,
                           const std::vector<std::int16_t>& columns) const {
@@ -227,8 +236,8 @@ struct Check {
         // A later statement, a trigger or the key's own action may have changed the row again.
         const bool updates_itself = table.oid == referenced.oid && constraint.on_update != 'a' &&
                                     constraint.on_update != 'r';
-        if ((at_commit || updates_itself || !table.triggers.empty()) && !TRY(referencing_exists()))
-            return {};
+        if ((at_commit || updates_itself) && !TRY(referencing_exists())) return {};
+        if (TRY(was_changed_by_trigger())) return {};
         if (has_nulls) return missing().detail(kMixedNullsDetail);
         return missing();
     }
