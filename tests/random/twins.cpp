@@ -48,11 +48,10 @@ Answer without_trailing_zeros(Answer answer) {
 }
 
 /// What says nothing about the other server: there is no plan for it, or no proper error, or the result is an
-/// infinite interval or the cast of a JSON null, which PostgreSQL 15 lacks.
+/// infinite interval, which PostgreSQL 15 lacks.
 bool is_no_answer(const Answer& answer) {
     return answer.sqlstate == "0A000" || answer.sqlstate == "XX000" ||
-           answer.message == "cannot subtract infinite timestamps" ||
-           answer.message.starts_with("cannot cast jsonb null");
+           answer.message == "cannot subtract infinite timestamps";
 }
 
 /// PostgreSQL words this error differently if its planner meets the modifier first.

@@ -408,16 +408,9 @@ Result<Numeric> number_for(Bytes bytes, Bytes target) {
     if (value.kind() != JsonKind::kNumber) return cannot_cast(value, target);
     return jsonb_number(value);
 }
-/// As in PostgreSQL 18, a cast turns the JSON null into NULL.
-template <class T, Result<T> (*cast)(Bytes)>
-Result<std::optional<T>> unless_json_null(Bytes bytes) {
-    if (JsonbView(bytes).kind() == JsonKind::kNull) return std::optional<T>();
-    return std::optional<T>(TRY(cast(bytes)));
-}
-Result<bool> jsonb_to_numeric(Bytes bytes, std::string& out) {
-    if (JsonbView(bytes).kind() == JsonKind::kNull) return false;
+Status jsonb_to_numeric(Bytes bytes, std::string& out) {
     encode_numeric(TRY(number_for(bytes, "numeric")), out);
-    return true;
+    return {};
 }
 template <class T>
 Result<T> jsonb_to_integer(Bytes bytes) {
@@ -488,17 +481,13 @@ constexpr FunctionSpec kJsonbFunctions[] = {
              {"SELECT jsonb_typeof('-123.4')", "number"}),
     function(3207, "jsonb_array_length(jsonb) -> integer", vectorise<jsonb_array_length>,
              "Number of elements in a JSON array.", {"SELECT jsonb_array_length('[1,2,3]')", "3"}),
-    internal(3556, "bool(jsonb) -> boolean", vectorise<unless_json_null<bool, jsonb_to_bool>>),
+    internal(3556, "bool(jsonb) -> boolean", vectorise<jsonb_to_bool>),
     internal(3449, "numeric(jsonb) -> numeric", vectorise<jsonb_to_numeric>),
-    internal(3450, "int2(jsonb) -> smallint",
-             vectorise<unless_json_null<std::int16_t, jsonb_to_integer<std::int16_t>>>),
-    internal(3451, "int4(jsonb) -> integer",
-             vectorise<unless_json_null<std::int32_t, jsonb_to_integer<std::int32_t>>>),
-    internal(3452, "int8(jsonb) -> bigint",
-             vectorise<unless_json_null<std::int64_t, jsonb_to_integer<std::int64_t>>>),
-    internal(3453, "float4(jsonb) -> real", vectorise<unless_json_null<float, jsonb_to_float>>),
-    internal(2580, "float8(jsonb) -> double precision",
-             vectorise<unless_json_null<double, jsonb_to_double>>),
+    internal(3450, "int2(jsonb) -> smallint", vectorise<jsonb_to_integer<std::int16_t>>),
+    internal(3451, "int4(jsonb) -> integer", vectorise<jsonb_to_integer<std::int32_t>>),
+    internal(3452, "int8(jsonb) -> bigint", vectorise<jsonb_to_integer<std::int64_t>>),
+    internal(3453, "float4(jsonb) -> real", vectorise<jsonb_to_float>),
+    internal(2580, "float8(jsonb) -> double precision", vectorise<jsonb_to_double>),
     internal(4043, "jsonb_eq(jsonb, jsonb) -> boolean", order_typed<IsEqual>),
     internal(4038, "jsonb_ne(jsonb, jsonb) -> boolean", order_typed<IsNotEqual>),
     internal(4039, "jsonb_lt(jsonb, jsonb) -> boolean", order_typed<IsLess>),
