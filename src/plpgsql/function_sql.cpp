@@ -5,6 +5,7 @@
 #include "planner/planner.h"
 #include "plpgsql/capturing_client.h"
 #include "runtime/stack_depth.h"
+#include "runtime/statement_timeout.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -82,9 +83,7 @@ EvalContext& FunctionSql::eval() {
     return session_.eval();
 }
 void FunctionSql::dismiss_timeout() {
-    CancelToken& token = session_.cancel_token();
-    if (token.reason() == CancelReason::kStatementTimeout && !token.is_cancelled_for_memory())
-        token.clear_statement();
+    dismiss_statement_timeout(session_.cancel_token());
 }
 BindEnvironment FunctionSql::bind_environment() {
     return session_.bind_environment();

@@ -6,6 +6,7 @@
 
 #include "common/assert.h"
 #include "runtime/fiber.h"
+#include "runtime/statement_timeout.h"
 
 namespace aerolith {
 
@@ -45,6 +46,11 @@ class WaitNode {
     }
     static void wake_all(WaitNode* first) {
         for (WaitNode* node = first; node; node = node->next_) node->wake(kCancel);
+    }
+    static void dismiss_timeout(CancelToken& token) {
+        std::lock_guard lock(token.mutex_);
+        if (token.reason() == CancelReason::kStatementTimeout)
+            token.reason_.store(CancelReason::kNone);
     }
 
   private:
@@ -116,9 +122,18 @@ void Event::set() {
     if (old != 0 && old != kSet) WaitNode::wake_by_event(old);
 }
 
+void dismiss_statement_timeout(CancelToken& token) {
+    WaitNode::dismiss_timeout(token);
+}
+
+// A statement timeout can be dismissed, so it ranks below a user's request, which it would otherwise hide.
+static int precedence_of(CancelReason reason) {
+    return reason == CancelReason::kStatementTimeout ? 1 : 2 * static_cast<int>(reason);
+}
+
 void CancelToken::cancel(CancelReason reason) {
     std::lock_guard lock(mutex_);
-    if (reason <= reason_.load(std::memory_order_relaxed)) return;
+    if (precedence_of(reason) <= precedence_of(reason_.load(std::memory_order_relaxed))) return;
     reason_.store(reason, std::memory_order_release);
     WaitNode::wake_all(waiters_);
     if (listener_) listener_();

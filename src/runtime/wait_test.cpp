@@ -8,6 +8,7 @@
 
 #include "common/timing_for_test.h"
 #include "runtime/fiber.h"
+#include "runtime/statement_timeout.h"
 #include "runtime/worker_pool.h"
 
 namespace aerolith {
@@ -81,6 +82,18 @@ TEST_CASE("many fibers wait for events set on other threads") {
     }
     wait_uninterrupted(all_done);
     CHECK(total == kFibers * kRounds);
+}
+
+TEST_CASE("dismissing a statement timeout keeps a user's request") {
+    CancelToken token;
+    token.cancel(CancelReason::kStatementTimeout);
+    dismiss_statement_timeout(token);
+    CHECK(token.check().ok());
+    token.cancel(CancelReason::kStatementTimeout);
+    token.cancel(CancelReason::kUserRequest);
+    token.cancel(CancelReason::kStatementTimeout);
+    dismiss_statement_timeout(token);
+    CHECK(token.reason() == CancelReason::kUserRequest);
 }
 
 TEST_CASE("a fiber moves between executors and back") {
