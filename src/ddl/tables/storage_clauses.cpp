@@ -30,7 +30,7 @@ struct Parameter {
     Kind kind;
     std::int64_t lowest = 0, highest = 0;
     std::int64_t standard = 0;
-    bool has_effect = false;
+    bool never_warns = false;  // set for every parameter that has an effect
 };
 
 constexpr Parameter kTableParameters[] = {
@@ -175,7 +175,7 @@ Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
                              "parameter \"{}\" specified more than once", option.name);
         }
         std::string text = option_text(option);
-        if (!TRY(is_standard(*parameter, text)) && !parameter->has_effect) {
+        if (!TRY(is_standard(*parameter, text)) && !parameter->never_warns) {
             context.notice(Severity::kWarning,
                            fmt::format("storage parameter \"{}\" has no effect", option.name));
         }
@@ -280,11 +280,12 @@ Result<std::int16_t> checked_statistics_target(std::int64_t target, StatementCon
 
 Result<std::vector<std::string>> tablespace_options(ast::List<ast::Option> options,
                                                     StatementContext& context) {
+    // These override planner settings, which are also accepted without a warning.
     constexpr Parameter kTablespaceParameters[] = {
-        {"seq_page_cost", Parameter::Kind::kReal, 0, INT32_MAX, -1},
-        {"random_page_cost", Parameter::Kind::kReal, 0, INT32_MAX, -1},
-        {"effective_io_concurrency", Parameter::Kind::kInteger, 0, 1000, -1},
-        {"maintenance_io_concurrency", Parameter::Kind::kInteger, 0, 1000, -1}};
+        {"seq_page_cost", Parameter::Kind::kReal, 0, INT32_MAX, -1, true},
+        {"random_page_cost", Parameter::Kind::kReal, 0, INT32_MAX, -1, true},
+        {"effective_io_concurrency", Parameter::Kind::kInteger, 0, 1000, -1, true},
+        {"maintenance_io_concurrency", Parameter::Kind::kInteger, 0, 1000, -1, true}};
     return read_parameters(options, kTablespaceParameters, context);
 }
 
