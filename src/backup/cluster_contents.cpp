@@ -7,6 +7,7 @@
 #include "executor/rows/table_format.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/retention.h"
+#include "txn/commit/xid_registry.h"
 #include "txn/sequences/sequence_manager.h"
 
 namespace aerolith {

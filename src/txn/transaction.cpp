@@ -9,6 +9,7 @@
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
+#include "txn/commit/running_readers.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/merged_cursor.h"
@@ -86,8 +87,11 @@ Status Transaction::take_snapshot(bool recent, std::optional<Timestamp> newest) 
     snapshot_fixed_ = options_.isolation != IsolationLevel::kReadCommitted;
     if (serializable) {
         serializable_since_ = snapshot_.timestamp;
-        if (!options_.read_only || (manager_.commits_.ssi_tracker() && !is_deferrable()))
+        SsiConflictTracker* tracker = manager_.commits_.ssi_tracker();
+        if (!options_.read_only || (tracker && !is_deferrable())) {
             read_spans_ = std::make_unique<ReadSpans>();
+            if (tracker) tracker->running_readers().add(*read_spans_, snapshot_.timestamp);
+        }
     }
     return {};
 }
@@ -438,6 +442,8 @@ void Transaction::rollback() {
 
 void Transaction::finish() {
     active_ = false;
+    if (SsiConflictTracker* tracker = read_spans_ ? manager_.commits_.ssi_tracker() : nullptr)
+        tracker->running_readers().remove(reads_before_ ? *reads_before_ : *read_spans_);
     if (serializable_since_)
         manager_.commits_.end_serializable(session_.locks_, *serializable_since_);
     manager_.locks_.end_transaction(session_.locks_);

@@ -4,7 +4,9 @@
 #include "common/assert.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
+#include "txn/commit/overwritten_reads.h"
 #include "txn/commit/read_spans.h"
+#include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
@@ -43,8 +45,7 @@ Status Transaction::commit_reads() {
 
 Result<bool> Transaction::precheck_commit() {
     constexpr std::size_t kMaxWrites = 256;
-    SsiConflictTracker* judge = read_spans_ ? manager_.commits_.ssi_tracker() : nullptr;
-    if (!judge || snapshot_.timestamp != serializable_since_ ||
+    if (!read_spans_ || snapshot_.timestamp != serializable_since_ ||
         manager_.commits_.visible() == snapshot_.timestamp ||
         (write_set_ && (write_set_->has_spilled() || write_set_->count() > kMaxWrites)))
         return false;
@@ -56,7 +57,21 @@ Result<bool> Transaction::precheck_commit() {
                                            return Status();
                                        }));
     read_spans_->settle();
-    return judge->precheck(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
+    if (SsiConflictTracker* tracker = manager_.commits_.ssi_tracker())
+        return tracker->precheck(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
+    if (writes &&
+        TRY(find_overwritten_read(manager_.store_, *read_spans_, snapshot_.timestamp, visible())))
+        return no_serial_order();
+    return false;
+}
+
+Status Transaction::check_duplicate(std::string_view key) {
+    if (!read_spans_ || !TRY(changed_since(snapshot_, key))) return {};
+    read_spans_->settle();
+    // SSI ignores a writer at a lower isolation level.
+    if (read_spans_->touches(key) && (!manager_.commits_.ssi_tracker() || TRY(precheck_commit())))
+        return no_serial_order();
+    return {};
 }
 
 Result<std::string> Transaction::effects(bool with_rows) {

@@ -29,7 +29,7 @@ aerolith_suite(oracle.function_examples sql_runner --server postgres ${examples}
 
 # The whole corpus on three nodes, except the files whose results hold only in single-node mode.
 file(GLOB_RECURSE replicated CONFIGURE_DEPENDS *.slt)
-list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts|transaction_counts|vector_search).slt$")
+list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts|transaction_counts|transaction_status|vector_search).slt$")
 aerolith_suite(cluster.sql sql_runner --server cluster --binary ${server} ${replicated} COST 300 LABELS package
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 

@@ -18,9 +18,6 @@ inline constexpr SequenceOptions kRowIdOptions{.increment = 4096};
 inline constexpr SequenceId kTimelineSequence{3, 0};
 
 // Sequence 4 is reserved for the history floor; see txn/cleanup/history_floor.h.
-
-/// The sequence that allocates the results of pg_current_xact_id(). PostgreSQL reserves the IDs below 3.
-inline constexpr SequenceId kTransactionIdSequence{5, 0};
-inline constexpr SequenceOptions kTransactionIdOptions{.start = 3};
+// Sequence 5 allocates transaction IDs; see txn/commit/xid_registry.h.
 
 }  // namespace aerolith

@@ -98,8 +98,7 @@ Result<OrderedWriter::Entry> OrderedWriter::stored_entry(Entry computed, const I
 }
 
 Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
-    std::string other;
-    if (entry.unique && TRY(claims_.entry_taken(entry.key, other)))
+    if (entry.unique && TRY(claims_.is_duplicate_entry(entry.key)))
         return duplicate(row, entry.computed);
     const TemporaryWrites allowed(table_.context.transaction, table_.format.table());
     return table_.context.transaction.put(entry.key, entry.value, PutKind::kInsertNew);

@@ -375,7 +375,7 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
     if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row]};
-        if (!fresh && TRY(claims_.row_taken(keys[row]))) return duplicate_row(after);
+        if (!fresh && TRY(claims_.is_duplicate_row(keys[row]))) return duplicate_row(after);
         TRY(check_composite_columns(*format_, after));
         {
             const TemporaryWrites allowed(context_.transaction, format_->table());
@@ -414,7 +414,7 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
         format_->encode_key(new_rows, row, 0, key_);
     const IndexedRow before{old_rows, row, old_key}, after{new_rows, row, key_};
     bool moved = key_ != old_key;
-    if (moved && TRY(claims_.row_taken(key_))) return duplicate_row(after);
+    if (moved && TRY(claims_.is_duplicate_row(key_))) return duplicate_row(after);
     TRY(check_composite_columns(*format_, after));
     {
         const TemporaryWrites allowed(context_.transaction, format_->table());

@@ -17,6 +17,10 @@ class UniqueKeyChecker {
     Result<bool> row_taken(std::string_view key);
     /// Returns true if a live row has this unique index key, and stores that row's storage key in `row_key`.
     Result<bool> entry_taken(const std::string& entry_key, std::string& row_key);
+    /// Like row_taken() and entry_taken(), for a caller that reports a taken key as a unique violation. They fail with
+    /// 40001 instead if a SERIALIZABLE transaction has seen that the key was free.
+    Result<bool> is_duplicate_row(std::string_view key);
+    Result<bool> is_duplicate_entry(const std::string& entry_key);
 
   private:
     Result<bool> exists(std::string_view key);

@@ -4,11 +4,11 @@
 #include "common/assert.h"
 #include "common/fast_paths.h"
 #include "common/scoped_value.h"
-#include "ddl/catalog/system_sequences.h"
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/queries.h"
+#include "txn/commit/xid_registry.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -44,9 +44,14 @@ Status SessionTransaction::ensure() {
 
 Result<std::int64_t> SessionTransaction::durable_id() {
     if (durable_id_ != 0) return durable_id_;
-    SequenceCache cache;  // not the session's, which lastval() reads
-    durable_id_ = TRY(backend_.storage().sequences().nextval(
-        cache, kTransactionIdSequence, kTransactionIdOptions, "transaction IDs"));
+    if (XidRegistry* xids = backend_.storage().xids()) {
+        durable_id_ =
+            static_cast<std::int64_t>(TRY(xids->allocate(backend_.process().slot->locks())));
+    } else {
+        SequenceCache cache;  // not the session's, which lastval() reads
+        durable_id_ = TRY(backend_.storage().sequences().nextval(
+            cache, kTransactionIdSequence, kTransactionIdOptions, "transaction IDs"));
+    }
     (void)transaction_->transaction_id();  // for pg_current_xact_id_if_assigned()
     return durable_id_;
 }
@@ -81,6 +86,8 @@ Status SessionTransaction::set_options(const TransactionOptions& options,
 
 void SessionTransaction::finish(bool committed) noexcept {
     BackendProcess& process = backend_.process();
+    if (XidRegistry* xids = durable_id_ != 0 ? backend_.storage().xids() : nullptr)
+        xids->release(process.slot->locks(), committed);
     backend_.settings().transaction_timer.set_in_transaction(false);
     backend_.settings().end_transaction(committed);
     savepoints_.clear();
@@ -174,6 +181,10 @@ Status SessionTransaction::prepare(std::string_view id) noexcept {
     for (const SequenceId& sequence : forgotten_sequences_)
         prepared.forgotten.push_back({sequence.oid, sequence.generation});
     PreparedCounts::Key key{prepared.prepared_at, prepared.hold.id};
+    if (durable_id_ != 0)
+        prepared.hold.locks.emplace_back(
+            LockTag{LockClass::kObject, kXidLocks, static_cast<Xid>(durable_id_)},
+            static_cast<std::uint8_t>(RelationLockMode::kAccessShare));
     Status kept = transaction_->prepare(std::move(prepared));
     if (kept.ok()) backend_.statistics().prepare_transaction(std::move(key));
     finish(kept.ok());

@@ -24,6 +24,7 @@ const CallByName& calls() {
                             comment_functions(),
                             sequence_functions(),
                             node_functions(),
+                            transaction_id_calls(),
                             signal_functions(),
                             server_file_calls(),
                             advisory_lock_calls(),

@@ -175,15 +175,6 @@ Result<Value> load_time(Backend& session, const std::vector<Value>&) {
                                    session.parts().setting_files->loaded_at() - kUnixMicrosAt2000);
 }
 
-Result<Value> transaction_number(Backend& session, const std::vector<Value>&) {
-    return Value::int8(TRY(session.transaction_state().durable_id()));
-}
-
-Result<Value> assigned_transaction_number(Backend& session, const std::vector<Value>& arguments) {
-    if (!session.transaction().transaction_id_if_assigned()) return Value::null({type_oid::kInt8});
-    return transaction_number(session, arguments);
-}
-
 Result<Value> running_query(Backend& session, const std::vector<Value>&) {
     std::lock_guard lock(session.process().activity->mutex);
     return Value::text(session.process().activity->query);
@@ -323,10 +314,6 @@ constexpr CatalogFunction kNodeFunctions[] = {
     {"reset_config", reset_config},
     {"pg_rotate_logfile", rotate_log},
     {"pg_my_temp_schema", my_temp_schema},
-    {"txid_current", transaction_number},
-    {"pg_current_xact_id", transaction_number},
-    {"txid_current_if_assigned", assigned_transaction_number},
-    {"pg_current_xact_id_if_assigned", assigned_transaction_number},
     {"current_query", running_query},
     {"pg_notify", notify},
     {"pg_notification_queue_usage", notification_usage},

@@ -2,6 +2,7 @@
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/statements/transaction_statements.h"
+#include "txn/commit/xid_registry.h"
 
 namespace aerolith {
 
@@ -74,7 +75,12 @@ Result<std::string> end_prepared_transaction(std::string_view id, bool commits, 
         for (const auto& [oid, generation] : prepared->forgotten)
             backend.transaction_state().discard_on_commit({oid, generation});
     }
-    TRY(backend.transaction_state().commit());
+    XidRegistry* xids = backend.storage().xids();
+    const LockOwner& owner = backend.process().slot->locks();
+    if (xids) xids->adopt(owner, prepared->hold, commits);
+    Status ended = backend.transaction_state().commit();
+    if (xids) xids->release(owner, ended.ok());
+    TRY(std::move(ended));
     backend.parts().cluster_sessions.end_prepared_counts({prepared->prepared_at, prepared->hold.id},
                                                          commits);
     return std::string(command);

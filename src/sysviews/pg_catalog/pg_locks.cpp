@@ -1,6 +1,7 @@
 #include "session/backend/backend.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "txn/commit/xid_registry.h"
 #include "txn/locks/advisory_tag.h"
 #include "txn/locks/lock_modes.h"
 
@@ -96,7 +97,9 @@ Status produce_pg_locks(SystemViewContext& context, const VirtualTable::Emit& em
     const std::vector<LockInfo> locks = TRY(locks_with_shown_ids(context.backend));
     for (const LockInfo& lock : locks) {
         holders.insert(holder_of(lock));
-        if (lock.lock_class == LockClass::kObject && lock.high == kSerializableWriters) continue;
+        if (lock.lock_class == LockClass::kObject &&
+            (lock.high == kSerializableWriters || lock.high == kXidLocks))
+            continue;
         if (lock.lock_class != LockClass::kRow)
             TRY(rows.relation_or_object(lock, session.database()));
         else if (lock.granted)

@@ -14,6 +14,7 @@ namespace aerolith {
 
 class LockOwner;
 class ReadSpans;
+class RunningReaders;
 struct CommitConditions;
 struct PreparedHold;
 class WrittenKeys;
@@ -71,6 +72,7 @@ class SsiConflictTracker {
     /// returns whether its reads are known to have been overwritten. `writes` is nullptr if it has written nothing.
     virtual Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads,
                                   const WrittenKeys* writes) = 0;
+    virtual RunningReaders& running_readers() = 0;
 
   protected:
     ~SsiConflictTracker() = default;

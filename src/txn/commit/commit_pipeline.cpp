@@ -9,6 +9,7 @@
 #include "runtime/statement_cancel.h"
 #include "txn/commit/large_commit.h"
 #include "txn/commit/read_spans.h"
+#include "txn/commit/xid_registry.h"
 #include "txn/leader/leader_errors.h"
 
 namespace aerolith {
@@ -63,7 +64,7 @@ Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest r
     if (request.prepares) prepares = request.prepares->id;
     if (!request.ends_prepared.empty()) ends = request.ends_prepared;
     if (prepares) TRY(prepared_.keep(*request.prepares));
-    Result<Proposed> proposed = order_and_propose(request);
+    Result<Proposed> proposed = order_and_propose(owner, request);
     if (proposed.ok() && request.lends_thread) replica_.lend_thread();
     std::optional<Status> outcome =
         proposed.ok()
@@ -89,7 +90,8 @@ void CommitPipeline::finish_commit(const Status& outcome,
     if (outcome.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
 }
 
-Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(CommitRequest& request) {
+Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwner& owner,
+                                                                   CommitRequest& request) {
     const std::size_t inner = TRY(inner_at(request.entry));
     std::lock_guard lock(mutex_);
     // A faulty leader can use up the timestamps. One that wrapped around would be evidence against this leader.
@@ -112,6 +114,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(CommitRequest
         recent_.add(std::move(ended));
         discard_old();
     }
+    if (xids_) xids_->note_commit(owner, commit, request.prepares != nullptr);
     const ProposeOptions options{
         .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
     return Proposed{commit, PendingProposal(replica_, std::move(request.entry), options)};
@@ -136,6 +139,8 @@ Result<std::optional<Timestamp>> CommitPipeline::check_serializable(
     const CommitRequest& request, const WrittenKeys& writes) const {
     const std::optional<Timestamp> overwritten_at = TRY(recent_.check(
         {request.snapshot, *request.read_spans, &writes, tracks_reads_ && prepared_.empty()}));
+    if (overwritten_at && running_readers_.have_read(writes, *overwritten_at))
+        return no_serial_order();
     if (prepared_.empty()) return overwritten_at;
     WrittenKeys to_come;
     if (request.prepares) {

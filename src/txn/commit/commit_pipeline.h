@@ -10,11 +10,14 @@
 #include "common/result.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/recent_commits.h"
+#include "txn/commit/running_readers.h"
 #include "txn/commit/timestamp.h"
 #include "txn/commit/undecided_commits.h"
 #include "txn/prepared/prepared_locks.h"
 
 namespace aerolith {
+
+class XidRegistry;
 
 /// Orders commits. Assigning the timestamp, checking serializability and proposing the log entry form one atomic step.
 /// Thread-safe.
@@ -64,6 +67,9 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     void enable_ssi_tracking() { tracks_reads_ = true; }
     SsiConflictTracker* ssi_tracker() override { return tracks_reads_ ? this : nullptr; }
 
+    /// Reports the timestamp of each commit to `xids`. REQUIRES: no transaction has started yet.
+    void report_commits_to(XidRegistry& xids) { xids_ = &xids; }
+
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
   private:
@@ -71,6 +77,7 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     Status commit_reads(Timestamp snapshot, const ReadSpans& reads) override;
     Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads,
                           const WrittenKeys* writes) override;
+    RunningReaders& running_readers() override { return running_readers_; }
 
     /// How long written keys are still recorded after the last serializable transaction has ended, so that the next one
     /// need not wait for in-flight commits to be applied.
@@ -80,7 +87,7 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
         Timestamp commit;
         PendingProposal proposal;
     };
-    Result<Proposed> order_and_propose(CommitRequest& request);
+    Result<Proposed> order_and_propose(const LockOwner& owner, CommitRequest& request);
     /// Counts the commit, and releases the locks of a prepared transaction if `outcome` requires it. `prepares` is the
     /// id of the transaction that the commit prepares, and `ends` the id of the prepared transaction that it ends;
     /// either may be nullopt.
@@ -88,7 +95,8 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
                        const std::optional<std::string>& ends);
     bool recording();
     void discard_old();
-    /// Runs RecentCommits::check(), and also checks that the commit does not invalidate a prepared transaction.
+    /// Runs RecentCommits::check(), and also checks that the commit invalidates no running reader and no prepared
+    /// transaction.
     Result<std::optional<Timestamp>> check_serializable(const CommitRequest& request,
                                                         const WrittenKeys& writes) const;
 
@@ -105,6 +113,8 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     MvccStore* store_ = nullptr;
     std::size_t large_commit_bytes_ = SIZE_MAX;
     std::atomic<std::uint64_t> commits_{0};
+    RunningReaders running_readers_;
+    XidRegistry* xids_ = nullptr;
     UndecidedCommits undecided_;  // last, because its callbacks use the other members
 };
 

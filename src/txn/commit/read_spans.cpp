@@ -61,6 +61,15 @@ void ReadSpans::settle() {
     if (!spans_.empty()) spans_.resize(kept + 1);
 }
 
+std::unique_ptr<ReadSpans> ReadSpans::settled_copy() {
+    auto copy = std::make_unique<ReadSpans>();
+    std::unique_lock lock(mutex_);
+    copy->spans_ = spans_;
+    lock.unlock();
+    copy->settle();
+    return copy;
+}
+
 bool ReadSpans::touches(std::string_view first, std::string_view last) const {
     auto after = std::upper_bound(
         spans_.begin(), spans_.end(), last,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -20,6 +21,8 @@ class ReadSpans {
     void add_all(const ReadSpans& other);
     /// Sorts the ranges and merges overlapping ones. Must be called before touches().
     void settle();
+    /// Returns a copy on which settle() has been called. Other threads may add ranges meanwhile.
+    std::unique_ptr<ReadSpans> settled_copy();
     bool touches(std::string_view key) const { return touches(key, key); }
     /// Returns whether a key in [first, last] may have been read. False positives are possible.
     bool touches(std::string_view first, std::string_view last) const;

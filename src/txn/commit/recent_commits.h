@@ -21,7 +21,8 @@ Error no_serial_order();
 /// A transaction that read a value which another one then overwrote must precede the writer in any serial order (an
 /// rw-antidependency). Every cycle contains two consecutive such edges, reader -> pivot -> writer, where the writer
 /// commits first, and before the reader's snapshot if the reader is read-only (Cahill, Röhm and Fekete 2008; Ports and
-/// Grittner 2012). Of the reader and the pivot, the one that ends last is aborted. Not thread-safe.
+/// Grittner 2012). Of the reader and the pivot, this check aborts the one that ends last; see also RunningReaders. Not
+/// thread-safe.
 class RecentCommits {
   public:
     struct Ended {

@@ -298,6 +298,10 @@ Status NodeStorage::vacuum(bool keep_history, std::span<const std::string> prefi
 Status NodeStorage::checkpoint() {
     return parts_->maintenance->checkpoint();
 }
+XidRegistry* NodeStorage::xids() {
+    return parts_->alone ? &parts_->alone->xids() : nullptr;
+}
+
 ClusterNode* NodeStorage::cluster() {
     return parts_->cluster.get();
 }

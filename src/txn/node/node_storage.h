@@ -25,6 +25,7 @@ class DiskSpaceGuard;
 class Scrub;
 class PeerHandler;
 class ShardMap;
+class XidRegistry;
 
 struct NodeStorageOptions {
     std::size_t log_segment_bytes = 16u << 20;
@@ -114,6 +115,8 @@ class NodeStorage {
     Scrub& scrub();
     /// Returns the cluster components, or nullptr in single-node mode (see NodeIdentity).
     ClusterNode* cluster();
+    /// Returns the states of transaction IDs, or nullptr in a cluster.
+    XidRegistry* xids();
     /// Blocks the calling thread until this node knows the leader and has caught up with it. Returns 57P03 if
     /// `keep_waiting` returns false before a leader is known. Returns immediately in single-node mode.
     Status await_leader(const std::function<bool()>& keep_waiting);
@@ -136,7 +139,7 @@ class NodeStorage {
         std::uint64_t memtable_bytes = 0;
         std::uint64_t block_cache_bytes = 0;
         std::uint64_t table_file_bytes = 0;
-        std::uint64_t tombstones_read = 0;  ///< tombstones that scans stepped over one by one
+        std::uint64_t tombstones_read = 0;   ///< tombstones that scans stepped over one by one
         std::uint64_t spill_file_bytes = 0;  ///< size of the spill files of running transactions
         std::uint64_t replayed_entries = 0;  ///< log entries replayed at the last start
     };

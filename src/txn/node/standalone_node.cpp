@@ -44,7 +44,9 @@ Result<std::unique_ptr<StandaloneNode>> StandaloneNode::open(
                                                       node->locks_, node->prepared_);
     node->commits_->enable_ssi_tracking();
     node->commits_->stage_large_commits(store, large_commit_bytes);
+    node->commits_->report_commits_to(node->xids_);
     TRY(node->prepared_.recover(store));
+    TRY(node->xids_.recover(store));
     node->digests_.start(node->replica_);
     return node;
 }

@@ -5,6 +5,7 @@
 #include "cluster/digests/digest_service.h"
 #include "cluster/replica/local_replica.h"
 #include "txn/commit/commit_pipeline.h"
+#include "txn/commit/xid_registry.h"
 #include "txn/locks/lock_table.h"
 #include "txn/sequences/sequence_table.h"
 
@@ -25,6 +26,7 @@ class StandaloneNode {
     LockManager& locks() { return locks_; }
     CommitPipeline& commits() { return *commits_; }
     SequenceSource& sequences() { return sequences_; }
+    XidRegistry& xids() { return xids_; }
     DigestService& digests() { return digests_; }
 
   private:
@@ -37,6 +39,7 @@ class StandaloneNode {
     PreparedLocks prepared_{locks_};
     std::unique_ptr<CommitPipeline> commits_;
     SequenceTable sequences_;
+    XidRegistry xids_{sequences_, replica_};
 };
 
 }  // namespace aerolith

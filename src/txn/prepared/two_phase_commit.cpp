@@ -21,7 +21,7 @@ bool is_of_catalog(std::string_view key) {
 
 }  // namespace
 
-/// Returns the encoded writes and fills in the locks. The size is limited because every leader keeps prepared
+/// Returns the encoded writes and adds the held locks. The size is limited because every leader keeps prepared
 /// transactions in memory.
 Result<std::string> Transaction::effects_to_prepare(PreparedHold& hold) {
     // The options of small nodes and of tests must not make ordinary transactions fail.
@@ -34,7 +34,8 @@ Result<std::string> Transaction::effects_to_prepare(PreparedHold& hold) {
         return Error(SqlState::kProgramLimitExceeded, "transaction is too large to be prepared")
             .detail(fmt::format("Its writes and its locks are each limited to {} MB.", limit >> 20))
             .hint("Commit it in one phase, or start the server with a larger --write-memory.");
-    hold.locks = TRY(held_locks());
+    const std::vector<LockName> held = TRY(held_locks());
+    hold.locks.insert(hold.locks.end(), held.begin(), held.end());
     return effects(true);
 }
 
