@@ -1,5 +1,6 @@
 #include "catalog/routine.h"
 
+#include "catalog/internal_aggregates.h"
 #include "catalog/native_code.h"
 #include "types/type_info.h"
 
@@ -46,6 +47,13 @@ Routine::Routine(FunctionDescriptor made)
     set_spec.volatility = spec.volatility;
     set_spec.nulls = spec.nulls;
     set = {&set_spec, scalar.signature, this};
+    if (const AggregateFunction* built_in =
+            descriptor.aggregate ? equivalent_aggregate(descriptor.aggregate->plain) : nullptr) {
+        aggregate_spec = *built_in->spec;
+        // Workers and other nodes cannot look up a user-defined aggregate.
+        aggregate_spec.combine = nullptr;
+        aggregate_spec.encode = nullptr;
+    }
     aggregate_spec.oid = descriptor.oid;
     aggregate = {&aggregate_spec, scalar.signature};
     if (descriptor.language == kNativeLanguage) native = find_native_function(descriptor.body);

@@ -1,7 +1,9 @@
+#include "catalog/internal_aggregates.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
+#include "functions/type_functions.h"
 #include "parser/ast/definition.h"
 #include "planner/bind/aggregate_types.h"
 #include "planner/bind/coerce.h"
@@ -52,6 +54,11 @@ class AggregateMaker {
             const Oid state = aggregate.plain.state;
             aggregate.combine = TRY(step("combinefunc", "combine", {state, state}))->spec->oid;
         }
+        TRY(check_serialization(aggregate.plain.state));
+        if (function_.result == kInternalStateType)
+            return wrong("unsafe use of pseudo-type \"internal\"")
+                .detail("A result of type internal requires at least one input of type internal.");
+        TRY(check_implemented(aggregate));
         if (option("sortop")) aggregate.sort_operator = TRY(sort_operator());
         if (const ast::Option* parallel = option("parallel")) {
             const std::string safety = TRY(option_value(*parallel));
@@ -93,17 +100,68 @@ class AggregateMaker {
         for (const char* name : {"msfunc", "minvfunc", "mfinalfunc", "msspace", "minitcond"})
             if (!option("mstype") && option(name))
                 return wrong("aggregate {} must not be specified without mstype", name);
-        if (option("hypothetical")) return wrong("only ordered-set aggregates can be hypothetical");
-        if (option("serialfunc") || option("deserialfunc"))
-            return not_supported("an aggregate whose state is of type internal");
+        if (option("hypothetical") && !is_ordered_set())
+            return wrong("only ordered-set aggregates can be hypothetical");
+        if (!option("serialfunc") != !option("deserialfunc"))
+            return wrong(
+                "must specify both or neither of serialization and deserialization functions");
         return {};
+    }
+
+    bool is_ordered_set() const { return statement_.direct_count >= 0; }
+
+    /// The functions are not stored, because the combine function determines them.
+    Status check_serialization(Oid state) {
+        if (!option("serialfunc")) return {};
+        if (state != kInternalStateType)
+            return wrong(
+                "serialization functions may be specified only when the aggregate transition data "
+                "type is internal");
+        TRY(find("serialfunc", {state}));
+        TRY(find("deserialfunc", {type_oid::kBytea, state}));
+        return {};
+    }
+
+    /// Fails with 0A000 if the aggregate needs a built-in equivalent, and none has its functions and its form.
+    Status check_implemented(const AggregateDefinition& aggregate) const {
+        if (aggregate.plain.state != kInternalStateType && !is_ordered_set()) return {};
+        const bool is_hypothetical =
+            option("hypothetical") && TRY(option_boolean(*option("hypothetical")));
+        const char kind = is_hypothetical ? 'h' : is_ordered_set() ? 'o' : 'n';
+        const AggregateFunction* built_in = equivalent_aggregate(aggregate.plain);
+        const std::vector<FunctionParameter>& all = function_.parameters;
+        if (built_in && aggregate_kind(aggregate) == kind && !aggregate.plain.initial &&
+            built_in->signature.arguments.size() == all.size()) {
+            const bool takes_any = all.back().mode == 'v' && all.back().type == type_oid::kAny;
+            const bool has_one_sort_key =
+                statement_.direct_count + 1 == std::ssize(statement_.parameters);
+            if (kind == 'n' || (has_one_sort_key && takes_any == is_hypothetical)) return {};
+        }
+        return not_supported(
+            fmt::format("{} whose functions and arguments are not those of a built-in aggregate",
+                        is_ordered_set() ? "an ordered-set aggregate"
+                                         : "an aggregate with state type internal"));
+    }
+
+    /// A VARIADIC direct parameter is repeated after ORDER BY, but stored once.
+    Result<std::vector<FunctionParameter>> declared_parameters() {
+        if (statement_.direct_count <= 0) return make_parameters(statement_.parameters, context_);
+        const auto count = static_cast<std::size_t>(statement_.direct_count);
+        auto direct = TRY(make_parameters(statement_.parameters.first(count), context_));
+        if (direct.back().mode != 'v') return make_parameters(statement_.parameters, context_);
+        const auto sorted = TRY(make_parameters(statement_.parameters.subspan(count), context_));
+        if (sorted.size() == 1 && sorted[0].mode == 'v' && sorted[0].type == direct.back().type)
+            return direct;
+        return Error(SqlState::kFeatureNotSupported,
+                     "an ordered-set aggregate with a VARIADIC direct argument must have one "
+                     "VARIADIC aggregated argument of the same data type");
     }
 
     Status read_parameters() {
         const ast::Option* base = option("basetype");
         if (statement_.has_parameters) {
             if (base) return wrong("basetype is redundant with aggregate input type specification");
-            function_.parameters = TRY(make_parameters(statement_.parameters, context_));
+            function_.parameters = TRY(declared_parameters());
             if (!function_.outputs().empty())
                 return Error(SqlState::kFeatureNotSupported,
                              "aggregates cannot have output arguments");
@@ -122,7 +180,12 @@ class AggregateMaker {
         TRY(require_schema_usage(name.schema, context_));
         std::pair<const ScalarFunction*, Oid> best{nullptr, kInvalidOid};
         std::size_t max_exact = 0;
-        for (const ScalarFunction* candidate : functions_named(name, context_)) {
+        std::vector<const ScalarFunction*> candidates = functions_named(name, context_);
+        const ScalarFunction* listed = aggregate_support_function(name.name);
+        if (listed && (name.schema.empty() || name.schema == "pg_catalog") &&
+            (arguments.front() == kInternalStateType || option_key == "deserialfunc"))
+            candidates.insert(candidates.begin(), listed);
+        for (const ScalarFunction* candidate : candidates) {
             const Oid result =
                 result_for_arguments(candidate->signature, arguments, context_.catalog());
             if (result == kInvalidOid) continue;
@@ -133,6 +196,10 @@ class AggregateMaker {
             max_exact = exact;
             best = {candidate, result};
         }
+        if (candidates.empty() && !listed && name.schema.empty() &&
+            !functions_with_symbol(name.name).empty())
+            return not_supported(
+                fmt::format("the built-in function \"{}\" in an aggregate", name.name));
         if (!best.first) return no_such_function(name, arguments, context_);
         TRY(check_usable(*best.first, context_));
         return best;
@@ -153,6 +220,22 @@ class AggregateMaker {
         return types;
     }
 
+    /// The direct arguments of an ordered-set aggregate go to the final function instead.
+    std::vector<Oid> transition_arguments(Oid state) const {
+        std::vector<Oid> types = with_inputs(state);
+        if (is_ordered_set())
+            types.erase(types.begin() + 1, types.end() - (std::ssize(statement_.parameters) -
+                                                          statement_.direct_count));
+        return types;
+    }
+
+    std::vector<Oid> final_arguments(const AggregateMethod& method) const {
+        std::vector<Oid> types = with_inputs(method.state);
+        if (!method.final_extra)
+            types.resize(1 + static_cast<std::size_t>(std::max(statement_.direct_count, 0)));
+        return types;
+    }
+
     Status check_determined(Oid type, std::string message) const {
         Status follows = check_polymorphic_result(type, function_.input_types());
         if (follows.ok()) return {};
@@ -165,9 +248,10 @@ class AggregateMaker {
         method.state = TRY(option_type(*option(prefix + "stype"), context_));
         TRY(require_usage(method.state, context_));
         const TypeInfo& type = type_info(method.state);
-        if (type.name == "internal")
-            return not_supported("an aggregate whose state is of type internal");
-        if (type.kind == 'p' && !is_polymorphic(type.oid))
+        const bool is_permitted_internal =
+            type.oid == kInternalStateType &&
+            authority_of(context_).is_superuser(context_.current_role());
+        if (type.kind == 'p' && !is_permitted_internal && !is_polymorphic(type.oid))
             return wrong("aggregate transition data type cannot be {}", type.sql_name);
         TRY(check_determined(method.state, "cannot determine transition data type"));
         if (const ast::Option* space = option(prefix + "sspace"))
@@ -184,7 +268,7 @@ class AggregateMaker {
     /// Returns the aggregate's result type. `prefix` is "m" for the moving-aggregate options.
     Result<Oid> read_method(const std::string& prefix, AggregateMethod& method) {
         TRY(read_state(prefix, method));
-        const std::vector<Oid> arguments = with_inputs(method.state);
+        const std::vector<Oid> arguments = transition_arguments(method.state);
         const ScalarFunction* transition = TRY(step(prefix + "sfunc", "transition", arguments));
         method.transition = transition->spec->oid;
         if (transition->spec->nulls == Nulls::kReturnNull && !method.initial &&
@@ -199,6 +283,7 @@ class AggregateMaker {
     Result<Oid> read_final(const std::string& prefix, AggregateMethod& method) {
         if (const ast::Option* extra = option(prefix + "finalfunc_extra"))
             method.final_extra = TRY(option_boolean(*extra));
+        if (is_ordered_set()) method.final_modify = 'w';
         if (const ast::Option* modify = option(prefix + "finalfunc_modify")) {
             const std::string text = TRY(option_value(*modify));
             if (text != "read_only" && text != "shareable" && text != "read_write")
@@ -208,9 +293,7 @@ class AggregateMaker {
             method.final_modify = text == "read_write" ? 'w' : text[0];
         }
         if (!option(prefix + "finalfunc")) return method.state;
-        const auto [final, result] =
-            TRY(find(prefix + "finalfunc", method.final_extra ? with_inputs(method.state)
-                                                              : std::vector<Oid>{method.state}));
+        const auto [final, result] = TRY(find(prefix + "finalfunc", final_arguments(method)));
         if (method.final_extra && final->spec->nulls == Nulls::kReturnNull)
             return wrong("final function with extra arguments must not be declared STRICT");
         method.final = final->spec->oid;
@@ -221,9 +304,11 @@ class AggregateMaker {
     Status read_moving(AggregateMethod& moving) {
         const Oid result = TRY(read_method("m", moving));
         const ScalarFunction* inverse =
-            TRY(step("minvfunc", "inverse transition", with_inputs(moving.state)));
+            TRY(step("minvfunc", "inverse transition", transition_arguments(moving.state)));
         moving.inverse = inverse->spec->oid;
-        if (inverse->spec->nulls != context_.catalog().function(moving.transition)->spec->nulls)
+        const ScalarFunction* forward =
+            TRY(find("msfunc", transition_arguments(moving.state))).first;
+        if (inverse->spec->nulls != forward->spec->nulls)
             return wrong(
                 "strictness of aggregate's forward and inverse transition functions must match");
         if (result == function_.result) return {};

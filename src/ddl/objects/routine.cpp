@@ -1,6 +1,7 @@
 #include "parser/ast/routine.h"
 
 #include "catalog/built_in_access.h"
+#include "catalog/internal_aggregates.h"
 #include "catalog/library_symbols.h"
 #include "catalog/trigger_types.h"
 #include "ddl/access/authorize.h"
@@ -311,6 +312,13 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
                                 : before.kind == 'a' ? "an aggregate function"
                                                      : "a function"));
     }
+    if (const char kind = before.aggregate ? aggregate_kind(*before.aggregate) : '\0';
+        kind && kind != aggregate_kind(*after.aggregate))
+        return Error(SqlState::kWrongObjectType, "cannot change routine kind")
+            .detail(fmt::format("\"{}\" is {}.", before.name,
+                                kind == 'n'   ? "an ordinary aggregate function"
+                                : kind == 'o' ? "an ordered-set aggregate"
+                                              : "a hypothetical-set aggregate"));
     if (before.result != after.result || before.returns_set != after.returns_set) {
         return Error(SqlState::kInvalidFunctionDefinition,
                      before.kind == 'p' ? "cannot change whether a procedure has output parameters"

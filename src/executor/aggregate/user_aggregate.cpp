@@ -1,11 +1,36 @@
 #include "executor/aggregate/user_aggregate.h"
 
+#include "catalog/internal_aggregates.h"
+#include "functions/aggregate/hypothetical.h"
 #include "planner/bind/aggregate_types.h"
 #include "planner/bind/coerce.h"
 #include "planner/bind/polymorphic.h"
 #include "types/type_info.h"
 
 namespace aerolith {
+namespace {
+
+Error aggregate_types_mismatch(std::string_view aggregate) {
+    return error(SqlState::kDatatypeMismatch,
+                 "support functions of aggregate {} do not accept the argument types of this call",
+                 aggregate);
+}
+
+/// Returns whether the aggregate has a built-in equivalent that accepts the call. A polymorphic aggregate may be
+/// declared for more types than its support functions take.
+bool fits_equivalent_aggregate(Oid aggregate, const Expr& call, const Catalog& catalog) {
+    const RoutinePtr routine = catalog.routines().find(aggregate);
+    const AggregateFunction* built_in =
+        routine ? equivalent_aggregate(routine->descriptor.aggregate->plain) : nullptr;
+    if (!built_in) return false;
+    std::vector<Oid> types;
+    types.reserve(call.children.size());
+    for (const ExprPtr& argument : call.children) types.push_back(argument->type.oid);
+    return is_hypothetical_set(*built_in) ||
+           result_for_arguments(built_in->signature, types, catalog) == call.type.oid;
+}
+
+}  // namespace
 
 struct UserAggregate::State {
     const UserAggregate* aggregate = nullptr;
@@ -57,6 +82,9 @@ std::shared_ptr<const UserAggregate> UserAggregate::of(const AggregateFunction& 
                                                        const Expr& call, const ExecContext& context,
                                                        bool prefers_moving) {
     if (function.spec->oid < kFirstUserOid) return nullptr;
+    if (function.spec->update &&
+        fits_equivalent_aggregate(function.spec->oid, call, *context.session.catalog))
+        return nullptr;
     auto made = std::make_shared<UserAggregate>();
     made->catalog_ = context.session.catalog;
     made->resolved_ = made->resolve(function.spec->oid, call, prefers_moving, context.eval);
@@ -71,7 +99,10 @@ Status UserAggregate::resolve(Oid aggregate, const Expr& call, bool prefers_movi
     const RoutinePtr routine = catalog_->routines().find(aggregate);
     if (!routine) return missing(aggregate);
     const AggregateDefinition& definition = *routine->descriptor.aggregate;
-    if (prefers_moving) inverse_ = catalog_->function(definition.moving.inverse);
+    if (definition.plain.state == kInternalStateType)
+        return aggregate_types_mismatch(routine->descriptor.name);
+    if (prefers_moving && definition.moving.state != kInternalStateType)
+        inverse_ = catalog_->function(definition.moving.inverse);
     const AggregateMethod& method = inverse_ ? definition.moving : definition.plain;
     transition_ = catalog_->function(method.transition);
     if (!transition_) return missing(method.transition);
@@ -90,10 +121,7 @@ Status UserAggregate::resolve(Oid aggregate, const Expr& call, bool prefers_movi
         (inverse_ && result_for_arguments(inverse_->signature, types, *catalog_) != state.oid) ||
         (final_ &&
          result_for_arguments(final_->signature, final_types, *catalog_) != call.type.oid))
-        return error(
-            SqlState::kDatatypeMismatch,
-            "support functions of aggregate {} do not accept the argument types of this call",
-            routine->descriptor.name);
+        return aggregate_types_mismatch(routine->descriptor.name);
     for (Oid type : final_types.subspan(1))
         final_extras_.push_back(Vector::constant(Value::null({type})));
 

@@ -10,8 +10,8 @@ namespace aerolith {
 /// transition function is called row by row. Must outlive the states that it initializes.
 class UserAggregate {
   public:
-    /// Returns nullptr if `function` is built in. Errors in resolving the call are deferred until it is executed.
-    /// `prefers_moving` selects the moving-aggregate functions, if there are any.
+    /// Returns nullptr if the callbacks of `function` evaluate the call. Errors in resolving the call are deferred until
+    /// it is executed. `prefers_moving` selects the moving-aggregate functions, if there are any.
     static std::shared_ptr<const UserAggregate> of(const AggregateFunction& function,
                                                    const Expr& call, const ExecContext& context,
                                                    bool prefers_moving = false);

@@ -85,11 +85,24 @@ std::int64_t wrapping_sum(std::int64_t a, std::int64_t b) {
     return static_cast<std::int64_t>(static_cast<std::uint64_t>(a) + static_cast<std::uint64_t>(b));
 }
 
-template <class T>
+/// `sign` is 1 to add the value, and -1 to remove it.
+template <class T, std::int64_t sign = 1>
 Status accumulate_count_and_sum(std::string_view bytes, T value, std::string& out) {
     const CountAndSum state = TRY(load_transition_state<CountAndSum>(bytes));
     return store_transition_state(
-        CountAndSum{wrapping_sum(state[0], 1), wrapping_sum(state[1], value)}, out);
+        CountAndSum{wrapping_sum(state[0], sign), wrapping_sum(state[1], sign * value)}, out);
+}
+
+Status combine_count_and_sum(std::string_view left, std::string_view right, std::string& out) {
+    const CountAndSum a = TRY(load_transition_state<CountAndSum>(left));
+    const CountAndSum b = TRY(load_transition_state<CountAndSum>(right));
+    return store_transition_state(CountAndSum{wrapping_sum(a[0], b[0]), wrapping_sum(a[1], b[1])},
+                                  out);
+}
+
+Result<std::optional<std::int64_t>> sum_of_count_and_sum(std::string_view bytes) {
+    const CountAndSum state = TRY(load_transition_state<CountAndSum>(bytes));
+    return state[0] == 0 ? std::nullopt : std::optional(state[1]);
 }
 
 Result<bool> mean_of_count_and_sum(std::string_view bytes, std::string& out) {
@@ -116,15 +129,16 @@ Status add_to_running_sum(EvalContext&, std::span<const Vector> arguments, std::
     return {};
 }
 
+template <std::int64_t step>
 Status count_any_value(EvalContext&, std::span<const Vector> arguments, std::size_t count,
                        Vector& out) {
     detail::propagate_nulls(arguments, count, out);
     for (std::size_t row = 0; row < count; ++row) {
         if (out.is_null(row)) continue;
         const auto counted = arguments[0].at(row).as<std::int64_t>();
-        if (counted == INT64_MAX)
+        if (counted == (step > 0 ? INT64_MAX : INT64_MIN))
             return Error(SqlState::kNumericValueOutOfRange, "bigint out of range");
-        out.set(row, Datum::of<std::int64_t>(counted + 1));
+        out.set(row, Datum::of<std::int64_t>(counted + step));
     }
     return {};
 }
@@ -154,7 +168,17 @@ constexpr FunctionSpec kTransitionFunctions[] = {
         internal(1840, "int2_sum(bigint, smallint) -> bigint", add_to_running_sum<std::int16_t>)),
     on_null(
         internal(1841, "int4_sum(bigint, integer) -> bigint", add_to_running_sum<std::int32_t>)),
-    internal(2804, "int8inc_any(bigint, \"any\") -> bigint", count_any_value),
+    internal(2804, "int8inc_any(bigint, \"any\") -> bigint", count_any_value<1>),
+    internal(2805, "int8inc_float8_float8(bigint, float8, float8) -> bigint", count_any_value<1>),
+    internal(3546, "int8dec(bigint) -> bigint", count_any_value<-1>),
+    internal(3547, "int8dec_any(bigint, \"any\") -> bigint", count_any_value<-1>),
+    internal(3324, "int4_avg_combine(bigint[], bigint[]) -> bigint[]",
+             vectorise<combine_count_and_sum>),
+    internal(3570, "int2_avg_accum_inv(bigint[], smallint) -> bigint[]",
+             vectorise<accumulate_count_and_sum<std::int16_t, -1>>),
+    internal(3571, "int4_avg_accum_inv(bigint[], integer) -> bigint[]",
+             vectorise<accumulate_count_and_sum<std::int32_t, -1>>),
+    internal(3572, "int2int4_sum(bigint[]) -> bigint", vectorise<sum_of_count_and_sum>),
 };
 
 }  // namespace

@@ -12,6 +12,8 @@ struct CreateAggregateStatement : StatementOf<StatementKind::kCreateAggregate> {
     bool replace = false;
     /// False for the old syntax, where the BASETYPE option gives the input type.
     bool has_parameters = false;
+    /// The number of `parameters` before ORDER BY, or -1 if this is not an ordered-set aggregate.
+    std::int32_t direct_count = -1;
     List<RoutineParameter> parameters;
     List<Option> options;
 };

@@ -50,11 +50,16 @@ const ast::Statement* create_aggregate(BuildContext& b, Cursor c) {
         Cursor inside = c.enter().skipped(sql::LP);
         if (inside.is(sql::RP)) b.syntax_error(inside.token());
         std::vector<ast::RoutineParameter> parameters;
-        if (inside.is_rule())
+        const auto add_list = [&] {
             for (Cursor each = inside.enter(); !each.done(); each.accept(sql::COMMA))
                 parameters.push_back(routine_parameter(b, each.enter()));
-        if (inside.is(sql::K_ORDER))
-            refuse(not_supported("a user-defined ordered-set aggregate", b.place(inside.token())));
+        };
+        if (inside.is_rule()) add_list();
+        if (inside.accept(sql::K_ORDER)) {
+            inside.accept(sql::K_BY);
+            aggregate->direct_count = static_cast<std::int32_t>(parameters.size());
+            add_list();
+        }
         aggregate->parameters = b.list(parameters);
     }
     aggregate->options = definition(b, c.enter());

@@ -260,7 +260,8 @@ ast::ObjectReference function_reference(BuildContext& b, Cursor c) {
     function.arguments_given = true;
     std::vector<const ast::TypeName*> types;
     Cursor parameters = c.enter();
-    for (; !parameters.done(); parameters.skip()) {
+    // In (VARIADIC "any" ORDER BY VARIADIC "any"), both lists denote the same parameter.
+    for (bool is_variadic = false; !parameters.done() && !is_variadic; parameters.skip()) {
         if (!parameters.is_rule(sql::RuleFunctionParameterList)) continue;
         for (Cursor inner = parameters.peek(); !inner.done(); inner.skip()) {
             if (!inner.is_rule(sql::RuleFunctionParameter)) continue;
@@ -268,6 +269,8 @@ ast::ObjectReference function_reference(BuildContext& b, Cursor c) {
             bool output = false;
             for (; !parameter.is_rule(sql::RuleTypeName); parameter.skip()) {
                 function.has_modes |= parameter.is_rule(sql::RuleParameterMode);
+                is_variadic |= parameter.is_rule(sql::RuleParameterMode) &&
+                               parameter.peek().is(sql::K_VARIADIC);
                 output = output || (parameter.is_rule(sql::RuleParameterMode) &&
                                     parameter.peek().is(sql::K_OUT));
             }

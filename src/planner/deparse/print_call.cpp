@@ -159,7 +159,7 @@ void Deparser::put_keys(const std::vector<SortKey>& keys) {
     for (std::size_t i = 0; i < keys.size(); ++i) {
         const SortKey& key = keys[i];
         if (i > 0) out_ += ", ";
-        put(*key.expr, true);
+        put_sort_expression({}, *key.expr, false);
         put_direction(key);
     }
 }
@@ -168,7 +168,8 @@ void Deparser::put_aggregate(const Expr& expr) {
     const auto& call = expr.get<AggregateCall>();
     if (put_json(expr)) return put_filter(call);
     if (call.function->spec->ordered_set) {
-        put_name(call.function->signature);
+        put_name(call.function->signature,
+                 names_.catalog.routines().find(call.function->spec->oid).get());
         out_ += '(';
         // The sorted arguments are the last ones.
         std::size_t direct = expr.children.size() - call.order.size();

@@ -1,6 +1,7 @@
 #include "session/catalog_functions/programs.h"
 
 #include "catalog/foreign_key_triggers.h"
+#include "catalog/internal_aggregates.h"
 #include "catalog/library_symbols.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
@@ -36,10 +37,14 @@ Result<std::string> parameter_text(CatalogView& session, const FunctionDescripto
 Result<std::string> parameter_list(CatalogView& session, const FunctionDescriptor& function,
                                    bool defaults) {
     std::string text;
+    const char kind = function.aggregate ? aggregate_kind(*function.aggregate) : 'n';
     for (const FunctionParameter& parameter : function.parameters) {
         if (parameter.mode == 't') continue;
-        text += (text.empty() ? "" : ", ") +
-                TRY(parameter_text(session, function, parameter, defaults));
+        const std::string item = TRY(parameter_text(session, function, parameter, defaults));
+        // The only parameter of a hypothetical-set aggregate is both direct and sorted.
+        const bool is_sorted = kind != 'n' && &parameter == &function.parameters.back();
+        if (!is_sorted || kind == 'h') text += (text.empty() ? "" : ", ") + item;
+        if (is_sorted) text += (text.empty() ? "ORDER BY " : " ORDER BY ") + item;
     }
     return text;
 }

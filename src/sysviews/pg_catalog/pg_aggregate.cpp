@@ -1,3 +1,4 @@
+#include "catalog/internal_aggregates.h"
 #include "functions/aggregate/hypothetical.h"
 #include "functions/registry.h"
 #include "session/system_view_context.h"
@@ -19,7 +20,8 @@ void set_method(RowBuilder& row, const std::string& prefix, const AggregateMetho
 }
 
 Status emit_aggregate(RowBuilder& row, Oid oid, const AggregateDefinition& aggregate) {
-    const AggregateFunction* built_in = Registry::instance().aggregate(oid);
+    const AggregateFunction* built_in = oid < kFirstUserOid ? Registry::instance().aggregate(oid)
+                                                            : equivalent_aggregate(aggregate.plain);
     const bool is_ordered = built_in && built_in->spec->ordered_set;
     const bool is_hypothetical = is_ordered && is_hypothetical_set(*built_in);
     row.set("aggfnoid", oid).set("aggkind", is_hypothetical ? 'h' : is_ordered ? 'o' : 'n');
@@ -29,6 +31,8 @@ Status emit_aggregate(RowBuilder& row, Oid oid, const AggregateDefinition& aggre
             static_cast<std::int16_t>(is_hypothetical || built_in->signature.arguments.size() > 1));
     set_method(row, "agg", aggregate.plain);
     set_method(row, "aggm", aggregate.moving);
+    const auto [serialize, deserialize] = serialization_functions(aggregate.combine);
+    row.set("aggserialfn", serialize).set("aggdeserialfn", deserialize);
     return row.set("aggminvtransfn", aggregate.moving.inverse)
         .set("aggcombinefn", aggregate.combine)
         .set("aggsortop", aggregate.sort_operator)

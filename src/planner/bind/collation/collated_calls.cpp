@@ -274,7 +274,9 @@ Status collate_aggregate(Expr& call, std::span<const DerivedCollation> arguments
     auto& aggregate = call.get<AggregateCall>();
     if (is_hypothetical_set(*aggregate.function))
         return collate_hypothetical_set(call, arguments, keys);
-    const std::string_view name = aggregate.function->signature.name;
+    // A user-defined ordered-set aggregate has the signature text of its built-in equivalent.
+    const std::string_view declaration = aggregate.function->spec->signature;
+    const std::string_view name = declaration.substr(0, declaration.find('('));
     for (std::size_t i = 0; i < order.size(); ++i) {
         if (aggregate.order[i].ignores_collation) continue;
         if (!TRY(keys.replace_key(aggregate.order[i].expr, order[i], KeyUse::kOrder)) ||

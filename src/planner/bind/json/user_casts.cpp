@@ -1,5 +1,6 @@
 #include "planner/bind/json/user_casts.h"
 
+#include "catalog/internal_aggregates.h"
 #include "functions/extension_points.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/rows.h"
@@ -143,6 +144,11 @@ Status keep_distinct_keys(Expr& call) {
 
 Status apply_json_casts(BindContext& context, Oid function, Expr& call) {
     if (context.environment.catalog.casts().empty() || context.coercer.keeps_form()) return {};
+    if (const RoutinePtr own = context.environment.catalog.routines().find(function);
+        own && own->descriptor.aggregate)
+        if (const AggregateFunction* built_in =
+                equivalent_aggregate(own->descriptor.aggregate->plain))
+            function = built_in->spec->oid;
     const bool has_keys = std::ranges::count(kJsonOfPairs, function) > 0;
     if (!has_keys && std::ranges::count(kJsonOfValues, function) == 0) return {};
     JsonConversions conversions(context);
