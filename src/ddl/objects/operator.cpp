@@ -1,3 +1,4 @@
+#include "catalog/built_in_access.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
@@ -152,6 +153,19 @@ Status drop_missing_operator(const ObjectLookup& lookup, bool if_exists) {
                           "operator " + written_name(lookup.reference.name), true, lookup.context);
 }
 
+/// Returns the OID and the result type of a scalar or set-returning function.
+Result<std::pair<Oid, Oid>> operator_function(const QualifiedName& name,
+                                              const std::vector<Oid>& arguments,
+                                              StatementContext& context) {
+    if (name.schema.empty() || name.schema == "pg_catalog")
+        for (const SetFunction* set : Registry::instance().sets(name.name))
+            if (set->signature.schema.empty() && set->signature.arguments == arguments &&
+                !is_internal_function(set->spec->oid))
+                return std::pair(set->spec->oid, set->signature.result);
+    const ScalarFunction* function = TRY(exact_function(name, arguments, context));
+    return std::pair(function->spec->oid, function->signature.result);
+}
+
 }  // namespace
 
 SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context) {
@@ -214,13 +228,10 @@ Result<std::string> execute_create_operator(const ast::Statement& syntax,
     std::vector<Oid> arguments{op.left, op.right};
     std::erase(arguments, kInvalidOid);
     for (Oid type : arguments) TRY(require_usage(type, context));
-    const ScalarFunction* function =
-        TRY(exact_function(TRY(option_name(*function_name)), arguments, context));
-    if (function->signature.returns_set) return not_supported("an operator that returns a set");
-    TRY(check_usable(*function, context));
-    TRY(require_usage(function->signature.result, context));
-    op.function = function->spec->oid;
-    op.result = function->signature.result;
+    const QualifiedName function = TRY(option_name(*function_name));
+    std::tie(op.function, op.result) = TRY(operator_function(function, arguments, context));
+    TRY(authority_of(context).require(context.current_role(), AclKind::kFunction, op.function));
+    TRY(require_usage(op.result, context));
     op.commutator = TRY(partner(commutator, op.right, op.left, context));
     op.negator = TRY(partner(negator, op.left, op.right, context));
     TRY(check_hints(op));

@@ -75,11 +75,15 @@ std::string operator_text(const ast::ObjectName& name);
 /// Whether the query names the operator explicitly, or implies it through a construct such as CASE, NULLIF or BETWEEN.
 /// Those constructs cannot schema-qualify the operator, so for an extension type they also search that type's schema.
 /// This preserves the meaning of a dump, which is restored with an empty search path.
-enum class OperatorUse : std::uint8_t { kWritten, kImplied };
+enum class OperatorUse : std::uint8_t {
+    kWritten,
+    kImplied,
+    kStandalone,  ///< written without ANY or ALL, so the operator may return a set
+};
 
 /// Resolves an operator (PostgreSQL manual, 10.2). `left` is kInvalidOid for a prefix operator. Fails with 42883 if no
 /// operator matches and with 42725 if the choice is ambiguous. In a tree bound for execution, a user-defined operator
-/// becomes a plain call of its function.
+/// becomes a plain call of its function. If the operator returns a set, the result has `op` but no `function`.
 Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid right,
                                         const Coercer& coercer, int location,
                                         OperatorUse use = OperatorUse::kImplied);

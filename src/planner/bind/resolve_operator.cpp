@@ -60,6 +60,14 @@ const OperatorSpec* built_in_operator_of(Oid function) {
     return found == all.end() ? nullptr : &*found;
 }
 
+/// Returns the operator's function if it returns a set, and otherwise null.
+const SetFunction* set_function_of(const OperatorSpec& op, const Catalog& catalog) {
+    if (!is_user_defined_operator(&op)) return nullptr;
+    const RoutinePtr routine = catalog.routines().find(op.function);
+    if (routine) return routine->descriptor.returns_set ? &routine->set : nullptr;
+    return catalog.function(op.function) ? nullptr : Registry::instance().set(op.function);
+}
+
 }  // namespace
 
 std::string operator_text(const ast::ObjectName& name) {
@@ -180,7 +188,17 @@ Result<ResolvedScalar> resolve_operator(std::string_view name, Oid left, Oid rig
     resolved.op = !is_user_defined_operator(chosen) || coercer.keeps_form()
                       ? chosen
                       : built_in_operator_of(chosen->function);
-    resolved.function = TRY(coercer.use_function(chosen->function));
+    if (!set_function_of(*chosen, coercer.scope().catalog))
+        resolved.function = TRY(coercer.use_function(chosen->function));
+    else if (use == OperatorUse::kStandalone)
+        resolved.op = chosen;
+    else if (use == OperatorUse::kWritten)
+        return Error(SqlState::kWrongObjectType,
+                     "op ANY/ALL (array) requires operator not to return a set")
+            .at(location);
+    else
+        return error(SqlState::kDatatypeMismatch, "operator {} must not return a set", name)
+            .at(location);
     resolved.argument_types = declared_of(*chosen);
     resolved.result = chosen->result;
     if (!resolve_polymorphic(resolved.argument_types, resolved.result, actual)) {
@@ -207,6 +225,12 @@ Result<ExprPtr> make_operator(std::string_view name, ExprPtr left, ExprPtr right
             TRY(coercer.coerce_argument(std::move(left), resolved.argument_types.front())));
     children.push_back(
         TRY(coercer.coerce_argument(std::move(right), resolved.argument_types.back())));
+    if (!resolved.function) {
+        ExprPtr rows =
+            make_expr(ExprKind::kSetFunction, {resolved.result}, std::move(children), location);
+        rows->payload = set_function_of(*resolved.op, coercer.scope().catalog);
+        return rows;
+    }
     ExprPtr call = make_expr(ExprKind::kFunction, {resolved.result}, std::move(children), location);
     call->payload = FunctionCall{resolved.function, resolved.op, false, false, false};
     return call;

@@ -29,18 +29,18 @@ bool allows_sets(ExprPlace place) {
            place == ExprPlace::kInsertValues || place == ExprPlace::kOther;
 }
 
-Status check_set_place(const ast::FunctionCall& call, ExprPlace place) {
+Status check_set_place(int location, ExprPlace place) {
     if (place == ExprPlace::kFunctionInFrom) {
         return error(SqlState::kFeatureNotSupported,
                      "set-returning functions must appear at top level of FROM")
-            .at(call.location);
+            .at(location);
     }
     if (!allows_sets(place)) {
         std::string_view name_of_place =
             place == ExprPlace::kWindowFrame ? "window definitions" : place_name(place);
         return error(SqlState::kFeatureNotSupported,
                      "set-returning functions are not allowed in {}", name_of_place)
-            .at(call.location);
+            .at(location);
     }
     return {};
 }
@@ -270,7 +270,7 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
     if (resolved.kind == CallKind::kAggregate)
         return bind_aggregate(context, call, resolved, std::move(arguments), scope, place);
     TRY(reject_aggregate_clauses(call));
-    if (resolved.kind == CallKind::kSet) TRY(check_set_place(call, place));
+    if (resolved.kind == CallKind::kSet) TRY(check_set_place(call.location, place));
     return std::move(let).around(
         TRY(make_call(context, call, resolved, std::move(arguments), known_routines)));
 }
@@ -292,10 +292,18 @@ Result<ExprPtr> bind_field_or_call(BindContext& context, ExprPtr value, std::str
                           (resolved->scalar && !(resolved->scalar->routine &&
                                                  resolved->scalar->routine->is_procedure())));
     if (!is_function) return select_field(context, std::move(value), name, location);
-    if (resolved->kind == CallKind::kSet) TRY(check_set_place(call, place));
+    if (resolved->kind == CallKind::kSet) TRY(check_set_place(call.location, place));
     std::vector<ExprPtr> arguments;
     arguments.push_back(std::move(value));
     return make_call(context, call, *resolved, std::move(arguments), known_routines);
+}
+
+Status use_set_operator(BindContext& context, const Expr& call, ExprPlace place) {
+    TRY(check_set_place(call.location, place));
+    context.set_calls.note(call.location);
+    const SetFunction& function = *call.get<const SetFunction*>();
+    return function.routine ? context.uses.use_routine(*function.routine)
+                            : context.uses.use_function(function.spec->oid);
 }
 
 Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call) {

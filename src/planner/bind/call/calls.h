@@ -20,6 +20,9 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
 /// Binds (value).name as a field of `value` or, if there is no such field, as the call name(value).
 Result<ExprPtr> bind_field_or_call(BindContext& context, ExprPtr value, std::string_view name,
                                    ExprPlace place, int location);
+/// Records the call of a set-returning operator and the privileges that it needs. Fails with 0A000 if `place` allows no
+/// sets.
+Status use_set_operator(BindContext& context, const Expr& call, ExprPlace place);
 /// Binds a CALL statement. Fails with 42809 if the routine is not a procedure.
 Result<BoundCall> bind_call(BindContext& context, const ast::FunctionCall& call);
 /// Returns a call of the built-in scalar function pg_catalog.`name` with the already bound `arguments`.

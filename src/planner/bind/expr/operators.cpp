@@ -1,5 +1,6 @@
 #include "planner/bind/expr/operators.h"
 
+#include "planner/bind/call/calls.h"
 #include "planner/bind/call/inline_call.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -303,7 +304,11 @@ Result<ExprPtr> bind_operator(BindContext& context, const ast::Operator& op, con
     }
     const std::size_t known_routines = context.uses.routines().size();
     ExprPtr call = TRY(make_operator(full_name, std::move(left), std::move(right), context.coercer,
-                                     op.location, OperatorUse::kWritten));
+                                     op.location, OperatorUse::kStandalone));
+    if (call->kind == ExprKind::kSetFunction) {
+        TRY(use_set_operator(context, *call, place));
+        return call;
+    }
     const Routine* routine = call->call().function->routine;
     ExprPtr inlined =
         routine ? inline_call(context, *routine, known_routines, call->children, op.location)
