@@ -53,12 +53,13 @@ Status check_form(const ast::CreateTriggerStatement& statement, const RelationDe
                    ? error(SqlState::kFeatureNotSupported, "INSTEAD OF triggers {}", fault)
                    : Status();
     }
+    if (events.truncate && statement.each_row)
+        return Error(SqlState::kFeatureNotSupported,
+                     "TRUNCATE FOR EACH ROW triggers are not supported");
     if (table.server) {
-        if (instead || events.truncate || statement.is_constraint)
+        if (instead || statement.is_constraint)
             return wrong("foreign table", fmt::format("Foreign tables cannot have {} triggers.",
-                                                      instead           ? "INSTEAD OF"
-                                                      : events.truncate ? "TRUNCATE"
-                                                                        : "constraint"));
+                                                      instead ? "INSTEAD OF" : "constraint"));
         if (statement.old_table.empty() && statement.new_table.empty()) return {};
         return wrong("foreign table", "Triggers on foreign tables cannot have transition tables.");
     }
@@ -66,9 +67,6 @@ Status check_form(const ast::CreateTriggerStatement& statement, const RelationDe
         return error(SqlState::kWrongObjectType, "relation \"{}\" cannot have triggers", table.name)
             .detail(fmt::format("This operation is not supported for {}s.",
                                 relation_kind_name(table.kind)));
-    if (events.truncate && statement.each_row)
-        return Error(SqlState::kFeatureNotSupported,
-                     "TRUNCATE FOR EACH ROW triggers are not supported");
     if (!statement.old_table.empty() || !statement.new_table.empty()) {
         if (statement.each_row && table.partition_key)
             return error(SqlState::kFeatureNotSupported, "\"{}\" is a partitioned table",
@@ -122,6 +120,11 @@ Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement
         return refused("INSERT trigger's WHEN condition cannot reference OLD values");
     if (statement.events.remove && reads_new)
         return refused("DELETE trigger's WHEN condition cannot reference NEW values");
+    if (statement.timing == ast::TriggerTiming::kBefore &&
+        read.contains(kNewRowOffset + kRowTableOid))
+        return Error(SqlState::kFeatureNotSupported,
+                     "BEFORE trigger's WHEN condition cannot reference NEW system columns")
+            .at(statement.when->location);
     for (const ColumnDescriptor& column : table.columns)
         if (statement.timing == ast::TriggerTiming::kBefore && column.generated &&
             read.contains(kNewRowOffset + column.number))

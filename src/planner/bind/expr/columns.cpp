@@ -53,6 +53,18 @@ Error missing_table(const BindContext& context, std::string_view alias, const Sc
         .at(location);
 }
 
+/// Returns tableoid of a row that a stored expression reads, or null. The scope of such an expression has one hidden
+/// entry of that name for each of its tables.
+ExprPtr table_oid_of_row(const Scope& scope, const Scope::FoundTable& found) {
+    const Scope* owner = &scope;
+    for (int level = 0; level < found.levels_up; ++level) owner = owner->parent;
+    std::ptrdiff_t earlier = found.table - owner->tables.data();
+    for (const Scope::Visible& column : owner->visible)
+        if (!column.in_star && column.name == "tableoid" && earlier-- == 0)
+            return column.expr->clone();
+    return nullptr;
+}
+
 Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& ref,
                                   const Scope& scope, ExprPlace place) {
     if (ref.star && !ref.parts.empty())
@@ -110,6 +122,8 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
     const SystemColumn* system = match ? nullptr : find_system_column(column);
     if (system && found.table->has_system_columns())
         return bind_system_column(context, *found.table, *system, ref.location);
+    if (system && system->number == kTableOidColumn)
+        if (ExprPtr oid = table_oid_of_row(scope, found)) return oid;
     if (!match) {
         Result<ExprPtr> computed = bind_computed_column(context, ref, scope, place);
         if (computed.ok() || computed.error().state() == SqlState::kInsufficientPrivilege ||

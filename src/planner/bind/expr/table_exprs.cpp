@@ -1,5 +1,6 @@
 #include "planner/bind/expr/table_exprs.h"
 
+#include "catalog/system_columns.h"
 #include "common/scoped_value.h"
 #include "functions/misc/next_identity.h"
 #include "functions/registry.h"
@@ -11,6 +12,21 @@
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
+namespace {
+
+/// Returns the value of tableoid in a policy, or null if `row` lacks it and may belong to a child of `table`.
+ExprPtr table_oid_in_policy(BindContext& context, const RelationDescriptor& table,
+                            const std::vector<ScanColumn>& row) {
+    if (context.recorder.is_on()) return make_column(kRowTableOid, {type_oid::kOid});
+    if (const auto read = std::ranges::find(row, kTableOidColumn, &ScanColumn::number);
+        read != row.end())
+        return make_column(read->id, read->type);
+    if (context.uses.is_executable() && !context.environment.catalog.children(table.oid).empty())
+        return nullptr;
+    return make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table.oid)));
+}
+
+}  // namespace
 
 ScopeTable& add_row_to_scope(BindContext& context, const std::vector<ScanColumn>& row, Oid owner,
                              std::string_view alias, bool is_unqualified, Scope& scope) {
@@ -39,7 +55,11 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
     if (table) {
         ScopeTable& entry = add_row_to_scope(context, row, kOwnRow,
                                              context.symbols.own_table_name(*table), true, scope);
-        if (place == ExprPlace::kPolicy) entry.schema = context.symbols.schema_name(*table);
+        if (place == ExprPlace::kPolicy) {
+            entry.schema = context.symbols.schema_name(*table);
+            if (ExprPtr oid = table_oid_in_policy(context, *table, row))
+                scope.visible.push_back({"tableoid", std::move(oid), false});
+        }
         // Such an expression is bound again for each partition and child.
         if (table->oid != kInvalidOid &&
             (place == ExprPlace::kCheck || place == ExprPlace::kGenerated)) {

@@ -56,11 +56,15 @@ std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId o
 Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDescriptor& table) {
     Scope& scope = context.new_scope();
     for (const BoundParameter& row : tree.parameters) {
+        const ColumnId offset = row.name == "new" ? kNewRowOffset : 0;
         // Actions have their own tables, so only conditions may omit the OLD or NEW qualifier.
-        ScopeTable& entry =
-            add_row_to_scope(context, numbered_row(table, row.name == "new" ? kNewRowOffset : 0),
-                             kOwnRow, row.name, !tree.is_statement(), scope);
-        if (tree.kind != BoundTree::Kind::kTriggerCondition) entry.row_type = table.row_type;
+        ScopeTable& entry = add_row_to_scope(context, numbered_row(table, offset), kOwnRow,
+                                             row.name, !tree.is_statement(), scope);
+        if (tree.kind != BoundTree::Kind::kTriggerCondition)
+            entry.row_type = table.row_type;
+        else
+            scope.visible.push_back(
+                {"tableoid", make_column(offset + kRowTableOid, {type_oid::kOid}), false});
     }
     return scope;
 }
@@ -107,6 +111,10 @@ Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const Relati
     ExprPtr condition = TRY(bind_stored(context, tree, &table, row));
     rewrite(condition, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn) return;
+        if (node->column() % kNewRowOffset == kRowTableOid) {
+            node = make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table.oid)));
+            return;
+        }
         const auto column = std::ranges::find(row, node->column() % kNewRowOffset, &ScanColumn::id);
         const auto position =
             (column - row.begin()) + (node->column() > kNewRowOffset ? std::ssize(row) : 0);

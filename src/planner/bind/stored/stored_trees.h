@@ -31,6 +31,8 @@ RelationDescriptor domain_row(const TypeDescriptor& domain);
 
 /// The offset that numbered_row() is given for the columns of NEW, so that their ids differ from those of OLD.
 inline constexpr ColumnId kNewRowOffset = 1 << 16;
+/// The id of tableoid beside the columns of numbered_row(), before the offset is added.
+inline constexpr ColumnId kRowTableOid = kNewRowOffset - 1;
 /// Returns the live columns of `table`, each with its number plus `offset` as its id.
 std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId offset = 0);
 
