@@ -50,13 +50,18 @@ Result<Oid> cast_function(const ast::ObjectReference& reference, const CastSpec&
             "return data type of cast function must match or be binary-coercible to target data "
             "type");
     if (function.signature.returns_set) return wrong_cast("cast function must not return a set");
-    if (cast.source == cast.target && arguments.size() > 1)
-        return not_supported("a cast that applies a type modifier");
+    // A cast from a type to itself applies a type modifier, so it never runs for a type without modifiers.
+    const TypeInfo& target = type_info(cast.target);
+    if (cast.source == cast.target && arguments.size() > 1 &&
+        type_info(target.is_array() ? target.element : target.oid).apply_typmod &&
+        !context.catalog().cast(cast.source, cast.target))
+        return not_supported("a cast that replaces the built-in handling of a type modifier");
     return function.spec->oid;
 }
 
-Status check_without_function(const TypeInfo& source, const TypeInfo& target,
-                              StatementContext& context) {
+Status check_without_function(const CastSpec& cast, StatementContext& context) {
+    const TypeInfo& source = type_info(representation_of(cast.source));
+    const TypeInfo& target = type_info(representation_of(cast.target));
     if (!authority_of(context).is_superuser(context.current_role()))
         return Error(SqlState::kInsufficientPrivilege,
                      "must be superuser to create a cast WITHOUT FUNCTION");
@@ -70,6 +75,7 @@ Status check_without_function(const TypeInfo& source, const TypeInfo& target,
         return wrong_cast("array data types are not binary-compatible");
     if (source.kind == 'd' || target.kind == 'd')
         return wrong_cast("domain data types must not be marked binary-compatible");
+    if (is_json_string_cast(cast.source, cast.target)) return {};
     // Our value layouts differ from PostgreSQL's, and values are not validated after input.
     const bool takes_any =
         source.oid == target.oid || target.physical != Physical::kBytes ||
@@ -138,12 +144,11 @@ Result<std::string> execute_create_cast(const ast::Statement& syntax, StatementC
                                    source.kind == 'd' ? "source" : "target"));
     if (cast.spec.method == CastMethod::kFunction)
         cast.spec.function = TRY(cast_function(statement.function, cast.spec, context));
-    if (cast.spec.method == CastMethod::kBinary)
-        TRY(check_without_function(type_info(representation_of(source.oid)),
-                                   type_info(representation_of(target.oid)), context));
+    if (cast.spec.method == CastMethod::kBinary) TRY(check_without_function(cast.spec, context));
     if (cast.spec.method == CastMethod::kInOut && (!source.print || !target.parse))
         return not_supported("a cast WITH INOUT between these types");
-    if (source.oid == target.oid)
+    const ScalarFunction* function = context.catalog().function(cast.spec.function);
+    if (source.oid == target.oid && (!function || function->signature.arguments.size() < 2))
         return wrong_cast("source data type and target data type are the same");
     if (context.catalog().cast(source.oid, target.oid) || !TRY(put_new_object(cast, context)))
         return error(SqlState::kDuplicateObject, "cast from type {} to type {} already exists",

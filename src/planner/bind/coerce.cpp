@@ -49,7 +49,7 @@ CoercionPathway find_pathway(Oid from, Oid to, CastContext context, const Catalo
         if (!allowed(cast->context, context)) return {};
         switch (cast->method) {
             case CastMethod::kBinary:
-                return {Pathway::kRelabel};
+                return {is_json_string_cast(from, to) ? Pathway::kInOut : Pathway::kRelabel};
             case CastMethod::kFunction:
                 return {Pathway::kFunction, cast->function};
             case CastMethod::kInOut:
@@ -179,6 +179,13 @@ bool is_binary_coercible(Oid from, Oid to, const Catalog& catalog) {
 bool is_string_type(Oid oid) {
     const TypeInfo* info = find_type(oid);
     return info && info->category == 'S';
+}
+
+bool is_json_string_cast(Oid from, Oid to) {
+    const auto is_json = [](Oid type) {
+        return type == type_oid::kJson || type == type_oid::kJsonb;
+    };
+    return (is_json(from) && is_string_type(to)) || (is_json(to) && is_string_type(from));
 }
 
 Result<Oid> ParameterTypes::type_of(std::uint32_t index, int location) {

@@ -52,6 +52,10 @@ struct CatalogScope {
     const RelationDescriptor* new_table = nullptr;
 };
 
+/// Returns whether one type is a string type and the other is json or jsonb. A cast WITHOUT FUNCTION between them
+/// converts through text, so that it cannot produce an invalid document.
+bool is_json_string_cast(Oid from, Oid to);
+
 /// Returns a callback for CatalogScope::use, for conversions outside the binder. It appends each user-defined function
 /// to `routines`, to keep it alive, and checks that `role` may execute the function.
 inline auto make_routine_retainer(std::vector<RoutinePtr>& routines, AccessChecker authority,
