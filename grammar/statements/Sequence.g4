@@ -7,6 +7,8 @@ sequenceOption
     | K_CACHE signedNumber
     | K_NO (K_CYCLE | K_MAXVALUE | K_MINVALUE)
     | K_CYCLE
+    | K_LOGGED
+    | K_UNLOGGED
     | K_INCREMENT K_BY? signedNumber
     | (K_MAXVALUE | K_MINVALUE) signedNumber
     | K_OWNED K_BY (name | K_NONE)

@@ -135,7 +135,10 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
         for (std::size_t i = 0; i < index.columns.size(); ++i) {
             IndexColumn& part = index.columns[i];
             if (!part.number) TRY(check_immutable(*bound.columns[i], "expression"));
+            const Oid old_type = part.type.oid;
             part.type = part.number ? table_.column(part.number).type : bound.columns[i]->type;
+            // Each BRIN operator class accepts only one type.
+            if (index.method == "brin" && part.type.oid != old_type) part.operator_class.clear();
             if (!part.collation.empty() && type_info(part.type.oid).collation == kInvalidOid)
                 return error(SqlState::kDatatypeMismatch, "collations are not supported by type {}",
                              format_type({part.type.oid}));

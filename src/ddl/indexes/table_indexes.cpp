@@ -5,6 +5,7 @@
 #include "catalog/index_names.h"
 #include "catalog/key_forms.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "catalog/option_prefixes.h"
 #include "catalog/spatial/extent.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
@@ -54,6 +55,14 @@ Status check_class_options(ast::List<ast::Option> options, const IndexDescriptor
                                  has_ranges ? kMaxRanges : kLongestSignature));
     }
     return {};
+}
+
+/// Keeps the operator class options of the index's last column, for its definition.
+void keep_class_options(const ast::IndexElement& element, IndexDescriptor& index) {
+    for (const ast::Option& option : element.class_options)
+        index.options.push_back(fmt::format("{}{}={}",
+                                            class_option_prefix(index.columns.size() - 1),
+                                            option.name, option_text(option)));
 }
 
 bool can_store_included(const IndexDescriptor& index) {
@@ -268,6 +277,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     constraint.deferred = syntax.initially_deferred;
     for (const ast::ExclusionElement& exclusion : syntax.exclusions) {
         index.columns.push_back(TRY(index_column(exclusion.element, index)));
+        keep_class_options(exclusion.element, index);
         constraint.operators.emplace_back(exclusion.operator_name.base());
         TRY(check_excluding(constraint.operators.back(), index.columns.back().type, context_));
         if (index.columns.back().number != 0)
@@ -402,6 +412,9 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
         part.operator_class = name;
     }
     if (added && !added->is_default) part.operator_class = name;
+    if (index.method == "brin" &&
+        (name.ends_with("_minmax_multi_ops") || name.ends_with("_bloom_ops")))
+        part.operator_class = name;
     // Without its class, the printed definition of such an index would be rejected.
     if (index.method == "gist" && type_info(base_type(part.type).oid).category != 'R')
         part.operator_class = name;
@@ -426,6 +439,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     index.nulls_not_distinct = syntax.nulls_not_distinct;
     for (const ast::IndexElement& element : syntax.elements) {
         index.columns.push_back(TRY(index_column(element, index)));
+        keep_class_options(element, index);
         add_attribute_name(index, index_part_name(element));
     }
     if (syntax.where) TRY(add_predicate(index, *syntax.where));

@@ -128,7 +128,7 @@ Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     for (const ast::Option& option : parameters) {
         std::erase_if(changed.options, [&](const std::string& kept) {
-            return option.name_space.empty() && kept.starts_with(fmt::format("{}=", option.name));
+            return kept.starts_with(stored_option_key(option));
         });
     }
     if (!resets)

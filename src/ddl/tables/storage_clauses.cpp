@@ -1,5 +1,6 @@
 #include "ddl/tables/storage_clauses.h"
 
+#include <array>
 #include <boost/algorithm/string/predicate.hpp>
 #include <charconv>
 #include <optional>
@@ -76,6 +77,7 @@ constexpr Parameter kTableParameters[] = {
 };
 constexpr Parameter kBtreeParameters[] = {
     {"fillfactor", Parameter::Kind::kInteger, 10, 100, 90},
+    {"vacuum_cleanup_index_scale_factor", Parameter::Kind::kReal, 0, 10'000'000'000, -1},
     {"deduplicate_items", Parameter::Kind::kBoolean, 0, 1, 1},
 };
 constexpr Parameter kHashParameters[] = {{"fillfactor", Parameter::Kind::kInteger, 10, 100, 75}};
@@ -87,7 +89,6 @@ constexpr Parameter kGistParameters[] = {
     {"fillfactor", Parameter::Kind::kInteger, 10, 100, 90},
     {"buffering", Parameter::Kind::kOther},
 };
-constexpr Parameter kBloomParameters[] = {{"length", Parameter::Kind::kInteger, 1, 4096, 80}};
 constexpr Parameter kHnswParameters[] = {
     {"m", Parameter::Kind::kInteger, 2, 100, 16, true},
     {"ef_construction", Parameter::Kind::kInteger, 4, 1000, 64, true},
@@ -155,17 +156,23 @@ bool is_kept(const Parameter& parameter, std::string_view text) {
     return parameter.kind != Parameter::Kind::kSharding || text == "range";
 }
 
+bool is_toast_parameter(std::string_view name) {
+    return name.find("vacuum_") != name.npos && !name.starts_with("autovacuum_analyze_");
+}
+
 Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
                                                  std::span<const Parameter> known,
                                                  StatementContext& context) {
     std::vector<std::string> texts;
     for (std::size_t i = 0; i < options.size(); ++i) {
         const ast::Option& option = options[i];
-        if (!option.name_space.empty() && option.name_space != "toast")
+        if (!option.name_space.empty() &&
+            (option.name_space != "toast" || known.data() != kTableParameters))
             return error(SqlState::kInvalidParameterValue,
                          "unrecognized parameter namespace \"{}\"", option.name_space);
         auto parameter = std::ranges::find(known, option.name, &Parameter::name);
-        if (parameter == known.end())
+        if (parameter == known.end() ||
+            (!option.name_space.empty() && !is_toast_parameter(option.name)))
             return error(SqlState::kInvalidParameterValue, "unrecognized parameter \"{}\"",
                          option.name);
         for (std::size_t other = 0; other < i; ++other) {
@@ -179,10 +186,20 @@ Result<std::vector<std::string>> read_parameters(ast::List<ast::Option> options,
             context.notice(Severity::kWarning,
                            fmt::format("storage parameter \"{}\" has no effect", option.name));
         }
-        if (option.name_space.empty() && is_kept(*parameter, text))
-            texts.push_back(fmt::format("{}={}", option.name, text));
+        if (is_kept(*parameter, text)) texts.push_back(stored_option_key(option) + text);
     }
     return texts;
+}
+
+Result<std::vector<std::string>> read_bloom_parameters(ast::List<ast::Option> options,
+                                                       StatementContext& context) {
+    std::array<std::string, 32> columns;
+    std::vector<Parameter> known{{"length", Parameter::Kind::kInteger, 1, 4096, 80}};
+    for (std::string& name : columns) {
+        name = fmt::format("col{}", known.size());
+        known.push_back({name, Parameter::Kind::kInteger, 1, 4095, 2});
+    }
+    return read_parameters(options, known, context);
 }
 
 }  // namespace
@@ -196,6 +213,11 @@ std::string option_text(const ast::Option& option) {
     if (option.type == ast::Option::Type::kNone) return "true";
     return option.type == ast::Option::Type::kInteger ? std::to_string(option.integer)
                                                       : std::string(option.text);
+}
+
+std::string stored_option_key(const ast::Option& option) {
+    return fmt::format("{}{}{}=", option.name_space, option.name_space.empty() ? "" : ".",
+                       option.name);
 }
 
 Status check_integer_option(std::string_view name, const std::string& text, int min, int max) {
@@ -241,7 +263,7 @@ Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
     if (clauses.access_method == "gist" || clauses.access_method == "spgist")
         return read_parameters(clauses.parameters, kGistParameters, context);
     if (clauses.access_method == "bloom" && has_extension("bloom", context))
-        return read_parameters(clauses.parameters, kBloomParameters, context);
+        return read_bloom_parameters(clauses.parameters, context);
     if (clauses.access_method == "brin")
         return read_parameters(clauses.parameters, kBrinParameters, context);
     if (clauses.access_method == "hnsw" && has_extension("vector", context))

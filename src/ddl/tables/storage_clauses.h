@@ -18,6 +18,8 @@ struct StorageClauses {
 
 /// Returns the value of an option as text, or "true" if it has no value.
 std::string option_text(const ast::Option& option);
+/// Returns the text that precedes the value of a stored option: "name=" or "toast.name=".
+std::string stored_option_key(const ast::Option& option);
 /// Returns true if a Boolean option is on. An option without a value is on.
 bool option_is_on(const ast::Option& option);
 /// Fails with 22023 unless `text`, the value of the option `name`, is an integer from `min` to `max`.

@@ -370,10 +370,13 @@ Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constrain
             .at(syntax.location);
     }
     std::string_view name;
+    bool unlogged = table_.unlogged;
     std::vector<ast::Option> listed;
     for (const ast::Option& option : syntax.sequence_options) {
         if (option.name == "sequence_name")
             name = TRY(sequence_name(option));
+        else if (option.name == "logged" || option.name == "unlogged")
+            unlogged = option.name == "unlogged" && !table_.temporary;
         else
             listed.push_back(option);
     }
@@ -381,6 +384,11 @@ Status TableBuilder::add_identity(ColumnDescriptor& column, const ast::Constrain
         TRY(sequence_options(listed, nullptr, {column.type.oid}, context_));
     options.is_identity = true;
     TRY(add_owned_sequence(column, options, name));
+    if (unlogged != table_.unlogged) {
+        sequences_.back().unlogged = unlogged;
+        TRY(context_.store().put(sequences_.back()));
+        TRY(context_.catalog_changed());
+    }
     column.identity = syntax.generated_always ? 'a' : 'd';
     column.not_null = true;
     return {};

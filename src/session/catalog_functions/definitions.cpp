@@ -4,6 +4,7 @@
 #include "catalog/extension_points.h"
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
+#include "catalog/option_prefixes.h"
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
 #include "catalog/view_rule.h"
@@ -47,7 +48,7 @@ Result<std::string> index_column_text(CatalogView& session, const RelationDescri
     return call ? text : "(" + text + ")";
 }
 
-std::string operator_class_text(CatalogView& session, const IndexColumn& column) {
+std::string operator_class_text(CatalogView& session, const IndexColumn& column, bool has_options) {
     const Catalog& catalog = session.catalog();
     if (const auto own = catalog.objects<OperatorClassDescriptor>().find(column.user_class)) {
         if (std::ranges::count(session.search_path(), own->schema) > 0)
@@ -57,22 +58,41 @@ std::string operator_class_text(CatalogView& session, const IndexColumn& column)
     }
     const ExtensionDescriptor* extension = nullptr;
     for (const OperatorClass* each : extension_operator_classes())
-        if (!each->is_default && each->name == column.operator_class)
+        if ((!each->is_default || has_options) && each->name == column.operator_class)
             extension = find_extension(each->extension, session);
     const SchemaDescriptor* schema = extension ? catalog.schema(extension->schema) : nullptr;
     if (!schema || std::ranges::count(session.search_path(), schema->oid) > 0)
-        return column.operator_class;
+        return quoted_name(column.operator_class);
     return quoted(session, schema->name) + "." + column.operator_class;
 }
 
-std::string index_column_options(CatalogView& session, const IndexColumn& column) {
+std::string index_column_options(CatalogView& session, const IndexColumn& column,
+                                 const std::vector<std::string>& class_options = {}) {
     std::string text = column.collation.empty()
                            ? ""
                            : " COLLATE " + shown_names(session).collation(column.collation);
-    if (column.user_class || !column.operator_class.empty())
-        text += " " + operator_class_text(session, column);
+    if (column.user_class || !column.operator_class.empty()) {
+        text += " " + operator_class_text(session, column, !class_options.empty());
+        if (!class_options.empty()) text += " (" + option_list(class_options) + ")";
+    }
     if (column.descending) return text + (column.nulls_first ? " DESC" : " DESC NULLS LAST");
     return text + (column.nulls_first ? " NULLS FIRST" : "");
+}
+
+std::string index_column_options(CatalogView& session, const IndexDescriptor& index,
+                                 std::size_t position) {
+    IndexColumn column = index.columns[position];
+    const auto options = options_with_prefix(index.options, class_option_prefix(position));
+    // Options follow the name of the class, even of the default class.
+    if (const OperatorClass* added =
+            options.empty() ? nullptr : find_extension_class(column, index.method))
+        column.operator_class = added->name;
+    return index_column_options(session, column, options);
+}
+
+std::string index_with_clause(const IndexDescriptor& index) {
+    const std::vector<std::string> options = options_with_prefix(index.options, "");
+    return options.empty() ? "" : " WITH (" + option_list(options) + ")";
 }
 
 Result<Value> get_index_definition(CatalogView& session, const std::vector<Value>& arguments) {
@@ -405,13 +425,13 @@ Result<std::string> index_definition(CatalogView& session, const RelationDescrip
             names.relation(table.oid) + " USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
-                index_column_options(session, index.columns[i]);
+                index_column_options(session, index, i);
     }
     text += ")";
     if (!index.included.empty())
         text += " INCLUDE (" + column_list(session, table, index.included) + ")";
     if (index.nulls_not_distinct) text += " NULLS NOT DISTINCT";
-    if (!index.options.empty()) text += " WITH (" + option_list(index.options) + ")";
+    text += index_with_clause(index);
     if (index.predicate)
         text += " WHERE " + TRY(shown_expression(session, index.predicate, &table, pretty));
     return text;
@@ -464,13 +484,13 @@ Result<std::string> exclusion_definition(CatalogView& session, const RelationDes
     std::string text = "EXCLUDE USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
-                index_column_options(session, index.columns[i]) + " WITH " +
+                index_column_options(session, index, i) + " WITH " +
                 (operators.empty() ? "=" : operators[i]);
     }
     text += ")";
     if (!index.included.empty())
         text += " INCLUDE (" + column_list(session, table, index.included) + ")";
-    if (!index.options.empty()) text += " WITH (" + option_list(index.options) + ")";
+    text += index_with_clause(index);
     if (index.predicate)
         text += " WHERE (" + TRY(shown_expression(session, index.predicate, &table, pretty)) + ")";
     return text;

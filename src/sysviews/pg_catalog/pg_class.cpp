@@ -1,5 +1,6 @@
 #include <set>
 
+#include "catalog/option_prefixes.h"
 #include "catalog/partitions.h"
 #include "catalog/system_row_types.h"
 #include "catalog/tablespaces.h"
@@ -31,6 +32,23 @@ RowBuilder& common_part(RowBuilder& row, Oid oid, std::string_view name, Oid sch
 
 char persistence_of(const RelationDescriptor& relation) {
     return relation.temporary ? 't' : relation.unlogged ? 'u' : 'p';
+}
+
+/// The storage of large values is listed as a TOAST table only if it has options, which pg_dump and psql read there.
+Oid listed_toast_table(const RelationDescriptor& table) {
+    return options_with_prefix(table.options, kToastPrefix).empty() ? kInvalidOid : table.overflow;
+}
+
+Status emit_toast_table(RowBuilder& row, const RelationDescriptor& table,
+                        const ObjectFilter& filter) {
+    constexpr Oid kToastSchema = 99;
+    const Oid oid = listed_toast_table(table);
+    if (oid == kInvalidOid) return {};
+    const std::string name = fmt::format("pg_toast_{}", table.oid);
+    if (!filter.accepts(oid, name)) return {};
+    common_part(row, oid, name, kToastSchema, table.owner, 't').set("relam", kHeapMethod);
+    row.set("reloptions", array_text(options_with_prefix(table.options, kToastPrefix)));
+    return row.set("relpersistence", persistence_of(table)).emit();
 }
 
 /// `referenced` holds the tables that foreign keys refer to.
@@ -70,7 +88,8 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     }
     if (relation.sequence) row.set("relpages", 1).set("reltuples", 1.0F);
     const std::vector<std::string> options =
-        TRY(print_table_options(relation, portable_sql(session)));
+        options_with_prefix(TRY(print_table_options(relation, portable_sql(session))), "");
+    row.set("reltoastrelid", listed_toast_table(relation));
     if (!options.empty() && !relation.server) row.set("reloptions", array_text(options));
     row.set("relhassubclass", !catalog.children(relation.oid).empty());
     if (relation.partition_key) row.set("relfilenode", kInvalidOid).set("relam", kInvalidOid);
@@ -90,7 +109,8 @@ Status emit_index(RowBuilder& row, const RelationDescriptor& table, const IndexD
         .set("relnatts", index.columns.size() + index.included.size())
         .set("relpages", 1)
         .set("reltuples", 0.0F);
-    if (!index.options.empty()) row.set("reloptions", array_text(index.options));
+    if (const auto options = options_with_prefix(index.options, ""); !options.empty())
+        row.set("reloptions", array_text(options));
     return row.set("relpersistence", persistence_of(table)).emit();
 }
 
@@ -140,6 +160,7 @@ Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter,
     for (const auto& [oid, relation] : catalog.relations()) {
         if (filter.accepts(oid, relation->name))
             TRY(emit_relation(row, context.session, *relation, referenced));
+        TRY(emit_toast_table(row, *relation, filter));
         for (const IndexDescriptor& index : relation->indexes) {
             if (!filter.accepts(index.oid, index.name)) continue;
             row.set("reltablespace", existing_tablespace(index.tablespace, catalog));
