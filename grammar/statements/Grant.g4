@@ -28,4 +28,5 @@ alterDefaultPrivileges
       ( K_GRANT privileges K_ON defaultPrivilegeTarget K_TO granteeList (K_WITH K_GRANT K_OPTION)?
       | K_REVOKE (K_GRANT K_OPTION K_FOR)? privileges K_ON defaultPrivilegeTarget K_FROM granteeList dropBehavior? )
     ;
-defaultPrivilegeTarget : K_TABLES | K_FUNCTIONS | K_ROUTINES | K_SEQUENCES | K_TYPES | K_SCHEMAS ;
+// OBJECTS is not a key word in PostgreSQL 15.
+defaultPrivilegeTarget : K_TABLES | K_FUNCTIONS | K_ROUTINES | K_SEQUENCES | K_TYPES | K_SCHEMAS | K_LARGE colId ;

@@ -13,7 +13,7 @@ struct DefaultAclKind {
 constexpr DefaultAclKind kKinds[] = {
     {AclKind::kTable, 'r', "relations"},    {AclKind::kSequence, 'S', "sequences"},
     {AclKind::kFunction, 'f', "functions"}, {AclKind::kType, 'T', "types"},
-    {AclKind::kSchema, 'n', "schemas"},
+    {AclKind::kSchema, 'n', "schemas"},     {AclKind::kLargeObject, 'L', "large objects"},
 };
 
 const DefaultAclKind& kind_of(const DefaultAcl& entry) {

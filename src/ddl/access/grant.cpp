@@ -2,6 +2,7 @@
 
 #include "catalog/maintain_privilege.h"
 #include "catalog/parameter_acl.h"
+#include "catalog/system_columns.h"
 #include "ddl/access/acl_change.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
@@ -99,13 +100,15 @@ class Grant {
 
     Status on_missing(const ast::ObjectReference& object, Error failure) {
         const std::string_view extension = extension_that_omits(object, context_);
-        if (extension.empty() || (failure.state() != SqlState::kUndefinedFunction &&
-                                  failure.state() != SqlState::kUndefinedObject))
+        if ((extension.empty() && !is_omitted_administration_function(object)) ||
+            (failure.state() != SqlState::kUndefinedFunction &&
+             failure.state() != SqlState::kUndefinedObject))
             return failure;
         context_.notice(
             Severity::kNotice,
-            fmt::format("function {} of extension \"{}\" does not exist in this server, skipping",
-                        written_name(object.name), extension));
+            fmt::format("function {}{} does not exist in this server, skipping",
+                        written_name(object.name),
+                        extension.empty() ? "" : fmt::format(" of extension \"{}\"", extension)));
         return {};
     }
 
@@ -116,6 +119,7 @@ class Grant {
             {Object::kSequence, {AclKind::kSequence, "sequence"}},
             {Object::kFunction, {AclKind::kFunction, "function"}},
             {Object::kType, {AclKind::kType, "type"}},
+            {Object::kLargeObject, {AclKind::kLargeObject, "large object"}},
             {Object::kSchema, {AclKind::kSchema, "schema"}}};
         const auto [kind, word] = kKinds.at(statement_.object_type);
         for (const ast::Privilege& item : statement_.privileges)
@@ -131,12 +135,16 @@ class Grant {
             if (!schema)
                 return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
                              name.name);
-            if (kind == AclKind::kSchema)
-                return Error(SqlState::kInvalidGrantOperation,
-                             "cannot use IN SCHEMA clause when using GRANT/REVOKE ON SCHEMAS");
+            if (kind == AclKind::kSchema || kind == AclKind::kLargeObject)
+                return error(SqlState::kInvalidGrantOperation,
+                             "cannot use IN SCHEMA clause when using GRANT/REVOKE ON {}",
+                             kind == AclKind::kSchema ? "SCHEMAS" : "LARGE OBJECTS");
             schemas.push_back(schema->oid);
         }
         TRY(require_existing_role(context_));
+        if (kind == AclKind::kLargeObject)
+            context_.notice(Severity::kWarning,
+                            "pg_dump omits default privileges on large objects");
         if (roles.empty()) roles.push_back(context_.current_role());
         if (schemas.empty()) schemas.push_back(kInvalidOid);
         for (Oid role : roles) {
@@ -361,6 +369,9 @@ class Grant {
         for (const ast::Privilege& item : statement_.privileges) {
             for (const ast::Identifier& name : item.columns) {
                 const ColumnDescriptor* column = changed.find_column(name.name);
+                if (!column && relation.has_rows() && find_system_column(name.name))
+                    return not_supported(
+                        fmt::format("a privilege on the system column \"{}\"", name.name));
                 if (!column)
                     return error(SqlState::kUndefinedColumn,
                                  "column \"{}\" of relation \"{}\" does not exist", name.name,

@@ -3,6 +3,7 @@
 #include "catalog/descriptor_codec.h"
 #include "catalog/shared_references.h"
 #include "ddl/access/authorize.h"
+#include "ddl/access/default_privileges.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/statement_context.h"
 #include "txn/transaction_manager.h"
@@ -102,7 +103,10 @@ Result<Oid> LargeObjectStore::create(Oid object, StatementContext& statement) {
                 .constraint("pg_largeobject_metadata_oid_index");
         }
     }
-    TRY(put({.oid = object, .owner = context_.current_role()}));
+    const Oid owner = context_.current_role();
+    TRY(put({.oid = object,
+             .owner = owner,
+             .acl = initial_acl(AclKind::kLargeObject, owner, kInvalidOid, statement)}));
     return object;
 }
 

@@ -53,4 +53,21 @@ std::string_view extension_that_omits(const ast::ObjectReference& function, Cata
     return {};
 }
 
+bool is_omitted_administration_function(const ast::ObjectReference& function) {
+    constexpr const char* kPatterns[] = {
+        "pg_@(start_backup|stop_backup|backup_start|backup_stop|create_restore_point|promote)",
+        "pg_@(switch_wal|switch_xlog|xlog_replay_pause|xlog_replay_resume|log_standby_snapshot)",
+        "pg_?(show_)replication_origin_*",
+        "pg_ls_@(archive_status|logicalmap|logicalsnap|replslot|summaries)dir",
+        "pg_stat_@(reset_*|have_stats)",
+        "pg_@(get|log)_backend_memory_contexts",
+        "pg_@(config|ident_file_mappings|get_aios|get_shmem_allocations?(_numa))",
+    };
+    if (function.name.parts.size() != 2 || function.name.parts[0] != "pg_catalog") return false;
+    const std::string name(function.name.base());
+    return std::ranges::any_of(kPatterns, [&](const char* pattern) {
+        return fnmatch(pattern, name.c_str(), FNM_EXTMATCH) == 0;
+    });
+}
+
 }  // namespace aerolith

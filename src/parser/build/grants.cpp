@@ -179,6 +179,10 @@ const ast::Statement* default_privileges(BuildContext& b, Cursor c) {
         case sql::K_TYPES:
             grant->object_type = ObjectType::kType;
             break;
+        case sql::K_LARGE:
+            if (identifier(b, c.token() + 1) != "objects") b.syntax_error(c.token() + 1);
+            grant->object_type = ObjectType::kLargeObject;
+            break;
         case sql::K_SCHEMAS:
             grant->object_type = ObjectType::kSchema;
             break;

@@ -9,6 +9,8 @@ namespace aerolith {
 Status produce_pg_default_acl(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_default_acl", emit);
     for (const DefaultAcl& entry : default_acls(context.session)) {
+        // pg_dump before version 18 fails if it finds an entry for large objects.
+        if (entry.object_type == 'L') continue;
         row.set("oid", entry.oid)
             .set("defaclrole", entry.role)
             .set("defaclnamespace", entry.schema);
