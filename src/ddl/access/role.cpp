@@ -1,5 +1,7 @@
 #include "parser/ast/role.h"
 
+#include <boost/algorithm/string/predicate.hpp>
+
 #include "ddl/access/authorize.h"
 #include "ddl/access/role_dependents.h"
 #include "ddl/access/role_privileges.h"
@@ -9,6 +11,7 @@
 #include "parser/ast/grant.h"
 #include "security/md5_password.h"
 #include "security/scram.h"
+#include "security/secure_random.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -61,6 +64,32 @@ Status change_members(const std::string& role, ast::List<ast::RoleOption> option
     return {};
 }
 
+/// Makes the current role a member of the role that it has created, as createrole_self_grant specifies.
+Status grant_to_creator(const std::string& role, StatementContext& context) {
+    if (authority_of(context).is_superuser(context.current_role())) return {};
+    const std::string options = TRY(context.eval().setting("createrole_self_grant", true));
+    ast::Privilege granted;
+    granted.name = role;
+    ast::RoleSpec creator;
+    creator.type = ast::RoleSpec::Type::kCurrentUser;
+    ast::GrantRoleStatement grant;
+    grant.is_grant = true;
+    grant.granted_roles = {&granted, 1};
+    grant.grantees = {&creator, 1};
+    grant.inherit = boost::icontains(options, "inherit");
+    grant.set = boost::icontains(options, "set");
+    if (*grant.inherit || *grant.set) TRY(execute_grant_role(grant, context));
+    return {};
+}
+
+Result<std::string> new_scram_verifier(std::string_view password, StatementContext& context) {
+    constexpr std::size_t kSaltSize = 16;
+    const std::string setting = TRY(context.eval().setting("scram_iterations", true));
+    const int iterations = std::stoi(setting);
+    return ScramVerifier::from_password(password, secure_random_bytes(kSaltSize), iterations)
+        .print();
+}
+
 Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, StatementContext& context) {
     const ast::Option& option = entry.option;
     bool on = option.integer != 0;
@@ -100,7 +129,7 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
         } else if (is_hashed(option.text)) {
             role.password = option.text;
         } else {
-            role.password = ScramVerifier::from_password(option.text).print();
+            role.password = TRY(new_scram_verifier(option.text, context));
         }
     } else if (option.name == "addroleto") {
         for (const ast::RoleSpec& spec : entry.roles) {
@@ -170,6 +199,7 @@ Result<std::string> execute_create_role(const ast::Statement& syntax, StatementC
     }
     TRY(context.store().put(role));
     TRY(context.catalog_changed());
+    TRY(grant_to_creator(role.name, context));
     TRY(change_members(role.name, statement.options, true, context));
     return std::string("CREATE ROLE");
 }

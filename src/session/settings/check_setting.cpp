@@ -24,9 +24,11 @@ Status check_encoding(const SettingSpec& spec, std::string_view value) {
 }
 
 /// Checks a list of key words. Case and surrounding spaces are ignored.
-Status check_relation_kinds(const SettingSpec& spec, std::string_view value) {
+Status check_key_words(const SettingSpec& spec, std::string_view value,
+                       std::initializer_list<std::string_view> known) {
     for (const std::string_view word : split_names(value)) {
-        if (same_setting_word(word, "view") || same_setting_word(word, "foreign-table")) continue;
+        if (std::ranges::any_of(known, [&](auto each) { return same_setting_word(word, each); }))
+            continue;
         return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
                      spec.name, value)
             .detail(fmt::format("Unrecognized key word: \"{}\".", word));
@@ -51,7 +53,10 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
         return not_supported("backslash_quote = off");
     if (spec.name == "default_with_oids" && value == "on")
         return Error(SqlState::kFeatureNotSupported, "tables declared WITH OIDS are not supported");
-    if (spec.name == "restrict_nonsystem_relation_kind") return check_relation_kinds(spec, value);
+    if (spec.name == "restrict_nonsystem_relation_kind")
+        return check_key_words(spec, value, {"view", "foreign-table"});
+    if (spec.name == "createrole_self_grant")
+        return check_key_words(spec, value, {"set", "inherit"});
     if (spec.name == "log_destination" && value != "stderr" && value != "jsonlog")
         return not_supported(fmt::format("log_destination = '{}'", value))
             .hint("Set log_destination to either stderr (plain text) or jsonlog.");
