@@ -21,16 +21,17 @@ class CollatedSearch {
                          "this server's ICU version lacks the collation");
         CollatedSearch search(context, text, *collation);
         TRY(append_binary_sort_key(*collation, wanted, search.wanted_));
+        search.wanted_primaries_ = primary_length(search.wanted_);
         return search;
     }
 
     /// Calls `found(end)` for each match that begins at byte `start`, shortest first. A match can be empty.
     Status each_end(std::size_t start, auto found) const {
-        // A further character can shorten a key only slightly, by completing a contraction.
-        constexpr std::size_t kSlack = 8;
-        const std::size_t limit = primary_length(wanted_) + kSlack;
+        const std::optional<std::size_t> first = TRY(first_possible_end(start));
+        if (!first) return {};
+        const std::size_t limit = wanted_primaries_ + kSlack;
         std::string key;
-        for (std::size_t end = start;; end += utf8_length(text_[end])) {
+        for (std::size_t end = *first;; end += utf8_length(text_[end])) {
             TRY(context_->check_interrupts());
             key.clear();
             TRY(append_binary_sort_key(*collation_, text_.substr(start, end - start), key));
@@ -56,6 +57,42 @@ class CollatedSearch {
     CollatedSearch(EvalContext& context, std::string_view text, const Collation& collation)
         : context_(&context), text_(text), collation_(&collation) {}
 
+    /// A further character can change only so many bytes at the end of the primary weights, by completing a contraction.
+    static constexpr std::size_t kSlack = 8;
+
+    /// Skips the substrings at `start` that have too few primary weights, by galloping search. Returns nullopt if the
+    /// text ends first, or if the weights already differ.
+    Result<std::optional<std::size_t>> first_possible_end(std::size_t start) const {
+        const std::size_t needed = wanted_primaries_;
+        std::size_t low = start;
+        std::string key;
+        bool grows = true;
+        for (std::size_t step = kSlack + 4; needed > 2 * kSlack && step > 2;
+             step = grows ? step * 2 : step / 2) {
+            TRY(context_->check_interrupts());
+            std::size_t end = std::min(low + step, text_.size());
+            while (end < text_.size() && (text_[end] & 0xC0) == 0x80) ++end;
+            key.clear();
+            TRY(append_binary_sort_key(*collation_, text_.substr(start, end - start), key));
+            const std::size_t length = primary_length(key);
+            const std::size_t settled = std::max(std::min(length, needed), kSlack) - kSlack;
+            if (has_stable_prefixes() && key.compare(0, settled, wanted_, 0, settled) != 0)
+                return std::optional<std::size_t>();
+            if (length + kSlack >= needed)
+                grows = false;
+            else if (end == text_.size())
+                return std::optional<std::size_t>();
+            else
+                low = end;
+        }
+        return std::optional(low);
+    }
+
+    /// Numeric ordering puts the length of a number before its digits, and custom rules can have long contractions.
+    bool has_stable_prefixes() const {
+        return collation_->tailoring.empty() && collation_->locale.find("-kn") == std::string::npos;
+    }
+
     /// The byte 1 separates the levels of an ICU sort key.
     static std::size_t primary_length(std::string_view key) {
         return std::min(key.find('\1'), key.size());
@@ -65,6 +102,7 @@ class CollatedSearch {
     std::string_view text_;
     const Collation* collation_;
     std::string wanted_;
+    std::size_t wanted_primaries_ = 0;  // in bytes
 };
 
 /// Removes the characters before the first wildcard from `pattern`, and returns them without escapes.
@@ -96,6 +134,8 @@ Result<bool> collated_like(EvalContext& context, std::string_view text, std::str
                 CollatedSearch::make(context, text, TRY(take_like_literal(pattern)), collation));
         std::vector<bool> next = first == '%' ? reached : std::vector<bool>(reached.size());
         for (std::size_t at = 0; at < text.size(); at += utf8_length(text[at])) {
+            if (next[at] && literal && pattern.starts_with('%'))
+                break;  // the earliest end is enough
             if (!(first == '%' ? next : reached)[at]) continue;
             if (literal)
                 TRY(literal->each_end(at, [&](std::size_t end) { next[end] = true; }));
