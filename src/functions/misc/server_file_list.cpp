@@ -3,6 +3,7 @@
 #include "functions/misc/catalog_kernel.h"
 #include "functions/set/single_row.h"
 #include "functions/set/value_rows.h"
+#include "functions/vectorise.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
 
@@ -38,7 +39,18 @@ constexpr SetFunctionSpec file_set(Oid oid, std::string_view signature, std::str
             .open = open_file_rows<name>};
 }
 
+/// Formats a position as PostgreSQL 15 does on timeline 1 with segments of 16 MB. A boundary belongs to the earlier one.
+Status wal_file_name(EvalContext&, std::int64_t position, std::string& out) {
+    const std::uint64_t segment = (static_cast<std::uint64_t>(position) - 1) >> 24;
+    out += fmt::format("00000001{:08X}{:08X}", segment >> 8, segment & 0xFF);
+    return {};
+}
+
 constexpr FunctionSpec kServerFileFunctions[] = {
+    function(2851, "pg_walfile_name(pg_lsn) -> text", vectorise<wal_file_name>,
+             "Name that PostgreSQL gives to the WAL file of a position."),
+    volatile_(function(3443, "pg_control_recovery() -> record", row_kernel<3443>,
+                       "Recovery state, which is always that of a primary server.")),
     volatile_(function(3441, "pg_control_system() -> record", row_kernel<3441>,
                        "Identifier that all nodes of this cluster share.")),
     volatile_(function(3307, "pg_stat_file(text, boolean) -> record", row_kernel<3307>,
@@ -91,7 +103,20 @@ constexpr std::pair<std::string_view, Oid> kControlSystemColumns[] = {
     {"system_identifier", type_oid::kInt8},
     {"pg_control_last_modified", type_oid::kTimestamptz}};
 
+constexpr Oid kLogPositionType = 3220;  // pg_lsn
+constexpr std::pair<std::string_view, Oid> kControlRecoveryColumns[] = {
+    {"min_recovery_end_lsn", kLogPositionType},
+    {"min_recovery_end_timeline", type_oid::kInt4},
+    {"backup_start_lsn", kLogPositionType},
+    {"backup_end_lsn", kLogPositionType},
+    {"end_of_backup_record_required", type_oid::kBool}};
+
 constexpr SetFunctionSpec kServerFileSets[] = {
+    file_set<"pg_control_recovery">(3443, "pg_control_recovery() -> record", {},
+                                    kControlRecoveryColumns),
+    file_set<"pg_ls_archive_statusdir">(
+        5031, "pg_ls_archive_statusdir() -> setof record",
+        "Lists the status files of archive_command, of which there are none.", kFileColumns),
     file_set<"pg_control_system">(3441, "pg_control_system() -> record", {}, kControlSystemColumns),
     file_set<"pg_ls_waldir">(3354, "pg_ls_waldir() -> setof record",
                              "Lists the segments of the write-ahead log on this node.",

@@ -218,6 +218,20 @@ Result<Value> control_system_row(Backend& session, const std::vector<Value>&) {
     return rows.finish();
 }
 
+/// A node accepts sessions only after its recovery, and is never a standby.
+Result<Value> control_recovery_row(Backend&, const std::vector<Value>&) {
+    constexpr Oid kLogPositionType = 3220;  // pg_lsn
+    const Value none = Value::of<std::int64_t>({kLogPositionType}, 0);
+    FileRows rows;
+    rows.add({none, Value::int4(0), none, none, Value::boolean(false)});
+    return rows.finish();
+}
+
+/// The directory is empty, as in PostgreSQL with archive_mode off.
+Result<Value> list_archive_status(Backend&, const std::vector<Value>&) {
+    return FileRows().finish();
+}
+
 Result<Value> list_temporary_files(Backend& session, const std::vector<Value>& arguments) {
     const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
     if (tablespace == kDefaultTablespace || tablespace == kGlobalTablespace)
@@ -241,11 +255,17 @@ Result<Value> current_log_file(Backend& session, const std::vector<Value>& argum
 }
 
 constexpr CatalogFunction kServerFileCalls[] = {
-    {"pg_read_file", read_text_server_file},   {"pg_read_binary_file", read_binary_server_file},
-    {"pg_stat_file", stat_server_file},        {"pg_ls_dir", list_server_directory},
-    {"pg_ls_logdir", list_log_files},          {"pg_ls_tmpdir", list_temporary_files},
-    {"pg_current_logfile", current_log_file},  {"pg_ls_waldir", list_wal_segments},
+    {"pg_read_file", read_text_server_file},
+    {"pg_read_binary_file", read_binary_server_file},
+    {"pg_stat_file", stat_server_file},
+    {"pg_ls_dir", list_server_directory},
+    {"pg_ls_logdir", list_log_files},
+    {"pg_ls_tmpdir", list_temporary_files},
+    {"pg_current_logfile", current_log_file},
+    {"pg_ls_waldir", list_wal_segments},
     {"pg_control_system", control_system_row},
+    {"pg_control_recovery", control_recovery_row},
+    {"pg_ls_archive_statusdir", list_archive_status},
 };
 
 }  // namespace
