@@ -206,6 +206,11 @@ void set_built_in_acl(SchemaDescriptor& pg_catalog, AclKind kind, Oid object, st
         entries.insert(at, {static_cast<std::uint8_t>(kind), object, column, acl.value_or(Acl())});
 }
 
+Oid built_in_owner(const Catalog& catalog, AclKind kind, Oid object) {
+    const Acl* entry = changed_built_in_acl(catalog, kind, object, kBuiltInOwnerEntry);
+    return entry ? entry->front().grantee : kBootstrapRole;
+}
+
 std::string describe(const BuiltInAcl& entry) {
     const auto kind = static_cast<AclKind>(entry.kind);
     if (kind == AclKind::kType) return "type " + format_type({entry.object});

@@ -73,6 +73,10 @@ std::optional<Acl> system_column_acl(const Catalog& catalog, Oid table, std::int
 /// object. nullopt restores the initial ACL of an object, and removes all privileges on a column.
 void set_built_in_acl(SchemaDescriptor& pg_catalog, AclKind kind, Oid object, std::int16_t column,
                       const std::optional<Acl>& acl);
+/// The BuiltInAcl::column of an entry that records a changed owner, as the grantee of its only item.
+inline constexpr std::int16_t kBuiltInOwnerEntry = INT16_MIN;
+/// Returns the owner of a built-in object. Only that of a function can be changed.
+Oid built_in_owner(const Catalog& catalog, AclKind kind, Oid object);
 /// Returns the object's description for messages, such as "function pg_sleep(double precision)" or "table pg_proc".
 std::string describe(const BuiltInAcl& entry);
 

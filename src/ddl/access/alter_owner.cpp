@@ -7,6 +7,28 @@
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
+namespace {
+
+Status change_built_in_owner(const BuiltInObject& function, const ast::RoleSpec& role,
+                             StatementContext& context) {
+    const Oid before = built_in_owner(context.catalog(), function.kind, function.oid);
+    if (TRY(role_of(role, context))->oid == before) return {};
+    if (!authority_of(context).owns(context.current_role(), before))
+        return error(SqlState::kInsufficientPrivilege, "must be owner of function {}",
+                     function.name);
+    const Oid owner = TRY(new_owner(role, context));
+    TRY(require_new_owner_can_create(owner, kPgCatalogSchema, context));
+    SchemaDescriptor holder = *context.catalog().schema(kPgCatalogSchema);
+    std::optional<Acl> acl = built_in_acl(context.catalog(), function.kind, function.oid);
+    change_owner(acl, before, owner);
+    set_built_in_acl(holder, function.kind, function.oid, 0, acl);
+    set_built_in_acl(holder, function.kind, function.oid, kBuiltInOwnerEntry,
+                     Acl{{owner, kBootstrapRole, 0, 0}});
+    TRY(context.store().put(holder));
+    return context.catalog_changed();
+}
+
+}  // namespace
 
 /// Does not handle relations, whose owner is changed by ALTER TABLE.
 Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementContext& context) {
@@ -55,11 +77,12 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     if (!is_schema_object(statement.object_type))
         return not_supported("changing the owner of this kind of object");
     Result<SchemaObject> found = get_object(statement.object_type, statement.object, context);
-    if (!found.ok() && found.error().state() == SqlState::kUndefinedFunction &&
-        TRY(find_built_in(statement.object_type, statement.object, context))) {
-        if (wanted != kBootstrapRole)
-            return not_supported("changing the owner of a built-in function");
-        return alter_tag(statement.object_type);
+    if (!found.ok() && found.error().state() == SqlState::kUndefinedFunction) {
+        if (const auto function =
+                TRY(find_built_in(statement.object_type, statement.object, context))) {
+            TRY(change_built_in_owner(*function, *statement.owner, context));
+            return alter_tag(statement.object_type);
+        }
     }
     const SchemaObject object = TRY(std::move(found));
     if (statement.object_type == ast::ObjectType::kForeignDataWrapper &&

@@ -327,7 +327,8 @@ class Grant {
         SchemaDescriptor holder = *context_.catalog().schema(kPgCatalogSchema);
         for (const auto& [kind, oid, word, name] : objects) {
             std::optional<Acl> acl = built_in_acl(context_.catalog(), kind, oid);
-            TRY(change_acl(acl, kind, kBootstrapRole, effective_acl(acl, kind, kBootstrapRole),
+            const Oid owner = built_in_owner(context_.catalog(), kind, oid);
+            TRY(change_acl(acl, kind, owner, effective_acl(acl, kind, owner),
                            TRY(whole_privileges(kind, word)), name,
                            error(SqlState::kInsufficientPrivilege, "permission denied for {} {}",
                                  word, name)));

@@ -1,3 +1,4 @@
+#include "catalog/built_in_access.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/drop/drop_plan.h"
@@ -187,7 +188,12 @@ class Owned {
         for (SchemaDescriptor& schema : all(context_.catalog().schemas())) {
             bool changed = TRY(changes(schema.owner, schema.acl));
             for (BuiltInAcl& entry : schema.built_in_acls) {
-                Oid owner = kBootstrapRole;
+                if (std::optional<Acl> none; entry.column == kBuiltInOwnerEntry) {
+                    changed |= TRY(changes(entry.acl.front().grantee, none));
+                    continue;
+                }
+                Oid owner = built_in_owner(context_.catalog(), static_cast<AclKind>(entry.kind),
+                                           entry.object);
                 std::optional<Acl> acl = entry.acl;
                 changed |= TRY(changes(owner, acl));
                 entry.acl = std::move(*acl);

@@ -25,8 +25,15 @@ class RoleDependents {
                 add(*database, [&] { return "database " + quoted_name(database->name); });
         for (const auto& [oid, schema] : catalog.schemas()) {
             add(*schema, [&] { return "schema " + quoted_name(schema->name); });
-            for (const BuiltInAcl& entry : schema->built_in_acls)
-                add(entry.object, kBootstrapRole, entry.acl, [&] { return describe(entry); });
+            for (const BuiltInAcl& entry : schema->built_in_acls) {
+                const Oid owner =
+                    built_in_owner(catalog, static_cast<AclKind>(entry.kind), entry.object);
+                const bool is_listed_by_acl =
+                    entry.column == kBuiltInOwnerEntry &&
+                    changed_built_in_acl(catalog, AclKind::kFunction, entry.object);
+                if (!is_listed_by_acl)
+                    add(entry.object, owner, entry.acl, [&] { return describe(entry); });
+            }
         }
         for (const auto& [oid, relation] : catalog.relations()) add_relation(*relation);
         const DatabaseDescriptor& database = *catalog.databases().at(database_);

@@ -224,7 +224,11 @@ Result<Oid> registered_oid(Oid type, const Value& name, CatalogView& session) {
 }
 
 ObjectHead head_of_built_in(CatalogView& session, AclKind kind, Oid oid) {
-    return {oid, kPgCatalogSchema, "", kBootstrapRole, built_in_acl(session.catalog(), kind, oid),
+    return {oid,
+            kPgCatalogSchema,
+            "",
+            built_in_owner(session.catalog(), kind, oid),
+            built_in_acl(session.catalog(), kind, oid),
             ""};
 }
 

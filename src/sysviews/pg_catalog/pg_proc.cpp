@@ -34,7 +34,7 @@ Status emit_procedure(RowBuilder& row, CatalogView& session, const ObjectFilter&
     row.set("oid", facts.oid)
         .set("proname", signature.name)
         .set("pronamespace", find_built_in_function(facts.oid)->schema())
-        .set("proowner", kBootstrapRole);
+        .set("proowner", built_in_owner(session.catalog(), AclKind::kFunction, facts.oid));
     row.set("prolang", kInternalLanguage)
         .set("procost", 1)
         .set("prorows", signature.returns_set ? 1000 : 0);
