@@ -64,6 +64,10 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
         TRY(plpgsql::parse_extra_checks(spec.name, value));
     if (spec.name == "lc_monetary" || spec.name == "lc_numeric" || spec.name == "lc_time")
         return check_format_locale(spec, value);
+    if (spec.name == "session_preload_libraries" && !value.empty() && value != "safeupdate")
+        return error(SqlState::kFeatureNotSupported,
+                     "parameter \"{}\" cannot have the value \"{}\" yet", spec.name, value)
+            .hint("The only available library is safeupdate.");
     if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));

@@ -269,6 +269,10 @@ Status Settings::set_initial(std::string_view name, std::string_view value, Sett
         wanted = this->value(spec->name);
     }
     initial_[std::string(spec->name)] = {std::move(wanted), source};
+    // Loading safeupdate, the only library, changes the default of its setting.
+    if (spec->name == "session_preload_libraries")
+        return set_initial("safeupdate.enabled", value.empty() ? "off" : "on",
+                           SettingSource::kDefault);
     return {};
 }
 

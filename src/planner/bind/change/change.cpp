@@ -20,6 +20,16 @@ Result<BoundStatement> bind_change_without_rules(BindContext& context,
     return InheritanceBinder(context).bind_change(statement);
 }
 
+/// Fails with 21000 if `where` is null and safeupdate.enabled is on. Stored and server-generated statements are exempt.
+Status check_safe_update(BindContext& context, const ast::Expr* where, std::string_view command) {
+    if (where || context.symbols.is_replaying() || !context.environment.constrained_tables.empty())
+        return {};
+    const Result<std::string> enabled =
+        context.environment.eval.setting("safeupdate.enabled", true);
+    if (!enabled.ok() || *enabled != "on") return {};
+    return error(SqlState::kCardinalityViolation, "{} requires a WHERE clause", command);
+}
+
 }  // namespace
 
 Result<BoundStatement> bind_change(BindContext& context, const ast::Statement& statement) {
@@ -33,9 +43,11 @@ Result<BoundStatement> bind_change(BindContext& context, const ast::Statement& s
             break;
         case ast::StatementKind::kUpdate:
             with = statement.as<ast::UpdateStatement>().with;
+            TRY(check_safe_update(context, statement.as<ast::UpdateStatement>().where, "UPDATE"));
             break;
         case ast::StatementKind::kDelete:
             with = statement.as<ast::DeleteStatement>().with;
+            TRY(check_safe_update(context, statement.as<ast::DeleteStatement>().where, "DELETE"));
             break;
         default:
             with = statement.as<ast::MergeStatement>().with;
