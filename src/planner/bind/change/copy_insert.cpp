@@ -1,6 +1,7 @@
 #include "planner/bind/change/copy_insert.h"
 
 #include "planner/bind/change/inheritance_binder.h"
+#include "planner/bind/change/partition_identity.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
@@ -62,7 +63,8 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
             context.new_output(table->column(number).name, table->column(number).type));
     }
     inputs = source->columns;
-    for (const ColumnDescriptor& column : table->columns) {
+    const RelationPtr with_defaults = with_ancestor_identities(table, context.environment.catalog);
+    for (const ColumnDescriptor& column : with_defaults->columns) {
         if (column.dropped) continue;
         ExprPtr value;
         for (std::size_t i = 0; i < columns.size(); ++i) {

@@ -2,6 +2,7 @@
 
 #include "planner/bind/change/assignments.h"
 #include "planner/bind/change/inheritance_binder.h"
+#include "planner/bind/change/partition_identity.h"
 #include "planner/bind/change/returning.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/change/target_columns.h"
@@ -260,7 +261,9 @@ bool is_plain_values(const ast::SelectStatement& source) {
 Result<BoundStatement> bind_insert(BindContext& context, const ast::InsertStatement& statement) {
     auto insert = std::make_unique<LogicalInsert>();
     insert->table = TRY(find_target(context, statement.relation, TriggerDescriptor::kInsert));
-    const RelationDescriptor& table = *insert->table;
+    const RelationPtr with_defaults =
+        with_ancestor_identities(insert->table, context.environment.catalog);
+    const RelationDescriptor& table = *with_defaults;
     insert->alias = statement.alias.empty() ? statement.relation.name : statement.alias;
     std::vector<std::int16_t> columns = TRY(insert_columns(context, table, statement.columns));
     context.uses.access(table.oid).needed |= privilege::kInsert;

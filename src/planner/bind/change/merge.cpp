@@ -3,6 +3,7 @@
 #include "planner/bind/change/assignments.h"
 #include "planner/bind/change/inheritance_binder.h"
 #include "planner/bind/change/insert.h"
+#include "planner/bind/change/partition_identity.h"
 #include "planner/bind/change/returning.h"
 #include "planner/bind/change/row_checks.h"
 #include "planner/bind/change/target.h"
@@ -138,7 +139,8 @@ Result<MergeAction> bind_merge_when(BindContext& context, const ast::MergeWhen& 
     const std::uint8_t event = ViewChange::event_of(action.kind);
     const RelationPtr target =
         event ? TRY(ViewChange::as_target(relation, event, context.environment)) : relation;
-    const RelationDescriptor& table = *target;
+    const RelationPtr with_defaults = with_ancestor_identities(target, context.environment.catalog);
+    const RelationDescriptor& table = *with_defaults;
     action.matched = when.matched;
     action.by_source = when.by_source;
     if (when.condition) {

@@ -1,6 +1,7 @@
 #include "planner/bind/change/update_delete.h"
 
 #include "planner/bind/change/assignments.h"
+#include "planner/bind/change/partition_identity.h"
 #include "planner/bind/change/returning.h"
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
@@ -39,7 +40,9 @@ Result<LogicalPtr> keep_where(BindContext& context, const ast::Expr& where, Logi
 Result<BoundStatement> bind_update(BindContext& context, const ast::UpdateStatement& statement) {
     auto update = std::make_unique<LogicalUpdate>();
     update->table = TRY(find_target(context, statement.relation->name, TriggerDescriptor::kUpdate));
-    const RelationDescriptor& table = *update->table;
+    const RelationPtr with_defaults =
+        with_ancestor_identities(update->table, context.environment.catalog);
+    const RelationDescriptor& table = *with_defaults;
     context.uses.access(table.oid).needed |= privilege::kUpdate;
     update->only = statement.relation->only;
     update->alias = statement.relation->alias.name.empty()
