@@ -131,7 +131,7 @@ struct ColumnDescriptor {
     bool dropped = false;
     // pg_attribute.attidentity: 'a' ALWAYS, 'd' BY DEFAULT, 0 if not an identity column
     char identity = 0;
-    // 's' for a stored generated column, whose expression is `default_value`; otherwise 0
+    // 's' (stored) or 'v' (virtual) for a generated column, whose expression is `default_value`; otherwise 0
     char generated = 0;
     Oid default_oid = kInvalidOid;
     StoredTree default_value;

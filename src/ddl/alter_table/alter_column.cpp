@@ -1,3 +1,4 @@
+#include "catalog/generated_columns.h"
 #include "catalog/system_columns.h"
 #include "catalog/value_bytes.h"
 #include "ddl/alter_table/alter_identity.h"
@@ -53,7 +54,7 @@ Status TableAlteration::fill_new_column(RelationDescriptor& changed) {
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters({}, false);
     ExprPtr value = TRY(Binder(environment, parameters).bind_default(column));
-    if (column.generated || volatility_of(*value) == Volatility::kVolatile) {
+    if (column.generated == 's' || volatility_of(*value) == Volatility::kVolatile) {
         writes_rows_ = true;
     } else {
         std::unique_ptr<ExecContext> exec = context_.make_exec_context();
@@ -194,7 +195,7 @@ Status TableAlteration::set_expression(const ast::AlterTableCommand& command) {
     TRY(TableBuilder(changed, context_).set_generation(*column, generation));
     // AlteredRows replaces this placeholder, once it has converted the other columns.
     values_[column->number] = {make_constant(Value::null(column->type))};
-    writes_rows_ = true;
+    writes_rows_ |= !is_virtual_column(*column);
     TRY(drop_column_statistics(table_->oid, column->number, context_));
     return save(changed);
 }
@@ -202,6 +203,11 @@ Status TableAlteration::set_expression(const ast::AlterTableCommand& command) {
 Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (is_virtual_column(*column))
+        return Error(SqlState::kFeatureNotSupported,
+                     "ALTER TABLE / DROP EXPRESSION is not supported for virtual generated columns")
+            .detail(fmt::format("Column \"{}\" of relation \"{}\" is a virtual generated column.",
+                                column->name, changed.name));
     if (std::exchange(column->generated, 0)) {
         TRY(save(changed));
         return drop_default(command);
@@ -217,7 +223,7 @@ Status TableAlteration::drop_expression(const ast::AlterTableCommand& command) {
 Status TableAlteration::set_not_null(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     ColumnDescriptor* column = TRY(column_of(changed, command.name));
-    if (command.constraint) column->not_null_name = command.constraint->name;
+    if (command.constraint) name_not_null(*column, command.constraint->name);
     column->not_null = true;
     return save(changed);
 }
@@ -241,7 +247,7 @@ Status TableAlteration::drop_not_null(const ast::AlterTableCommand& command) {
         return error(SqlState::kInvalidTableDefinition,
                      "column \"{}\" is in index used as replica identity", column->name);
     column->not_null = false;
-    column->not_null_name.clear();
+    name_not_null(*column, "");
     return save(changed);
 }
 

@@ -4,13 +4,16 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/storage_clauses.h"
+#include "ddl/tables/table_builder.h"
+#include "ddl/tables/virtual_column_rules.h"
 #include "executor/overflow/compression.h"
+#include "types/boolean/boolean.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
-std::string lower(std::string_view text) {
+std::string lowercase_option(std::string_view text) {
     std::string word(text);
     for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
     return word;
@@ -21,7 +24,11 @@ std::string lower(std::string_view text) {
 Status TableAlteration::set_statistics(const ast::AlterTableCommand& command) {
     const std::int16_t target = TRY(checked_statistics_target(command.number, context_));
     RelationDescriptor changed = *table_;
-    TRY(column_of(changed, command.name))->statistics_target = target;
+    ColumnDescriptor* column = TRY(column_of(changed, command.name));
+    if (is_virtual_column(*column))
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot alter statistics on virtual generated column \"{}\"", column->name);
+    column->statistics_target = target;
     return save(changed);
 }
 
@@ -48,6 +55,24 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
         if (!option.name_space.empty())
             return error(SqlState::kInvalidParameterValue,
                          "unrecognized parameter namespace \"{}\"", option.name_space);
+        if (option.name == "not_null_name") {
+            if (!resets && !column->not_null)
+                return error(SqlState::kObjectNotInPrerequisiteState,
+                             "column \"{}\" of relation \"{}\" is not marked NOT NULL",
+                             column->name, changed.name);
+            name_not_null(*column, resets ? "" : option_text(option));
+            continue;
+        }
+        if (option.name == "virtual") {
+            if (resets || !parse_boolean_word(option_text(option)).value_or(false))
+                return not_supported("making a virtual generated column stored");
+            if (is_virtual_column(*column)) continue;
+            TRY(make_column_virtual(*column, changed, context_.catalog()));
+            TRY(check_virtual_definition(*column, changed, context_));
+            values_[column->number] = {make_constant(Value::null(column->type))};
+            writes_rows_ = true;
+            continue;
+        }
         if (option.name != "compression") {
             std::erase_if(column->options, [&](const std::string& kept) {
                 return kept.starts_with(fmt::format("{}=", option.name));
@@ -55,8 +80,8 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
             if (!resets) column->options.push_back(TRY(column_option(option, context_)));
             continue;
         }
-        column->compression =
-            TRY(column_compression(resets ? "default" : lower(option_text(option)), column->type));
+        column->compression = TRY(column_compression(
+            resets ? "default" : lowercase_option(option_text(option)), column->type));
     }
     return save(changed);
 }

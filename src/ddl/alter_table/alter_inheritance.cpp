@@ -2,7 +2,9 @@
 #include "catalog/inheritance.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/tables/parents.h"
+#include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/virtual_column_rules.h"
 
 namespace aerolith {
 namespace {
@@ -153,6 +155,14 @@ Status TableAlteration::follow_columns(const ast::AlterTableCommand& command) {
                                  "child table \"{}\" has different collation for column \"{}\"",
                                  table_->name, own->name)
                         .detail(collation_conflict(*own, column, context_.catalog()));
+                TRY(check_virtual_inheritance(*own, column));
+                if (is_virtual_column(column) && command.kind == Change::kAddColumn &&
+                    !TRY(same_expression(own->default_value, *table_, column.default_value, *parent,
+                                         context_)))
+                    return error(
+                        SqlState::kDatatypeMismatch,
+                        "column \"{}\" in child table has a conflicting generation expression",
+                        own->name);
                 continue;
             }
             const RelationPtr had = table_;

@@ -43,7 +43,7 @@ Status TableAlteration::rewrite_or_validate_rows() {
         for (const auto& [column, value] : values_)
             if (column < before_->next_column)
                 reason |= value.is_old ? 0 : kChangedColumn;
-            else if (table_->column(column).generated || !value.value->is_constant())
+            else if (table_->column(column).generated == 's' || !value.value->is_constant())
                 reason |= kNewColumn;
         if (writes_rows_ && reason != 0 && table_->has_rows() && !table_->partition_key)
             planned->emplace_back(table_->oid, reason);

@@ -81,6 +81,10 @@ RelationLockMode lock_of(const ast::AlterTableCommand& command) {
             return command.number == 0 ? RelationLockMode::kAccessExclusive
                                        : RelationLockMode::kShareUpdateExclusive;
         case ast::AlterTableKind::kSetColumnOptions:
+            // The option `virtual` rewrites the table.
+            return std::ranges::count(command.options, "virtual", &ast::Option::name) > 0
+                       ? RelationLockMode::kAccessExclusive
+                       : RelationLockMode::kShareUpdateExclusive;
         case ast::AlterTableKind::kResetColumnOptions:
         case ast::AlterTableKind::kClusterOn:
         case ast::AlterTableKind::kSetWithoutCluster:

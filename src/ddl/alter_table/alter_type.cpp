@@ -13,6 +13,7 @@
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/virtual_column_rules.h"
 #include "parser/ast/alter_table.h"
 #include "planner/bind/binder.h"
 #include "types/type_info.h"
@@ -90,6 +91,8 @@ Status TableAlteration::finish_types() {
     const std::vector<std::int16_t> columns = std::exchange(retyped_, {});
     RelationDescriptor changed = *context_.catalog().relation(table_->oid);
     TRY(rebind_for_new_types(*before_retyping_, changed, columns, context_));
+    for (const std::int16_t column : columns)
+        TRY(check_virtual_definition(changed.column(column), changed, context_));
     TRY(TableBuilder(changed, context_).retype_indexes(columns, writes_rows_));
     TRY(save(changed));
     for (const std::int16_t column : columns) TRY(check_references(column));

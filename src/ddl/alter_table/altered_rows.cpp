@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "catalog/generated_columns.h"
 #include "ddl/tables/table_builder.h"
 #include "executor/rows/error_places.h"
 #include "planner/bind/binder.h"
@@ -82,8 +83,9 @@ Status AlteredRows::add_generated(const RelationDescriptor& before) {
     const std::vector<ScanColumn> columns = table_columns(*after_);
     for (std::size_t position = 0; position < columns.size(); ++position) {
         const ColumnDescriptor& column = after_->column(columns[position].number);
-        if (column.generated && (column.number >= before.next_column ||
-                                 column.default_oid != before.column(column.number).default_oid))
+        if (column.generated == 's' &&
+            (column.number >= before.next_column ||
+             column.default_oid != before.column(column.number).default_oid))
             generated_.push_back(
                 {position, TRY(stored_evaluator(*column.default_value, column.type))});
     }
@@ -94,8 +96,11 @@ Status AlteredRows::add_checks(const RelationDescriptor& before, const NewValues
     const std::vector<ScanColumn> columns = table_columns(*after_);
     for (std::size_t position = 0; position < columns.size(); ++position) {
         const ColumnDescriptor& column = after_->column(columns[position].number);
-        if (column.not_null && !is_never_null(column, before, values))
-            required_.push_back({position, column.number});
+        if (!column.not_null || is_never_null(column, before, values)) continue;
+        EvaluatorPtr value;
+        if (is_virtual_column(column))
+            value = TRY(stored_evaluator(*column.default_value, column.type));
+        required_.push_back({position, column.number, std::move(value)});
     }
     for (const ConstraintDescriptor& constraint : after_->constraints) {
         if (constraint.kind != 'c' || !constraint.validated ||
@@ -121,7 +126,8 @@ Status AlteredRows::check(const Chunk& rows) const {
     std::size_t sound = rows.size;  // index of the first invalid row so far
     std::optional<Error> failure;
     for (const Required& required : required_) {
-        const Vector& values = rows.columns[required.position];
+        const Vector values =
+            required.value ? TRY(required.value->evaluate(rows)) : rows.columns[required.position];
         for (std::size_t row = 0; row < sound; ++row) {
             if (!values.is_null(row)) continue;
             sound = row;

@@ -47,7 +47,7 @@ class AlteredRows {
 
     struct Source {
         std::size_t position = 0;  // position among the old definition's columns
-        EvaluatorPtr value;  // if set, used instead of `position`
+        EvaluatorPtr value;        // if set, used instead of `position`
     };
     struct Generated {
         std::size_t position;
@@ -56,6 +56,7 @@ class AlteredRows {
     struct Required {
         std::size_t position;
         std::int16_t column;
+        EvaluatorPtr value;  // of a virtual column, used instead of `position`
     };
     struct Check {
         const ConstraintDescriptor* constraint;

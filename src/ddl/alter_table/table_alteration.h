@@ -111,7 +111,7 @@ class TableAlteration {
     Status set_storage(const ast::AlterTableCommand& command);
     Status set_compression(const ast::AlterTableCommand& command);
     /// Implements ALTER COLUMN ... SET (...). In addition to PostgreSQL's options it has `compression`, which is how
-    /// pg_dump prints the methods zstd and none.
+    /// pg_dump prints the methods zstd and none, and for the same reason `virtual` and `not_null_name`.
     Status set_column_options(const ast::AlterTableCommand& command);
     Status enable_triggers(const ast::AlterTableCommand& command);
     /// Rejects a command that would make the table, or with ONLY its children, inconsistent with the inherited

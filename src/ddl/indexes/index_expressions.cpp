@@ -5,6 +5,7 @@
 #include "ddl/indexes/generated_names.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/virtual_column_rules.h"
 #include "functions/misc/domain_value.h"
 #include "functions/text/collation_key.h"
 #include "planner/bind/binder.h"
@@ -65,6 +66,13 @@ Result<KeyRules> TableBuilder::key_rules(const IndexColumn& column) {
 }
 
 Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::string> excluding) {
+    std::vector<std::int16_t> read = own_columns(index.predicate);
+    read.insert(read.end(), index.included.begin(), index.included.end());
+    for (const IndexColumn& column : index.columns) {
+        read.push_back(column.number);
+        std::ranges::copy(own_columns(column.expression), std::back_inserter(read));
+    }
+    TRY(check_none_virtual(table_, read, "indexes"));
     choose_key_forms(index, excluding);
     if (kind_of(index) != IndexKind::kOrdered) return {};
     for (IndexColumn& column : index.columns) {
@@ -203,7 +211,7 @@ Status TableBuilder::set_generation(ColumnDescriptor& column, const ast::Constra
     column.default_value = TRY(define_expression(*syntax.expr, BoundTree::Kind::kGenerated, &table_,
                                                  environment, column.type));
     column.default_oid = TRY(context_.new_oid());
-    return {};
+    return check_virtual_definition(column, table_, context_);
 }
 
 }  // namespace aerolith

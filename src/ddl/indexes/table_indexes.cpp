@@ -18,6 +18,7 @@
 #include "ddl/objects/tablespace.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/virtual_column_rules.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
@@ -198,6 +199,8 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     for (const ast::Identifier& name : syntax.including)
         index.included.push_back(TRY(column_named(name.name, name.location))->number);
     index.stores_included = can_store_included(index);
+    TRY(check_none_virtual(table_, constraint.columns,
+                           primary ? "primary keys" : "unique constraints"));
     if (syntax.has_period) TRY(make_key_temporal(constraint, index, table_, context_));
     if (is_new() && syntax.name.empty() && !primary && find_same_key(index, syntax)) return {};
     if (is_new() && primary) TRY(remove_same_key(index, syntax));

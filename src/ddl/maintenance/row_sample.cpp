@@ -2,6 +2,7 @@
 
 #include <cmath>
 
+#include "catalog/generated_columns.h"
 #include "catalog/operator_classes/common_terms.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/catalog/catalog_store.h"
@@ -26,6 +27,7 @@ constexpr std::size_t kMaxSampleRows = 300000;
 
 /// Returns the column's statistics target: the number of most common values and of histogram buckets.
 std::size_t target_of(const ColumnDescriptor& column, EvalContext& eval) {
+    if (is_virtual_column(column)) return 0;
     return static_cast<std::size_t>(column.statistics_target >= 0
                                         ? column.statistics_target
                                         : number_setting(eval, "default_statistics_target"));

@@ -95,7 +95,7 @@ Status rename_constraint(const RelationPtr& relation, const ast::RenameStatement
                      "constraint \"{}\" for relation \"{}\" already exists", statement.new_name,
                      relation->name);
     RelationDescriptor changed = *relation;
-    if (required) changed.columns.begin()[required->number - 1].not_null_name = statement.new_name;
+    if (required) name_not_null(changed.columns.begin()[required->number - 1], statement.new_name);
     for (ConstraintDescriptor& candidate : changed.constraints) {
         if (candidate.name == statement.old_name) candidate.name = statement.new_name;
     }

@@ -1,6 +1,7 @@
 #include "ddl/objects/statistics_object.h"
 
 #include "catalog/column_type.h"
+#include "catalog/generated_columns.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
@@ -36,6 +37,9 @@ Status add_statistics_column(std::string_view name, const RelationDescriptor& ta
                      "statistics creation on system columns is not supported");
     const ColumnDescriptor* column = table.find_column(name);
     if (!column) return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", name);
+    if (is_virtual_column(*column))
+        return Error(SqlState::kFeatureNotSupported,
+                     "statistics creation on virtual generated columns is not supported");
     if (!type_info(column->type.oid).compare)
         return error(SqlState::kFeatureNotSupported,
                      "column \"{}\" cannot be used in statistics because its type {} has no "

@@ -2,6 +2,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/virtual_column_rules.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
@@ -176,7 +177,9 @@ Status TableBuilder::check_key_types(const ConstraintDescriptor& constraint,
         const ColumnDescriptor& to = referenced.column(constraint.referenced_columns[i]);
         auto equals = resolve_operator("=", to.type.oid, from.type.oid, binder.coercer(), -1);
         // The referenced key is looked up as it is: only the referencing value may be converted.
-        bool as_is = equals.ok() && compares_as_is(equals->argument_types[0], to.type.oid);
+        // The GiST operator classes of a temporal key have no cross-type operators.
+        bool as_is = equals.ok() && !constraint.has_period &&
+                     compares_as_is(equals->argument_types[0], to.type.oid);
         if (as_is || (equals.ok() && binder.coercer().can_coerce(from.type.oid, to.type.oid,
                                                                  CastContext::kImplicit)))
             continue;
@@ -260,6 +263,7 @@ Status TableBuilder::add_foreign_key(const ast::Constraint& syntax, std::string_
                      "unsupported ON {} action for foreign key constraint using PERIOD",
                      constraint.on_update != 'a' ? "UPDATE" : "DELETE");
     TRY(check_actions_assignable(constraint, table_));
+    TRY(check_none_virtual(table_, constraint.columns, "foreign key constraints"));
     TRY(check_may_reference(*referenced, constraint.referenced_columns, context_));
     if (constraint.columns.size() != constraint.referenced_columns.size()) {
         return Error(SqlState::kInvalidForeignKey,

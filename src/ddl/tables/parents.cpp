@@ -8,6 +8,7 @@
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
+#include "ddl/tables/virtual_column_rules.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -170,6 +171,7 @@ Status check_inheritance_compatible(const RelationDescriptor& child,
         if (column.generated && !own->generated)
             return error(kMismatch, "column \"{}\" in child table must be a generated column",
                          own->name);
+        TRY(check_virtual_inheritance(*own, column));
         if (column.generated &&
             !TRY(same_expression(own->default_value, child, column.default_value, parent, session)))
             return error(kMismatch,
@@ -340,6 +342,10 @@ Status ChildTableBuilder::complete(ColumnDescriptor& column, bool has_null_defau
             return error(SqlState::kInvalidColumnDefinition,
                          "column \"{}\" inherits from generated column but specifies {}",
                          column.name, column.identity ? "identity" : "default");
+        if (has_own && is_virtual_column(column))
+            return error(SqlState::kInvalidColumnDefinition,
+                         "child column \"{}\" specifies generation expression", column.name)
+                .hint("A child table column cannot be generated unless its parent column is.");
         if (has_own || !given.default_value || (has_null_default && !given.generated)) continue;
         if (column.default_value && (!TRY(same_expression(column.default_value, table_,
                                                           given.default_value, table_, context_)) ||

@@ -11,6 +11,7 @@
 #include "ddl/tables/stored_expressions.h"
 #include "executor/overflow/compression.h"
 #include "planner/bind/binder.h"
+#include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -25,6 +26,15 @@ void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table) {
         node->kind = ExprKind::kSlot;
         node->payload.emplace<ColumnId>(static_cast<ColumnId>(found - columns.begin()));
     });
+}
+
+void name_not_null(ColumnDescriptor& column, std::string_view name) {
+    constexpr std::string_view kPrefix = "not_null_name=";
+    column.not_null_name = name;
+    std::erase_if(column.options,
+                  [&](const std::string& kept) { return kept.starts_with(kPrefix); });
+    // pg_dump prints column options without quoting them.
+    if (!name.empty()) column.options.push_back(std::string(kPrefix) + quoted_name(name));
 }
 
 std::vector<ScanColumn> table_columns(const RelationDescriptor& table) {
@@ -240,11 +250,7 @@ Status TableBuilder::add_column_constraints(ColumnDescriptor& current,
                                  table_.name)
                         .at(constraint.location);
                 }
-                if (constraint.is_virtual)
-                    context_.notice(Severity::kNotice,
-                                    fmt::format("virtual generated column \"{}\" will be stored",
-                                                current.name));
-                current.generated = 's';
+                current.generated = constraint.is_virtual ? 'v' : 's';
                 pending_generated_.push_back({&constraint, current.number});
                 break;
             default:
@@ -408,7 +414,7 @@ Status TableBuilder::add_constraint(const ast::Constraint& syntax, std::string_v
         case ast::ConstraintKind::kNotNull: {
             ColumnDescriptor* named = TRY(column_named(syntax.columns[0].name, syntax.location));
             named->not_null = true;
-            named->not_null_name = syntax.name;
+            name_not_null(*named, syntax.name);
             return {};
         }
         default:

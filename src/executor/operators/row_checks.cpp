@@ -1,11 +1,36 @@
 #include "executor/operators/row_checks.h"
 
+#include "catalog/generated_columns.h"
 #include "executor/rows/column_order.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/table_writer.h"
 #include "functions/json/schema/schema.h"
 
 namespace aerolith {
+
+namespace {
+
+Error not_null_violation(const RelationDescriptor& table, const std::string& column,
+                         EvalContext& eval) {
+    return error(SqlState::kNotNullViolation,
+                 "null value in column \"{}\" of relation \"{}\" violates not-null constraint",
+                 column, table.name)
+        .table(schema_of(table, eval), table.name)
+        .column(column);
+}
+
+/// Returns `rows` as an error shows them: with the word "virtual" for each virtual column.
+Chunk with_virtual_labels(Chunk rows, const RelationDescriptor& table) {
+    std::size_t position = 0;
+    for (const ColumnDescriptor& column : table.columns) {
+        if (is_virtual_column(column))
+            rows.columns[position] = Vector::constant(Value::text("virtual"));
+        if (!column.dropped) ++position;
+    }
+    return rows;
+}
+
+}  // namespace
 
 Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, std::size_t row,
                         EvalContext& eval) {
@@ -18,7 +43,8 @@ Error outside_partition(const RelationDescriptor& partition, const Chunk& rows, 
         if (!column.dropped) all.push_back(column.number);
     if (!eval.may_show(partition.oid, all)) return outside;
     return std::move(outside).detail(
-        fmt::format("Failing row contains {}.", failing_row(rows, row, eval.format())));
+        fmt::format("Failing row contains {}.",
+                    failing_row(with_virtual_labels(rows, partition), row, eval.format())));
 }
 
 RowChecks::RowChecks(const PhysicalModify& node, ExecContext& context, const RowChecks* named)
@@ -46,7 +72,8 @@ Status RowChecks::check(RowCheck::Kind kind, std::uint8_t operation, const Chunk
                                          context_.eval);
             if (kind == RowCheck::Kind::kPartition)
                 return outside_partition(*modify_.table, rows, row, context_.eval);
-            const bool shows_row = passes_nulls || kind == RowCheck::Kind::kViewOption;
+            const bool shows_row = passes_nulls || kind == RowCheck::Kind::kViewOption ||
+                                   kind == RowCheck::Kind::kNotNull;
             if (!shows_row) return failure(check);
             return with_row(with_violations(failure(check), *check.condition, rows, row), rows, row,
                             load);
@@ -67,21 +94,21 @@ Result<bool> RowChecks::belong(const Chunk& rows) const {
 
 Status RowChecks::check_nulls(const Chunk& rows, const Loader& load) const {
     const RelationDescriptor& table = *modify_.table;
+    bool has_virtual = false;
     for (std::size_t i = 0; i < modify_.row.size(); ++i) {
         const ColumnDescriptor& column = table.column(modify_.row[i]);
         if (!column.not_null || !rows.columns[i].has_nulls()) continue;
+        if (is_virtual_column(column)) {
+            has_virtual = true;
+            continue;
+        }
         for (std::size_t row = 0; row < rows.size; ++row) {
             if (!rows.columns[i].is_null(row)) continue;
-            return with_row(error(SqlState::kNotNullViolation,
-                                  "null value in column \"{}\" of relation \"{}\" violates "
-                                  "not-null constraint",
-                                  column.name, table.name),
-                            rows, row, load)
-                .table(schema_of(table, context_.eval), table.name)
-                .column(column.name);
+            return with_row(not_null_violation(table, column.name, context_.eval), rows, row, load);
         }
     }
-    return {};
+    return has_virtual ? check(RowCheck::Kind::kNotNull, TriggerDescriptor::kInsert, rows, load)
+                       : Status();
 }
 
 Error RowChecks::failure(const RowCheck& check) const {
@@ -94,6 +121,8 @@ Error RowChecks::failure(const RowCheck& check) const {
                          check.name)
                 .table(schema_of(table, context_.eval), table.name)
                 .constraint(check.name);
+        case RowCheck::Kind::kNotNull:
+            return not_null_violation(table, check.name, context_.eval);
         case RowCheck::Kind::kViewOption:
             return error(SqlState::kWithCheckOptionViolation,
                          "new row violates check option for view \"{}\"", check.name);
@@ -155,9 +184,10 @@ Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row,
         return context_.eval.may_show(table.oid, std::span(&column, 1));
     };
     if (!context_.eval.may_show(table.oid, {})) return error;
+    const Chunk labeled = with_virtual_labels(rows, table);
     if (std::ranges::all_of(modify_.row, shows))
-        return std::move(error).detail(fmt::format("Failing row contains {}.",
-                                                   failing_row(rows, row, context_.eval.format())));
+        return std::move(error).detail(fmt::format(
+            "Failing row contains {}.", failing_row(labeled, row, context_.eval.format())));
     Chunk shown;
     std::string names;
     for (std::size_t i = 0; i < modify_.row.size(); ++i) {
@@ -165,7 +195,7 @@ Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row,
         if (!shows(number) && std::ranges::find(modify_.given, number) == modify_.given.end())
             continue;
         names += (names.empty() ? "" : ", ") + table.column(number).name;
-        shown.columns.push_back(rows.columns[i]);
+        shown.columns.push_back(labeled.columns[i]);
     }
     if (names.empty()) return error;
     return std::move(error).detail(fmt::format("Failing row contains ({}) = {}.", names,

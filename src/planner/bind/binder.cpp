@@ -27,7 +27,9 @@ Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& expr,
 
 Result<ExprPtr> Binder::bind_stored(const BoundTree& tree, const RelationDescriptor* table,
                                     const std::vector<ScanColumn>& row) {
-    return aerolith::bind_stored(*context_, tree, table, row);
+    ExprPtr bound = TRY(aerolith::bind_stored(*context_, tree, table, row));
+    if (!table) return bound;
+    return expand_virtual_columns(*context_, std::move(bound), *table, row);
 }
 
 Result<BoundCall> Binder::bind_call(const ast::FunctionCall& call) {

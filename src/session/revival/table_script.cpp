@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "catalog/generated_columns.h"
 #include "catalog/partitions.h"
 #include "catalog/table_options.h"
 #include "ddl/names.h"
@@ -153,7 +154,7 @@ class ScriptWriter {
             sql += " COLLATE " + CatalogNames{named_, {}}.collation(column.collation);
         if (column.generated)
             sql += " GENERATED ALWAYS AS (" + TRY(expression_sql(column.default_value, table)) +
-                   ") STORED";
+                   ") " + std::string(generation_keyword(column));
         return column.not_null ? sql + " NOT NULL" : sql;
     }
 

@@ -1,4 +1,5 @@
 #include "catalog/built_in_access.h"
+#include "catalog/generated_columns.h"
 #include "catalog/index_names.h"
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
@@ -59,6 +60,8 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
         options.emplace_back(column.compression == 'z' ? "compression=zstd" : "compression=none");
     else if (column.compression)
         row.set("attcompression", column.compression);
+    // pg_dump 15 would print a column with attgenerated 'v' as one with a default.
+    if (is_virtual_column(column)) options.emplace_back("virtual=true");
     if (!options.empty()) row.set("attoptions", array_text(options));
     if (!column.foreign_options.empty())
         row.set("attfdwoptions", array_text(column.foreign_options));
@@ -69,7 +72,7 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
                    value[0]);
         row.set("attmissingval", array_text(value));
     }
-    if (column.generated) row.set("attgenerated", column.generated);
+    if (column.generated) row.set("attgenerated", 's');
     if (column.identity) row.set("attidentity", column.identity);
     if (column.acl) row.set("attacl", acl_array(session, *column.acl));
     return row.emit();

@@ -196,6 +196,8 @@ Status InheritanceBinder::add_arm(const RelationPtr& member, const ScopeTable& p
                 {column.number, context_.new_column(), column.name, column.type});
         const ScanColumn& read = *std::ranges::find(scan.columns, column.name, &ScanColumn::name);
         column.number = read.number;
+        // A virtual column is computed above the union, so that it follows a row that is locked and read again.
+        context_.virtual_columns.leave_unexpanded(read.id);
         add(make_column(read.id, read.type));
     }
     // The row marks of the other members get a NULL key, as for the unmatched side of an outer join.
@@ -225,6 +227,7 @@ Result<LogicalPtr> InheritanceBinder::scan(const RelationPtr& parent, std::strin
     for (const SystemColumn& column : kSystemColumns)
         entry.system->push_back(
             {column.number, context_.new_column(), std::string(column.name), {column.type}});
+    context_.virtual_columns.add_row(*parent, *entry.system);
     auto all = std::make_unique<LogicalSetOperation>();
     all->all = true;
     for (const ScanColumn& column : entry.family->columns) {
@@ -276,7 +279,7 @@ Status InheritanceBinder::move_change(LogicalModify& change, const RelationPtr& 
     change.generated.clear();
     std::erase_if(change.checks, [](const RowCheck& check) {
         return check.kind == RowCheck::Kind::kConstraint ||
-               check.kind == RowCheck::Kind::kPartition;
+               check.kind == RowCheck::Kind::kNotNull || check.kind == RowCheck::Kind::kPartition;
     });
     return bind_checks(context_, change);
 }

@@ -1,10 +1,12 @@
 #include "planner/bind/change/row_checks.h"
 
+#include "catalog/generated_columns.h"
 #include "catalog/partitions.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/stored/partition_conditions.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -12,11 +14,31 @@ namespace {
 Status bind_generated(BindContext& context, LogicalModify& modify) {
     for (const ColumnDescriptor& column : modify.table->columns) {
         if (column.dropped || !column.generated) continue;
+        // NULL also replaces any value that a BEFORE trigger assigns to a virtual column.
         ExprPtr value =
-            TRY(bind_stored(context, *column.default_value, modify.table.get(), modify.row));
+            is_virtual_column(column)
+                ? make_constant(Value::null(column.type))
+                : TRY(bind_stored(context, *column.default_value, modify.table.get(), modify.row));
         modify.generated.push_back(
             {column.number, TRY(assign_to_column(context, std::move(value), column))});
     }
+    return {};
+}
+
+/// Adds the NOT NULL constraints of virtual columns, and expands these columns in all constraints. The expansion of the
+/// statement does not reach the constraints of partitions, or those of COPY.
+Status bind_virtual_checks(BindContext& context, LogicalModify& modify) {
+    const RelationDescriptor& table = *modify.table;
+    for (const ScanColumn& each : modify.row)
+        if (const ColumnDescriptor& column = table.column(each.number);
+            is_virtual_column(column) && column.not_null)
+            modify.checks.push_back({RowCheck::Kind::kNotNull, column.name,
+                                     make_expr(ExprKind::kIsNotNull, {type_oid::kBool},
+                                               expr_list(make_column(each.id, each.type)))});
+    for (RowCheck& check : modify.checks)
+        if (check.kind == RowCheck::Kind::kConstraint || check.kind == RowCheck::Kind::kNotNull)
+            check.condition =
+                TRY(expand_virtual_columns(context, std::move(check.condition), table, modify.row));
     return {};
 }
 
@@ -67,6 +89,7 @@ Status bind_checks(BindContext& context, LogicalModify& modify) {
     }
     // PostgreSQL checks constraints in the order of their names.
     std::ranges::sort(modify.checks.begin() + of_views, modify.checks.end(), {}, &RowCheck::name);
+    if (has_virtual_columns(*modify.table)) TRY(bind_virtual_checks(context, modify));
     if (modify.table->partition_key) return {};  // partition routing checks the bound
     if (ExprPtr within = TRY(bind_partition_condition(context, *modify.table, modify.row)))
         modify.checks.push_back({RowCheck::Kind::kPartition, {}, std::move(within)});

@@ -51,6 +51,7 @@ std::vector<ScanColumn> row_columns(BindContext& context, const RelationDescript
         if (!column.dropped)
             row.push_back({column.number, context.new_column(), column.name, column.type});
     }
+    context.virtual_columns.add_row(table, row);
     return row;
 }
 

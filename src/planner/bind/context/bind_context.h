@@ -11,6 +11,7 @@
 #include "planner/bind/context/set_calls.h"
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/context/symbols.h"
+#include "planner/bind/context/virtual_columns.h"
 #include "planner/bind/from/row_security.h"
 #include "planner/bind/query/common_tables.h"
 #include "planner/bind/scope.h"
@@ -52,6 +53,7 @@ class BindContext {
     FormRecorder recorder;
     CommonTables ctes;
     RowSecurity policies;
+    VirtualColumns virtual_columns;
     /// Permits calls of internal functions. Set only while binding server-generated SQL that contains no user-supplied
     /// text.
     bool names_internal_functions = false;

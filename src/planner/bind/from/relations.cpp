@@ -1,6 +1,8 @@
 #include "planner/bind/from/relations.h"
 
 #include "catalog/foreign_tables.h"
+#include "catalog/generated_columns.h"
+#include "catalog/system_columns.h"
 #include "catalog/tree_codec.h"
 #include "common/scoped_value.h"
 #include "planner/bind/change/inheritance_binder.h"
@@ -178,6 +180,8 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
         if (is_target || !locks_on(alias, scope).empty())
             return foreign_access_error("locking the rows of a foreign table", relation->server,
                                         catalog);
+        if (has_virtual_columns(*relation))
+            return not_supported("reading a foreign table with virtual generated columns");
         return scan_foreign_table(context, relation, alias, scope);
     }
     context.uses.use_table(relation, TableAccess::kRead);
@@ -216,6 +220,12 @@ LogicalPtr scan_table(BindContext& context, const RelationPtr& table, std::strin
         scan->columns.push_back({column.number, id, column.name, column.type});
         entry.columns.push_back({column.name, id, column.type, 0});
         context.uses.remember_source(id, table->oid, column.number);
+    }
+    if (has_virtual_columns(*table) && table->has_rows() && context.uses.is_executable()) {
+        scan->columns.push_back(
+            {kTableOidColumn, context.new_column(), "tableoid", {type_oid::kOid}});
+        context.uses.remember_source(scan->columns.back().id, table->oid, kTableOidColumn);
+        context.virtual_columns.add_row(*table, scan->columns);
     }
     scope.tables.push_back(std::move(entry));
     bind_scan_indexes(context, *scan);

@@ -3,6 +3,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/query/groups.h"
 #include "planner/bind/query/select_level.h"
+#include "planner/logical/make.h"
 
 namespace aerolith {
 namespace {
@@ -165,6 +166,12 @@ LogicalPtr plan_grouping_sets(BindContext& context, SelectLevel& level) {
     std::vector<OutputColumn> columns =
         columns_read(level.groups, level.aggregates, *level.plan, level.scope);
     for (const OutputColumn& column : columns) input->columns.push_back(column.id);
+    if (std::ranges::any_of(input->columns,
+                            [&](ColumnId id) { return context.virtual_columns.contains(id); })) {
+        auto computed = make_above<LogicalProject>(std::move(level.plan));
+        for (const OutputColumn& column : columns) computed->items.push_back(pass_through(column));
+        level.plan = std::move(computed);
+    }
     input->children.push_back(std::move(level.plan));
     auto all = std::make_unique<LogicalSetOperation>();
     all->all = true;

@@ -109,6 +109,9 @@ Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const Relati
     BindContext context(environment, parameters);
     const std::vector<ScanColumn> row = numbered_row(table);
     ExprPtr condition = TRY(bind_stored(context, tree, &table, row));
+    context.virtual_columns.add_row(table, row);
+    context.virtual_columns.add_row(table, numbered_row(table, kNewRowOffset));
+    condition = TRY(context.virtual_columns.expand(context, std::move(condition)));
     rewrite(condition, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn) return;
         if (node->column() % kNewRowOffset == kRowTableOid) {
