@@ -11,6 +11,7 @@
 #include "txn/commit/read_spans.h"
 #include "txn/commit/running_readers.h"
 #include "txn/locks/lock_manager.h"
+#include "txn/rows/locked_row_cache.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/merged_cursor.h"
 #include "txn/writes/write_set.h"
@@ -188,6 +189,11 @@ Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, Ro
         if (known->has_value()) out.assign(**known);
         return known->has_value();
     }
+    if (const auto* locked = locked_rows_ ? locked_rows_->find(key, snapshot.timestamp) : nullptr;
+        locked && locked->found && locked->commit <= snapshot.timestamp) {
+        if (!locked->deleted) out.assign(locked->row);
+        return !locked->deleted;
+    }
     return manager_.rows_.get(key, snapshot.timestamp, out, session_.cancel_);
 }
 
@@ -261,6 +267,21 @@ void Transaction::end_guarded_reads(bool guarded) {
 }
 
 Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out) {
+    return own_or_committed(
+        key, out, locked_rows_ ? locked_rows_->find(key, LockedRowCache::kForever) : nullptr);
+}
+
+PrefetchedVersions Transaction::prefetch_latest(std::span<const std::string_view> keys) {
+    return manager_.rows_.prefetch_latest(keys, history_needed(), session_.cancel_);
+}
+
+Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out,
+                                          const PrefetchedVersions& prefetched) {
+    return own_or_committed(key, out, prefetched.find(key));
+}
+
+Result<LatestVersion> Transaction::own_or_committed(std::string_view key, RowBuffer& out,
+                                                    const PrefetchedVersions::Version* known) {
     LatestVersion version;
     if (write_set_) {
         if (const auto own = TRY(write_set_->find(key, UINT32_MAX, out))) {
@@ -270,8 +291,13 @@ Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out) 
             return version;
         }
     }
-    MvccStore::Version committed = TRY(manager_.rows_.latest(
-        key, has_snapshot_ ? snapshot_.timestamp : Timestamp{UINT64_MAX}, out, session_.cancel_));
+    MvccStore::Version committed;
+    if (known) {
+        committed = {known->found, known->deleted, known->commit};
+        out.assign(known->row);
+    } else {
+        committed = TRY(manager_.rows_.latest(key, history_needed(), out, session_.cancel_));
+    }
     if (!committed.found) return version;
     version.source = LatestVersion::Source::kCommitted;
     version.deleted = committed.deleted;
@@ -300,6 +326,10 @@ Result<bool> Transaction::changed_since(const Snapshot& snapshot, std::string_vi
     if (manager_.visible() <= snapshot.timestamp ||
         !manager_.rows_.may_have_changed(key, snapshot.timestamp))
         return false;
+    // A key without a version may have been read from a replica whose history begins after `snapshot`.
+    if (const auto* locked = locked_rows_ ? locked_rows_->find(key, snapshot.timestamp) : nullptr;
+        locked && locked->found)
+        return locked->commit > snapshot.timestamp;
     RowBuffer row;
     MvccStore::Version committed =
         TRY(manager_.rows_.latest(key, snapshot.timestamp, row, session_.cancel_));
@@ -413,6 +443,7 @@ void Transaction::rollback_to(SavepointId savepoint) {
     auto mark = find_savepoint(savepoint);
     if (write_set_) write_set_->undo_after(mark->undo_position);
     manager_.locks_.release_after(session_.locks_, mark->lock_position);
+    if (locked_rows_) locked_rows_->on_release_after(mark->lock_position);
     if (basis_) basis_->undo_after(mark->basis_position);
     dropped_indexes_.resize(mark->dropped_indexes);
     options_.read_only = mark->read_only;
@@ -455,6 +486,7 @@ void Transaction::finish() {
     write_set_.reset();
     read_spans_.reset();
     reads_before_.reset();
+    locked_rows_.reset();
     if (basis_) basis_ = std::make_unique<CommitBasis>();
     memory_.release();
 }

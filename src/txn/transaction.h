@@ -14,6 +14,7 @@
 #include "storage/encoding/key_value.h"
 #include "storage/timestamp.h"
 #include "txn/locks/lock_modes.h"
+#include "txn/rows/prefetched_versions.h"
 #include "txn/writes/sorted_run.h"
 #include "txn/writes/write_memory.h"
 
@@ -67,6 +68,7 @@ struct LatestVersion {
 };
 
 class CommitBasis;
+class LockedRowCache;
 struct LockName;
 struct PreparedHold;
 struct PreparedTransaction;
@@ -171,6 +173,11 @@ class Transaction {
     /// Returns the newest version of `key`, committed or written by this transaction, and copies its row to `out`. For
     /// a deletion, `out` receives the key to which the row moved, if any.
     Result<LatestVersion> latest(std::string_view key, RowBuffer& out);
+    /// Reads, in one batch, the newest versions of those of `keys` that are stored on other nodes. Best effort.
+    PrefetchedVersions prefetch_latest(std::span<const std::string_view> keys);
+    /// Like latest(), but ignores the commits since prefetch_latest() for the keys in `prefetched`.
+    Result<LatestVersion> latest(std::string_view key, RowBuffer& out,
+                                 const PrefetchedVersions& prefetched);
     /// Returns a snapshot that includes a version found by latest(), and all other writes of the same commit.
     Result<Snapshot> snapshot_with(const LatestVersion& version);
     /// Returns the timestamp of the newest commit that is visible on this node.
@@ -236,7 +243,10 @@ class Transaction {
     /// Returns whether locks may be managed by another node, so that lock_ahead() saves round trips.
     bool locks_are_remote() const;
     /// Locks, in one batch, rows for which lock_row() is about to be called. Does not wait: it stops at the first row
-    /// that is unavailable. Returns the number of rows locked.
+    /// that is unavailable. Returns the number of rows locked. It also caches those that are stored on other nodes, for
+    /// get(), latest() and changed_since().
+    /// REQUIRES: a lock on an index entry that turns out to exist is rolled back. Such an entry can be deleted by a
+    /// transaction that locks only its row.
     std::size_t lock_ahead(std::span<const RowToLock> rows);
     /// Returns all locks of the transaction. Fails with 54000 if this node no longer has the complete list.
     Result<std::vector<LockName>> held_locks();
@@ -326,6 +336,14 @@ class Transaction {
     bool locked_for_update(std::string_view key) const;
     /// Records the newest version of a row that was just locked, for the commit checks of byzantine mode (CommitBasis).
     Status note_locked_row(std::string_view key);
+    void cache_locked_rows(std::span<const RowToLock> rows);
+    /// Implements latest(). Reads the committed version only if `known` is nullptr.
+    Result<LatestVersion> own_or_committed(std::string_view key, RowBuffer& out,
+                                           const PrefetchedVersions::Version* known);
+    /// Returns the timestamp back to which a replica must have the history of a row to serve latest().
+    Timestamp history_needed() const {
+        return has_snapshot_ ? snapshot_.timestamp : Timestamp{UINT64_MAX};
+    }
     bool publish_oldest_snapshot();
     /// Protects the versions visible at `moment`, and at the snapshots in use, from garbage collection.
     Status protect_past(Timestamp moment, HistoryScope reach);
@@ -365,6 +383,8 @@ class Transaction {
     // Used by the commit: the transaction being prepared, or the id of the prepared transaction being ended
     const PreparedHold* prepares_ = nullptr;
     std::string ends_prepared_;
+
+    std::unique_ptr<LockedRowCache> locked_rows_;  // null until a remote row is locked in a batch
 };
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include "txn/commit/commit_manager.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/locks/lock_manager.h"
+#include "txn/rows/locked_row_cache.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 
@@ -40,6 +41,7 @@ Status Transaction::before_row_locks() {
 Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode,
                                           WaitPolicy policy) {
     TRY(before_row_locks());
+    if (locked_rows_ && mode > RowLockMode::kKeyShare) locked_rows_->on_stronger_lock(key);
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
                                     static_cast<std::uint8_t>(mode), policy, session_.cancel_));
@@ -76,7 +78,22 @@ std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
     locks.reserve(rows.size());
     for (const RowToLock& row : rows)
         locks.push_back({LockManager::row_tag(row.key), static_cast<std::uint8_t>(row.mode)});
-    return manager_.locks_.lock_ahead(session_.locks_, locks, session_.cancel_);
+    const std::size_t locked = manager_.locks_.lock_ahead(session_.locks_, locks, session_.cancel_);
+    cache_locked_rows(rows.first(locked));
+    return locked;
+}
+
+void Transaction::cache_locked_rows(std::span<const RowToLock> rows) {
+    LockedRowCache::Batch batch{{}, session_.locks_.position(), LockedRowCache::kForever};
+    if (std::ranges::count(rows, RowLockMode::kKeyShare, &RowToLock::mode) > 0)
+        batch.valid_through = visible();
+    std::vector<std::string_view> keys;
+    keys.reserve(rows.size());
+    for (const RowToLock& row : rows) keys.push_back(row.key);
+    batch.versions = prefetch_latest(keys);
+    if (batch.versions.bytes() == 0) return;
+    if (!locked_rows_) locked_rows_ = std::make_unique<LockedRowCache>();
+    locked_rows_->add(std::move(batch));
 }
 
 bool Transaction::claim_rows(std::span<const std::string_view> keys) {

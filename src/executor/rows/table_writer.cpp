@@ -1,7 +1,5 @@
 #include "executor/rows/table_writer.h"
 
-#include <deque>
-
 #include "executor/counts/transaction_counts.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/current_layout.h"
@@ -49,6 +47,16 @@ Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> lo
     transaction.release(before);
     if (is_stale) return Error(SqlState::kSerializationFailure, "a key was inserted concurrently");
     return locked;
+}
+
+PrefetchedVersions prefetch_proposed(const std::vector<TableWriter::Conflict>& proposed,
+                                     bool with_rows, Transaction& transaction) {
+    std::vector<std::string_view> keys;
+    for (const TableWriter::Conflict& row : proposed) {
+        if (!row.entry_key.empty()) keys.push_back(row.entry_key);
+        if (with_rows) keys.push_back(row.row_key);
+    }
+    return transaction.prefetch_latest(keys);
 }
 
 }  // namespace
@@ -126,7 +134,13 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
 
 Result<bool> TableWriter::persists(const Conflict& conflict) {
     const std::string& key = conflict.entry_key.empty() ? conflict.row_key : conflict.entry_key;
-    if (!TRY(context_.transaction.latest(key, buffer_)).exists()) return false;
+    Transaction& transaction = context_.transaction;
+    const auto known = taken_entries_.find(key);
+    const LatestVersion latest =
+        TRY(known != taken_entries_.end() && known->second == conflict.row_key
+                ? transaction.latest(key, buffer_, taken_versions_)
+                : transaction.latest(key, buffer_));
+    if (!latest.exists()) return false;
     return conflict.entry_key.empty() ||
            TRY(format_->row_key_of(key, buffer_.view())) == conflict.row_key;
 }
@@ -157,6 +171,7 @@ Result<std::vector<std::string_view>> TableWriter::new_keys(const Chunk& rows) {
 Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
     constexpr std::size_t kWorthwhile = 8;
     if (keys.size() < kWorthwhile) return false;
+    Transaction& transaction = context_.transaction;
     const bool ascend = std::ranges::adjacent_find(keys, std::greater_equal<>()) == keys.end();
     std::vector<std::string_view> sorted;
     if (!ascend) {
@@ -164,17 +179,18 @@ Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
         std::ranges::sort(sorted);
         if (std::ranges::adjacent_find(sorted) != sorted.end()) return false;
     }
-    if (!context_.transaction.claim_rows(keys)) return false;
-    if (ascend) return context_.transaction.untouched(keys.front(), keys.back());
-    for (std::string_view key : sorted) {
-        if (TRY(context_.transaction.latest(key, buffer_)).exists()) return false;
+    if (!transaction.claim_rows(keys)) return false;
+    const bool is_remote = may_be_remote(format_->table());
+    if (ascend && !is_remote) return transaction.untouched(keys.front(), keys.back());
+    const PrefetchedVersions versions = transaction.prefetch_latest(keys);
+    for (std::string_view key : ascend ? keys : sorted) {
+        if (TRY(transaction.latest(key, buffer_, versions)).exists()) return false;
     }
     return true;
 }
 
-/// For remote rows, the existence check of each would cost the round trip that batching saves.
 bool TableWriter::locks_ahead(std::size_t rows) const {
-    return rows > 1 && context_.transaction.locks_are_remote() && !may_be_remote(format_->table());
+    return rows > 1 && context_.transaction.locks_are_remote();
 }
 
 void TableWriter::while_shared(const std::vector<std::string_view>& keys,
@@ -199,24 +215,36 @@ void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
     });
 }
 
+Result<std::vector<TableWriter::Conflict>> TableWriter::proposed_keys(
+    const Chunk& rows, const IndexDescriptor& index) {
+    std::vector<Conflict> proposed(rows.size);
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        format_->encode_key(rows, row, 0, proposed[row].row_key);
+        const IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
+        if (!computed.included) continue;
+        TableFormat::Entry entry =
+            format_->index_entry(index, rows, row, index_prefix(0), computed.values);
+        if (entry.unique) proposed[row].entry_key = std::move(entry.key);
+    }
+    return proposed;
+}
+
 Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
                                             std::optional<RowLockMode> others) {
     Transaction& transaction = context_.transaction;
-    std::deque<Conflict> proposed;  // the locks point into it
+    std::vector<Conflict> proposed = TRY(proposed_keys(rows, index));  // the locks point into it
+    const PrefetchedVersions versions =
+        prefetch_proposed(proposed, !format_->has_hidden_key(), transaction);
     std::vector<Transaction::RowToLock> locks;
     std::vector<std::pair<const Conflict*, std::size_t>>
         found;  // with the positions of their locks
-    std::vector<std::string_view> old_keys, new_keys, new_entries;
+    std::vector<std::string_view> old_keys, old_entries, new_keys, new_entries;
     auto fresh = std::make_shared<Selection>();
     for (std::uint32_t row = 0; row < rows.size; ++row) {
-        const IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
-        Conflict& keys = proposed.emplace_back();
-        if (computed.included) {
-            TableFormat::Entry entry =
-                format_->index_entry(index, rows, row, index_prefix(0), computed.values);
-            if (entry.unique) keys.entry_key = std::move(entry.key);
-        }
-        if (!keys.entry_key.empty() && TRY(transaction.latest(keys.entry_key, buffer_)).exists()) {
+        Conflict& keys = proposed[row];
+        if (!keys.entry_key.empty() &&
+            TRY(transaction.latest(keys.entry_key, buffer_, versions)).exists()) {
+            old_entries.push_back(keys.entry_key);
             keys.row_key = TRY(format_->row_key_of(keys.entry_key, buffer_.view()));
             found.emplace_back(&keys, others ? locks.size() : old_keys.size());
             others ? locks.push_back({keys.row_key, *others}) : old_keys.push_back(keys.row_key);
@@ -224,17 +252,20 @@ Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescri
         }
         if (!keys.entry_key.empty())
             locks.push_back({new_entries.emplace_back(keys.entry_key), RowLockMode::kUpdate});
-        format_->encode_key(rows, row, 0, keys.row_key);
-        if (!format_->has_hidden_key() && !TRY(transaction.latest(keys.row_key, buffer_)).exists())
+        if (!format_->has_hidden_key() &&
+            !TRY(transaction.latest(keys.row_key, buffer_, versions)).exists())
             locks.push_back({keys.row_key, RowLockMode::kUpdate});
         new_keys.push_back(keys.row_key);
         fresh->push_back(row);
     }
     const auto note_taken = [&](std::size_t locked) {
+        taken_entries_.clear();
+        taken_versions_ = transaction.prefetch_latest(old_entries);
         for (const auto& [conflict, position] : found) {
             if (position >= locked) break;
-            if (const Result<bool> taken = persists(*conflict); taken.ok() && *taken)
-                taken_entries_.emplace(conflict->entry_key, conflict->row_key);
+            taken_entries_.emplace(conflict->entry_key, conflict->row_key);
+            if (const Result<bool> taken = persists(*conflict); !taken.ok() || !*taken)
+                taken_entries_.erase(conflict->entry_key);
         }
     };
     if (!others) while_shared(old_keys, note_taken);
@@ -269,9 +300,10 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
     std::vector<Transaction::RowToLock> locks;
     std::vector<std::string_view> new_ones, old_ones;
     auto fresh = std::make_shared<Selection>();
+    const PrefetchedVersions versions = context_.transaction.prefetch_latest(*keys);
     for (std::uint32_t row = 0; row < rows.size; ++row) {
         const std::string_view key = (*keys)[row];
-        const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_);
+        const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_, versions);
         if (!latest.ok()) return;
         if (!latest->exists()) {
             locks.push_back({key, RowLockMode::kUpdate});
@@ -291,6 +323,19 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
     prelock_index_entries(chosen, new_ones);
 }
 
+std::vector<Transaction::RowToLock> TableWriter::locks_of_new_keys(
+    const std::vector<std::string>& keys) {
+    const std::vector<std::string_view> views(keys.begin(), keys.end());
+    const PrefetchedVersions versions = context_.transaction.prefetch_latest(views);
+    std::vector<Transaction::RowToLock> locks;
+    for (const std::string_view key : views) {
+        const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_, versions);
+        if (!latest.ok() || latest->exists()) break;
+        locks.push_back({key, RowLockMode::kUpdate});
+    }
+    return locks;
+}
+
 void TableWriter::prelock_index_entries(const Chunk& rows,
                                         const std::vector<std::string_view>& keys) {
     if (!locks_ahead(rows.size)) return;
@@ -305,14 +350,13 @@ void TableWriter::prelock_index_entries(const Chunk& rows,
             TableFormat::Entry entry =
                 format_->index_entry(index, rows, row, keys[row], computed->values);
             if (!entry.unique) continue;
-            // Do not lock an existing entry: the transaction that deletes its row may reuse the key.
-            const Result<LatestVersion> latest = context_.transaction.latest(entry.key, buffer_);
-            if (!latest.ok() || latest->exists()) return;
             entries.push_back(std::move(entry.key));
+            // Most updates keep their entries, and the first row shows that.
+            if (entries.size() == 1 && locks_of_new_keys(entries).empty()) return;
         }
-        std::vector<Transaction::RowToLock> locks;
-        locks.reserve(entries.size());
-        for (const std::string& entry : entries) locks.push_back({entry, RowLockMode::kUpdate});
+        // Do not lock an existing entry: the transaction that deletes its row may reuse the key.
+        const std::vector<Transaction::RowToLock> locks = locks_of_new_keys(entries);
+        if (locks.size() < entries.size()) return;
         // Stop at the first lock that would block. Locking later ones first could deadlock with a transaction that
         // inserts the same rows in the same order.
         const Result<std::size_t> locked = lock_while_absent(locks, entries, context_.transaction);
@@ -349,8 +393,7 @@ void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
         is_wide ? column.at(0).as<std::int64_t>() : column.at(0).as<std::int32_t>();
     for (const auto& [sequence, block] : batch->blocks) {
         if (block.last != value) continue;
-        std::deque<std::string> keys;
-        std::vector<Transaction::RowToLock> locks;
+        std::vector<std::string> keys;
         for (std::int64_t i = 0; i <= block.left; ++i) {
             const std::int64_t next = value + i * block.increment;
             if (!is_wide && !std::in_range<std::int32_t>(next)) break;
@@ -358,11 +401,9 @@ void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
                                               : Value::int4(static_cast<std::int32_t>(next)));
             format_->encode_key(row, 0, 0, keys.emplace_back());
             // If the key exists, the sequence values are not meant for this table.
-            const Result<LatestVersion> latest = context_.transaction.latest(keys.back(), buffer_);
-            if (!latest.ok() || latest->exists()) break;
-            locks.push_back({keys.back(), RowLockMode::kUpdate});
+            if (i == 0 && locks_of_new_keys(keys).empty()) return;
         }
-        context_.transaction.lock_ahead(locks);
+        context_.transaction.lock_ahead(locks_of_new_keys(keys));
         return;
     }
 }

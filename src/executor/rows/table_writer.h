@@ -80,6 +80,10 @@ class TableWriter {
     void while_shared(const std::vector<std::string_view>& keys,
                       const std::function<void(std::size_t)>& inspect);
     void find_taken(const std::vector<std::string_view>& keys);
+    /// Returns FOR UPDATE locks, pointing into `keys`, for the leading keys that do not exist.
+    std::vector<Transaction::RowToLock> locks_of_new_keys(const std::vector<std::string>& keys);
+    /// Returns the key of each row, and that of its entry in `index` if the entry must be unique.
+    Result<std::vector<Conflict>> proposed_keys(const Chunk& rows, const IndexDescriptor& index);
     /// Implements prelock_conflicts() for a unique index other than the one that the rows are keyed by.
     Status prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
                                    std::optional<RowLockMode> others);
@@ -100,6 +104,7 @@ class TableWriter {
     std::set<std::string, std::less<>> taken_;  // keys of rows known to conflict
     /// Keys of unique index entries known to conflict, mapped to the keys of their rows.
     std::map<std::string, std::string, std::less<>> taken_entries_;
+    PrefetchedVersions taken_versions_;  // of taken_entries_, read while their rows were locked
 };
 
 /// Formats a row as "(1, null, abc)" for the detail of a constraint error. Long values are truncated.

@@ -191,6 +191,15 @@ Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
         timestamp = backend_.transaction().snapshot().timestamp;
     const AsTableOwner owner(table, backend_);
     GuardedReads reads(backend_.transaction());
+    if (!timestamp && may_be_remote(table) && !table.partition_key) {
+        // Remote rows that were locked in a batch are cached for the statement's snapshot. The locking clause
+        // rechecks a row that has changed since then, so only a miss needs a newer snapshot.
+        Result<std::uint64_t> rows = run_at(backend_.transaction().snapshot().timestamp,
+                                            {{table.oid}}, sql, parameters, nullptr);
+        if (rows.ok() && *rows > 0) return true;
+        if (!rows.ok() && rows.error().state() != SqlState::kSnapshotTooOld)
+            return rows.take_error();
+    }
     reads.found = TRY(run_at(timestamp, {{table.oid}}, sql, std::move(parameters), nullptr)) > 0;
     return reads.found;
 }

@@ -4,6 +4,7 @@
 #include "storage/segments/segment_store.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/rows/execute_row_read.h"
+#include "txn/rows/read_remote_keys.h"
 
 namespace aerolith {
 
@@ -74,31 +75,32 @@ Result<bool> CommittedRows::get_placed(std::string_view key, Timestamp at, RowBu
 
 Status CommittedRows::prefetch_remote_rows(std::vector<std::string> keys, Timestamp at,
                                            PrefetchedRows& rows, CancelToken& cancel) {
-    if (all_here()) return {};
-    std::ranges::sort(keys);
-    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
-    for (auto next = keys.begin(); next != keys.end() && !rows.is_full();) {
-        const Placement::Piece piece =
-            sources_->placement.first_piece({*next, kEndOfKeys}, Direction::kForward, at);
-        const auto end = std::lower_bound(next, keys.end(), piece.span.end);
-        if (piece.here) {
-            next = end;
-            continue;
-        }
-        RowReadRequest question{RowReadKind::kRows, at, {}, {*next, *(end - 1) + '\0'}};
-        question.keys.assign(next, end);
-        const Result<std::optional<RowReadResponse>> answer =
-            read_remote_rows(*sources_, question, cancel);
-        TRY(cancel.check());
-        if (!answer.ok() || !*answer || (*answer)->size == 0) return {};
-        auto line = (*answer)->lines.begin();
-        for (auto left = std::min<std::uint64_t>((*answer)->size, question.keys.size()); left > 0;
-             --left, ++next) {
-            const bool found = line != (*answer)->lines.end() && line->key == *next;
-            rows.add(*next, found ? std::optional(std::string(line++->row)) : std::nullopt);
-        }
-    }
-    return {};
+    if (all_here() || rows.is_full()) return {};
+    const auto add = [&](const std::string& key, const RowReadEntry* entry) {
+        rows.add(key, entry ? std::optional(entry->row) : std::nullopt);
+        return !rows.is_full();
+    };
+    return read_remote_keys(*sources_, RowReadKind::kRows, std::move(keys), at, add, cancel);
+}
+
+PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_view> keys,
+                                                  Timestamp since, CancelToken& cancel) {
+    PrefetchedVersions versions;
+    if (all_here()) return versions;
+    std::vector<std::string> remote;
+    for (const std::string_view key : keys)
+        if (!is_here(key, since)) remote.emplace_back(key);
+    const auto add = [&](const std::string& key, const RowReadEntry* entry) {
+        if (!entry)
+            versions.add(key, {});
+        else if (!entry->row.empty())
+            versions.add(key, {true, entry->row[0] != 0, entry->commit, entry->row.substr(1)});
+        return versions.bytes() < PrefetchedVersions::kMaxBytes;
+    };
+    // After a cancellation, the read of a missing key reports the error.
+    (void)read_remote_keys(*sources_, RowReadKind::kNewestRows, std::move(remote), since, add,
+                           cancel);
+    return versions;
 }
 
 Result<MvccStore::Version> CommittedRows::latest(std::string_view key, Timestamp since,

@@ -4,6 +4,7 @@
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
 #include "txn/rows/prefetched_rows.h"
+#include "txn/rows/prefetched_versions.h"
 #include "txn/rows/row_messages.h"
 
 namespace aerolith {
@@ -45,6 +46,9 @@ class CommittedRows {
     /// history back to `since`.
     Result<MvccStore::Version> latest(std::string_view key, Timestamp since, RowBuffer& out,
                                       CancelToken& cancel);
+    /// Like latest(), but reads those of `keys` that are stored on other nodes, in batched requests. Best effort.
+    PrefetchedVersions prefetch_latest(std::span<const std::string_view> keys, Timestamp since,
+                                       CancelToken& cancel);
     /// Returns false only if no commit after `snapshot` has written the key. Performs no I/O.
     bool may_have_changed(std::string_view key, Timestamp snapshot) const {
         return !all_here() || store_.may_have_changed(key, snapshot);

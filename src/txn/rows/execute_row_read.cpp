@@ -44,6 +44,21 @@ Result<RowReadResponse> newest(MvccStore& store, const RowReadRequest& question)
     return answer;
 }
 
+Result<RowReadResponse> newest_rows(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    RowBuffer row;
+    for (std::size_t bytes = 0; bytes < kPageBytes && answer.size < question.keys.size();) {
+        const std::string& key = question.keys[answer.size++];
+        const MvccStore::Version version = TRY(store.latest(key, row));
+        if (!version.found) continue;
+        answer.lines.push_back(
+            {key, std::string(1, version.deleted ? '\1' : '\0'), version.commit});
+        answer.lines.back().row += row.view();
+        bytes += key.size() + row.view().size();
+    }
+    return answer;
+}
+
 Result<RowReadResponse> scan(MvccStore& store, const RowReadRequest& question) {
     const Direction direction = question.reverse ? Direction::kReverse : Direction::kForward;
     auto cursor = store.scan(question.span, question.at, direction);
@@ -106,6 +121,8 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
             return rows(store, question);
         case RowReadKind::kNewest:
             return newest(store, question);
+        case RowReadKind::kNewestRows:
+            return newest_rows(store, question);
         case RowReadKind::kKeysKept:
             answer.found = TRY(store.keys_kept_since(question.span.start, question.at));
             return answer;

@@ -8,7 +8,6 @@ namespace {
 
 /// How long to wait for a node with the rows to come back or be replaced.
 constexpr std::chrono::seconds kTimeout{10};
-constexpr std::chrono::seconds kAnswer{5};
 constexpr std::chrono::milliseconds kLookAgain{20};
 
 Error nobody_has_rows(const Placement::Piece& piece) {
@@ -40,10 +39,7 @@ Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& source
                                                         const RowReadRequest& question,
                                                         CancelToken& cancel) {
     RowReadRequest asked = question;
-    if (question.kind != RowReadKind::kChanges)
-        asked.seen = std::min(question.at, sources.replica.visible());
-    if (question.kind == RowReadKind::kNewest || question.kind == RowReadKind::kUntouched)
-        asked.seen = sources.replica.visible();
+    asked.seen = question.must_have_applied(sources.replica.visible());
     const std::string request = encode_rows_message(asked);
     // An estimate is not worth waiting for.
     const bool waits = question.kind != RowReadKind::kSize;
@@ -59,8 +55,8 @@ Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& source
             const std::size_t next = (sources.placement.self() + i) % piece.elsewhere.size();
             const RaftNode node = piece.elsewhere[next];
             if (!sources.network.connected(node)) continue;
-            Result<std::string> answer = sources.network.call(node, PeerService::kRows, request,
-                                                              Deadline::after(kAnswer), &cancel);
+            Result<std::string> answer = sources.network.call(
+                node, PeerService::kRows, request, Deadline::after(kRowReplyTimeout), &cancel);
             if (answer.ok())
                 return std::optional(TRY(decode_rows_message<RowReadResponse>(*answer)));
             TRY(cancel.check());

@@ -1,5 +1,7 @@
 #pragma once
 
+#include <chrono>
+
 #include "cluster/raft/raft_types.h"
 #include "storage/encoding/fields.h"
 #include "storage/encoding/key_value.h"
@@ -24,9 +26,14 @@ enum class RowReadKind : std::uint8_t {
     /// scan_changes(). Each row is prefixed with the version's end timestamp (u64 LE). RowReadResponse::row is the key
     /// at which to continue.
     kChanges = 11,
+    /// The keys' newest committed versions, as many as fit in one answer. Each row is prefixed with one byte, which is
+    /// 1 for a deletion.
+    kNewestRows = 12,
 };
 
-inline constexpr std::uint8_t kRowsVersion = 1;
+inline constexpr std::uint8_t kRowsVersion = 2;
+/// How long a node waits for a RowReadResponse before it tries another replica.
+inline constexpr std::chrono::seconds kRowReplyTimeout{5};
 
 /// A request to read rows from a node that stores them.
 struct RowReadRequest {
@@ -37,18 +44,28 @@ struct RowReadRequest {
     KeySpan span;  ///< the keys to read; KeySpan::of_key() for a single key
     bool reverse = false;
     std::uint32_t count = 0;          ///< maximum number of rows or ranges
-    std::vector<std::string> keys{};  ///< for kRows: the keys to read, ascending and within `span`
+    std::vector<std::string> keys{};  ///< replaces `span` if has_keys()
+
+    bool has_keys() const { return kind == RowReadKind::kRows || kind == RowReadKind::kNewestRows; }
+    /// Returns the value of `seen` for a sender that has applied all commits up to `visible`.
+    Timestamp must_have_applied(Timestamp visible) const {
+        if (kind == RowReadKind::kChanges) return seen;
+        const bool reads_newest = kind == RowReadKind::kNewest ||
+                                  kind == RowReadKind::kNewestRows ||
+                                  kind == RowReadKind::kKeysKept || kind == RowReadKind::kUntouched;
+        return reads_newest ? visible : std::min(at, visible);
+    }
 
     void fields(auto& archive) {
         archive(kind, at, seen, span.start, span.end, reverse, count);
-        if (kind == RowReadKind::kRows) archive(keys);
+        if (has_keys()) archive(keys);
     }
 };
 
 struct RowReadEntry {
     std::string key;
     std::string row;
-    Timestamp commit;  ///< the commit timestamp; set for kStored and kChanges
+    Timestamp commit;  ///< the commit timestamp; set for kStored, kChanges and kNewestRows
     void fields(auto& archive) { archive(key, row, commit); }
 };
 
@@ -58,7 +75,7 @@ struct RowReadResponse {
     bool deleted = false;  ///< the newest version is a deletion; `row` is the key it moved to
     bool more = false;     ///< the span has more rows after those in `lines`
     Timestamp commit;
-    std::uint64_t size = 0;  ///< kSize: bytes; kRows: number of keys covered
+    std::uint64_t size = 0;  ///< kSize: bytes; kRows, kNewestRows: number of keys covered
     std::string row;
     std::vector<RowReadEntry> lines;
     void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines); }

@@ -16,6 +16,21 @@ bool reads_at_snapshot(RowReadKind kind) {
            kind == RowReadKind::kRows || kind == RowReadKind::kChanges;
 }
 
+bool serves_request(const Placement& placement, const RowReadRequest& request) {
+    if (!request.has_keys()) return placement.serves(request.span, request.at);
+    return std::ranges::all_of(
+        request.keys, [&](std::string_view key) { return placement.serves(key, request.at); });
+}
+
+bool is_below_horizon(const RowReadRequest& request, MvccStore& store) {
+    if (!reads_at_snapshot(request.kind)) return false;
+    const auto is_collected = [&](std::string_view key) {
+        return store.horizon_of(key) > request.at;
+    };
+    return request.has_keys() ? std::ranges::any_of(request.keys, is_collected)
+                              : is_collected(request.span.start);
+}
+
 }  // namespace
 
 void RowService::received(RaftNode from, std::string_view message) {
@@ -45,13 +60,12 @@ Result<std::string> RowService::called(RaftNode, std::string_view request, Cance
     const RowReadRequest question = TRY(decode_rows_message<RowReadRequest>(request));
     const std::uint64_t replacements = store_.replacements();
     TRY(await(question.seen, cancel));
-    const bool served = placement_.serves(question.span, question.at);
+    const bool served = serves_request(placement_, question);
     RowReadResponse answer = served ? TRY(execute_row_read(store_, question)) : RowReadResponse();
-    if (!served || !placement_.serves(question.span, question.at) ||
-        store_.replacements() != replacements)
+    if (!served || !serves_request(placement_, question) || store_.replacements() != replacements)
         return Error(SqlState::kCannotConnectNow,
                      "could not serve a remote read: the node does not store the requested rows");
-    if (reads_at_snapshot(question.kind) && store_.horizon_of(question.span.start) > question.at)
+    if (is_below_horizon(question, store_))
         return Error(SqlState::kSnapshotTooOld, "snapshot too old");
     return encode_rows_message(answer);
 }
