@@ -33,14 +33,15 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
           {source, replica, store, runtime.clock, *options.map, options.parts, options.part_sizes,
            options.shard_bytes, options.shard_writes, options.placement,
            std::move(options.placement_members), options.rows, options.byzantine, options.spill,
-           [&network](RaftNode node) {
-               network.send(node, PeerService::kLeader, encode_request(RecallMessage{}));
+           [&network](RaftNode node, const RecallMessage& recall) {
+               network.send(node, PeerService::kLeader, encode_request(recall));
            }},
-          network, std::move(options.members), options.times, [this] { wake(); }),
+          network, std::move(options.members), options.times,
+          [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
       client_(source, network, service_, replica, options.timeouts, runtime.random.next()),
-      locks_(client_, origins_, gateway_lock_bytes(options.spill), options.calls_before_lease,
-             [this] { wake(); }),
-      commits_(client_, locks_, replica, origins_, first_commit_number(runtime.clock),
+      locks_(client_, snapshots_, origins_, gateway_lock_bytes(options.spill),
+             options.calls_before_lease, [this] { wake(); }),
+      commits_(client_, snapshots_, locks_, replica, origins_, first_commit_number(runtime.clock),
                piece_bytes(options)),
       sequences_(client_) {
     if (options.byzantine) {

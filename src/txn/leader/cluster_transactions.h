@@ -89,6 +89,7 @@ class ClusterTransactions {
     OriginRegistry origins_;
     LeaderService service_;
     LeaderClient client_;
+    SnapshotBatcher snapshots_{client_};
     GatewayLocks locks_;
     GatewayCommits commits_;
     GatewaySequences sequences_;

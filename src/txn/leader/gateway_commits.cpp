@@ -164,12 +164,7 @@ Result<Timestamp> GatewayCommits::snapshot(CancelToken& cancel) {
         const Timestamp visible = replica_.visible();
         if (client_.source().holds_lease(leader.term)) return visible;
     }
-    Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
-        return encode_request(SnapshotRequest{client_.head(leader)});
-    }));
-    const Timestamp timestamp = TRY(reply.as<TimestampAnswer>()).timestamp;
-    TRY(client_.await_visible(timestamp, cancel));
-    return timestamp;
+    return TRY(snapshots_.take(cancel)).timestamp;
 }
 
 Status GatewayCommits::close(Timestamp timestamp, CancelToken& cancel) {

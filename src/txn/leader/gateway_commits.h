@@ -13,9 +13,11 @@ class GatewayCommits final : public CommitManager {
   public:
     /// `first_number` must be above every commit number that this node has used before. A transaction that writes more
     /// than `piece_bytes` is streamed to the leader in chunks of that size before it commits.
-    GatewayCommits(LeaderClient& client, GatewayLocks& locks, Replica& replica,
-                   OriginRegistry& origins, std::uint64_t first_number, std::size_t piece_bytes)
+    GatewayCommits(LeaderClient& client, SnapshotBatcher& snapshots, GatewayLocks& locks,
+                   Replica& replica, OriginRegistry& origins, std::uint64_t first_number,
+                   std::size_t piece_bytes)
         : client_(client),
+          snapshots_(snapshots),
           locks_(locks),
           replica_(replica),
           origins_(origins),
@@ -63,6 +65,7 @@ class GatewayCommits final : public CommitManager {
                                    OriginRegistry::Outcome& outcome, CancelToken& cancel);
 
     LeaderClient& client_;
+    SnapshotBatcher& snapshots_;
     GatewayLocks& locks_;
     Replica& replica_;
     OriginRegistry& origins_;

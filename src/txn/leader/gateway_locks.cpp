@@ -105,6 +105,7 @@ Status GatewayLocks::ask(
         session.release_from = 0;
         session.end_unconfirmed = false;
         session.lease.confirm();
+        session.leased_tables.locks.clear();
         if (reply->verdict == Verdict::kFailed) {
             if (reply->error->state() == SqlState::kQueryCanceled && cancel.is_cancelled())
                 return cancel.error();
@@ -199,12 +200,16 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     std::optional<Timestamp> newest;
     if (names.empty()) return newest;
     if (!client_.has_remote_leader()) return LockManager::acquire_all(owner, wanted, cancel);
+    newest = TRY(lock_tables_under_lease(session, names, cancel));
+    if (newest) return newest;
     const Waiting waiting(wait_event_of(names.front().tag().lock_class));
     LockWaitTimer::Scope timed(owner, names.front(), names.size() - 1);
     TRY(ask_for_many<AcquireAllRequest>(
         session, names, cancel, [&](const Reply& reply) -> Result<std::size_t> {
             const auto answer = TRY(reply.as<AcquireAllAnswer>());
             if (answer.newest != Timestamp() && client_.trusts_snapshots()) newest = answer.newest;
+            if (answer.table_lease != 0 && !client_.is_byzantine())
+                table_lease_.add({reply.term, answer.table_lease}, names);
             return names.size();
         }));
     timed.set_acquired();
@@ -312,8 +317,8 @@ void GatewayLocks::end_transaction(LockOwner& owner) {
     {
         std::lock_guard lock(session.mutex);
         needs_confirmation = session.may_block_others();
-        const bool must_notify =
-            session.truncate_locks(0) || session.has_begun || session.release_from != 0;
+        const bool must_notify = session.truncate_locks(0) || session.has_begun ||
+                                 (session.release_from != 0 && !session.end_unconfirmed);
         session.has_begun = false;
         if (session.lost) {  // session-level advisory locks are lost too
             session.owner.session_held_.clear();

@@ -6,7 +6,9 @@
 
 #include "cluster/state/origin_registry.h"
 #include "txn/leader/gateway_session.h"
+#include "txn/leader/gateway_table_lease.h"
 #include "txn/leader/leader_client.h"
+#include "txn/leader/snapshot_batcher.h"
 #include "txn/locks/lock_manager.h"
 
 namespace aerolith {
@@ -17,9 +19,11 @@ class GatewayLocks final : public LockManager {
   public:
     /// `max_bytes` limits the local memory for one transaction's row locks. `wake_maintenance` must schedule a prompt call
     /// of maintain(). For `calls_before_lease`, see ClusterTransactionsOptions.
-    GatewayLocks(LeaderClient& client, OriginRegistry& origins, std::size_t max_bytes,
-                 std::uint64_t calls_before_lease, std::function<void()> wake_maintenance)
+    GatewayLocks(LeaderClient& client, SnapshotBatcher& snapshots, OriginRegistry& origins,
+                 std::size_t max_bytes, std::uint64_t calls_before_lease,
+                 std::function<void()> wake_maintenance)
         : client_(client),
+          snapshots_(snapshots),
           origins_(origins),
           max_bytes_(max_bytes),
           calls_before_lease_(calls_before_lease),
@@ -52,6 +56,8 @@ class GatewayLocks final : public LockManager {
     /// resends unconfirmed releases. Blocks for the leader's replies. Returns false if the leader could not be reached;
     /// the caller should then retry soon.
     bool maintain();
+    /// Schedules the return of the recalled leases. Does not block.
+    void on_recall(const RecallMessage& recall);
 
     // --- For commits
     static GatewaySession& session_of(const LockOwner& owner) { return *owner.gateway_; }
@@ -76,6 +82,11 @@ class GatewayLocks final : public LockManager {
     /// all rows are locked; otherwise some leading rows may be.
     Result<bool> lock_under_lease(GatewaySession& session, std::span<const Wanted> rows,
                                   CancelToken& cancel);
+    /// Takes the table locks under this node's table lease, and returns a snapshot as acquire_all() does. Returns
+    /// nullopt, and locks nothing, if the lease does not cover them.
+    Result<std::optional<Timestamp>> lock_tables_under_lease(GatewaySession& session,
+                                                             std::span<const LockName> tables,
+                                                             CancelToken& cancel);
     void end_leases();
     void detect_dropped_advisory_locks();
     /// Requests a batch of locks. `count_held` extracts from the reply how many leading locks of `names` were acquired.
@@ -92,12 +103,14 @@ class GatewayLocks final : public LockManager {
     static void settled(GatewaySession& session, const Release& release, const Leadership& leader);
     std::vector<GatewaySessionPtr> sessions();
 
-    /// A larger batch of row locks is worth a call of its own.
+    /// A larger batch of locks is worth a call of its own.
     static constexpr std::size_t kMaxLeasedBatch = 64;
     /// The maximum number of locks that fit in the message that registers this node's locks with a new leader.
     static constexpr std::size_t kMaxRegistered = 1'500'000;
 
     LeaderClient& client_;
+    SnapshotBatcher& snapshots_;
+    GatewayTableLease table_lease_;
     OriginRegistry& origins_;
     const std::size_t max_bytes_;
     const std::uint64_t calls_before_lease_;

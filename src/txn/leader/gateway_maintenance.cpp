@@ -15,6 +15,11 @@ void GatewayLocks::detect_dropped_advisory_locks() {
     }
 }
 
+void GatewayLocks::on_recall(const RecallMessage& recall) {
+    if (!client_.is_byzantine()) table_lease_.end(recall.table_lease);
+    wake_maintenance_();
+}
+
 bool GatewayLocks::maintain() {
     end_leases();
     detect_dropped_advisory_locks();
@@ -46,6 +51,7 @@ std::string GatewayLocks::gather(const Leadership& leadership) {
         session->term = leadership.term;
         session->release_from = 0;
         session->lease.discard();
+        session->leased_tables.locks.clear();
         session->end_unconfirmed = false;
         if (session->has_committed()) session->clear_locks();
         if (session->lost || session->holds_nothing()) continue;
@@ -86,11 +92,14 @@ bool GatewayLocks::register_sessions(const Leadership& leadership) {
 bool GatewayLocks::settle(const Leadership& leader) {
     SettleRequest request;
     request.head = client_.head(leader);
+    request.table_lease = table_lease_.to_return(leader.term);
     std::vector<GatewaySessionPtr> releasing;
     for (const GatewaySessionPtr& session : sessions()) {
         std::lock_guard lock(session->mutex);
         if (session->detached || session->lost || session->term != leader.term) continue;
-        if (session->release_from == 0 && !session->end_unconfirmed &&
+        const bool reports_tables =
+            request.table_lease != 0 && !session->leased_tables.locks.empty();
+        if (!reports_tables && session->release_from == 0 && !session->end_unconfirmed &&
             session->lease.unconfirmed().through == 0)
             continue;
         request.releases.push_back(
@@ -101,13 +110,14 @@ bool GatewayLocks::settle(const Leadership& leader) {
         std::lock_guard lock(sessions_mutex_);
         request.ended = ended_;
     }
-    if (request.releases.empty() && request.ended.empty()) return true;
+    if (request.releases.empty() && request.ended.empty() && request.table_lease == 0) return true;
     CancelToken never;
     Result<Reply> reply = client_.call(leader, encode_request(request),
                                        Deadline::after(client_.timeouts().answer), never);
     if (!reply.ok() || reply->verdict != Verdict::kDone) return false;
     Result<SettleAnswer> answer = reply->as<SettleAnswer>();
     if (!answer.ok()) return false;
+    if (answer->is_lease_returned) table_lease_.confirm_return({leader.term, request.table_lease});
     auto was_busy = [&](std::uint64_t id) {
         return std::ranges::find(answer->busy, id) != answer->busy.end();
     };

@@ -9,7 +9,7 @@ namespace {
 constexpr auto kForUpdate = static_cast<std::uint8_t>(RowLockMode::kUpdate);
 }
 
-SessionHead GatewaySession::head() const {
+SessionHead GatewaySession::head() {
     SessionHead head = counts();
     head.database = owner.database;
     head.lock_timeout = static_cast<std::uint32_t>(owner.lock_timeout.count());
@@ -17,7 +17,7 @@ SessionHead GatewaySession::head() const {
     return head;
 }
 
-SessionHead GatewaySession::counts() const {
+SessionHead GatewaySession::counts() {
     DEBUG_ASSERT(is_held(mutex));
     SessionHead head;
     head.id = id;
@@ -25,6 +25,8 @@ SessionHead GatewaySession::counts() const {
     head.transaction_id = owner.transaction_id();
     head.release_from = release_from;
     head.lease = lease.unconfirmed();
+    head.tables = leased_tables;
+    tables_sent_through = leased_tables.through;
     head.held = numbers.size();
     head.session_held = owner.session_held_.size();
     return head;
@@ -59,6 +61,12 @@ void GatewaySession::record(const LockTag& tag, std::uint8_t mode, std::uint64_t
     numbers.push_back(number);
 }
 
+void GatewaySession::record_leased_table(const LockName& table, std::uint64_t table_lease) {
+    leased_tables.through = next_number++;
+    leased_tables.locks.push_back({leased_tables.through, table_lease, table});
+    record(table.tag(), table.mode, leased_tables.through);
+}
+
 void GatewaySession::record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
                                    std::uint64_t number) {
     DEBUG_ASSERT(is_held(mutex));
@@ -91,7 +99,11 @@ void GatewaySession::remove_modes(const LockTag& tag, LockMask modes) {
 bool GatewaySession::truncate_locks(std::size_t position) {
     DEBUG_ASSERT(is_held(mutex));
     if (numbers.size() <= position) return false;
-    release_unacknowledged(numbers.at(position));
+    const std::uint64_t first = numbers.at(position);
+    const std::size_t leased =
+        std::erase_if(leased_tables.locks, [&](const auto& lock) { return lock.number >= first; });
+    const bool was_sent = leased < numbers.size() - position || first <= tables_sent_through;
+    if (was_sent) release_unacknowledged(first);
     std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
     while (const std::optional<LockOwner::Held> held = owner.pop_held(position)) {
         if (held->place != LockOwner::Place::kClaims) {
@@ -104,7 +116,7 @@ bool GatewaySession::truncate_locks(std::size_t position) {
     numbers.truncate(position);
     if (position == 0) lease.end_transaction();
     owner.spilled_below_ = std::min<std::uint64_t>(owner.spilled_below_, position);
-    return true;
+    return was_sent;
 }
 
 void GatewaySession::evict_old_row_locks() {
@@ -134,7 +146,7 @@ void GatewaySession::clear_locks() {
     end_unconfirmed = false;
 }
 
-RegisteredSession GatewaySession::registration() const {
+RegisteredSession GatewaySession::registration() {
     RegisteredSession result;
     result.head = counts();
     result.head.release_from = 0;

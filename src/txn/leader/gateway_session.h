@@ -40,6 +40,10 @@ struct GatewaySession {
     boost::unordered_flat_map<LockTag, LockMask, LockTagHash> masks;
     std::uint64_t next_number = 1;
     GatewayLease lease;
+    /// The locks in this list are always the session's newest acquisitions.
+    LeasedTableLocks leased_tables;
+    /// The leader cannot know the leased table locks with higher request numbers, so their release needs no message.
+    std::uint64_t tables_sent_through = 0;
     /// The request number of the first lock acquisition whose release the leader has not yet confirmed; 0 if there is
     /// none.
     std::uint64_t release_from = 0;
@@ -63,21 +67,23 @@ struct GatewaySession {
     // --- REQUIRES: mutex is held
     /// Returns the session's header for a request: the fields of counts() plus the session's settings. Only the
     /// session's fiber may call it, because the mutex does not guard the settings.
-    SessionHead head() const;
-    /// Returns a SessionHead with only the ids, the pending lease return and release, and the lock counts.
-    SessionHead counts() const;
+    SessionHead head();
+    /// Returns a SessionHead with only the ids, the pending lease return and release, the leased table locks and the
+    /// lock counts. The leased table locks count as sent from then on.
+    SessionHead counts();
     /// Returns whether the locks already held make a request for `mode` on `tag` unnecessary.
     bool covers(const LockTag& tag, std::uint8_t mode) const;
     /// Returns whether the transaction may hold a lock other than a weak table lock, which could make another
     /// transaction's NOWAIT request fail.
     bool may_block_others() const;
     void record(const LockTag& tag, std::uint8_t mode, std::uint64_t number);
+    void record_leased_table(const LockName& table, std::uint64_t table_lease);
     void record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
                        std::uint64_t number);
     /// Adds the lock acquisitions from request `number` onward to the release that the leader has yet to confirm.
     void release_unacknowledged(std::uint64_t number);
     /// Removes the lock acquisitions at or after `position` and marks them for release at the leader. Returns whether
-    /// there were any.
+    /// the leader may know any of them.
     bool truncate_locks(std::size_t position);
     void clear_locks();
     /// Drops the older half of the row locks from this node's memory. The leader keeps them, but they cannot be
@@ -89,7 +95,7 @@ struct GatewaySession {
     bool has_committed() const { return committing && committing->applied.is_set(); }
     bool holds_nothing() const { return numbers.empty() && owner.session_held_.empty(); }
     /// Returns the session's locks for registration with a new leader. REQUIRES: knows_all_locks()
-    RegisteredSession registration() const;
+    RegisteredSession registration();
 
   private:
     void remove_modes(const LockTag& tag, LockMask modes);

@@ -72,7 +72,7 @@ void LeaderService::maintain() {
 void LeaderService::drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term) {
     const std::int64_t now = parts_.clock.monotonic_nanos();
     const std::map<RaftNode, std::int64_t> before = std::exchange(absent_since_, {});
-    for (const RaftNode node : term->nodes_with_sessions()) {
+    for (const RaftNode node : term->nodes_with_locks()) {
         if (is_present(node)) continue;
         const std::int64_t since = before.contains(node) ? before.at(node) : now;
         if (std::chrono::nanoseconds(now - since) < times_.disconnection)
@@ -105,7 +105,12 @@ void LeaderService::received(RaftNode from, std::string_view message) {
     LeaderRequest kind{};
     ReleaseRequest request;
     reader(version, kind);
-    if (version == kLeaderVersion && kind == LeaderRequest::kRecall) return on_recall_();
+    if (version == kLeaderVersion && kind == LeaderRequest::kRecall) {
+        RecallMessage recall;
+        reader(recall);
+        if (reader.finish().ok()) on_recall_(recall);
+        return;
+    }
     if (version != kLeaderVersion || kind != LeaderRequest::kRelease) return;
     reader(request);
     std::shared_ptr<LeaderTerm> term = current();

@@ -27,7 +27,7 @@ class LeaderService final : public PeerHandler {
     /// `on_recall` is called when the leader asks this node to return its leases. It must not block.
     LeaderService(LeaderComponents parts, PeerNetwork& network,
                   std::function<std::vector<RaftNode>()> members, LeaderServiceTimeouts times,
-                  std::function<void()> on_recall)
+                  std::function<void(const RecallMessage&)> on_recall)
         : parts_(std::move(parts)),
           network_(network),
           members_(std::move(members)),
@@ -62,7 +62,7 @@ class LeaderService final : public PeerHandler {
     PeerNetwork& network_;
     const std::function<std::vector<RaftNode>()> members_;
     const LeaderServiceTimeouts times_;
-    const std::function<void()> on_recall_;
+    const std::function<void(const RecallMessage&)> on_recall_;
     std::mutex change_mutex_;  ///< held while a term begins
     RaftTerm newest_ = 0;
     bool stopped_ = false;

@@ -67,12 +67,45 @@ void LeaderSessions::revoke_unreceived_grant(LeaderSession& session, const Sessi
     change.reset();
 }
 
+void LeaderSessions::apply_release(LeaderSession& session, const SessionHead& head,
+                                   std::uint64_t until) {
+    if (head.release_from == 0) return;
+    std::uint64_t from = head.release_from;
+    // The message that reported such a lock also released everything that had to be released before it.
+    for (const LeasedTableLocks::Lock& lock : head.tables.locks)
+        if (lock.number <= session.tables_through) from = std::max(from, lock.number + 1);
+    release(session, from, until);
+}
+
+void LeaderSessions::install_leased_tables(RaftNode node, LeaderSession& session,
+                                           const LeasedTableLocks& tables) {
+    if (tables.through <= session.tables_through) return;
+    CancelToken never;
+    for (const auto& [number, lease, table] : tables.locks) {
+        if (number <= session.tables_through) continue;
+        if (lease == 0 || !table.valid() || table.lock_class != LockClass::kRelation ||
+            !(lock_bit(table.mode) & kWeakModes) ||
+            (!session.acquired.empty() && number <= session.acquired.back()))
+            continue;
+        const Result<LockOutcome> outcome =
+            locks_.acquire(session.owner, table.tag(), table.mode, WaitPolicy::kNoWait, never);
+        // The lease is checked last, which proves that no strong lock has come and gone.
+        if (outcome.ok() && *outcome != LockOutcome::kNotAvailable &&
+            table_leases_.lease_of(node) == lease)
+            session.record_acquisition(number);
+        else
+            locks_.release_after(session.owner, session.acquired.size());
+    }
+    session.tables_through = tables.through;
+}
+
 bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
                                       const SessionHead& head) {
     DEBUG_ASSERT(session.busy.is_locked());
     return_lease(session, head.lease);
     revoke_unreceived_grant(session, head, UINT64_MAX);
-    if (head.release_from != 0) release(session, head.release_from, UINT64_MAX);
+    apply_release(session, head, UINT64_MAX);
+    install_leased_tables(node, session, head.tables);
     if (session.acquired.size() != head.held || session.session_held != head.session_held) {
         drop(node, session);
         return false;
@@ -95,15 +128,15 @@ void LeaderSessions::release(LeaderSession& session, std::uint64_t from, std::ui
     if (first == 0) session.lease = 0;  // the lock table has ended it
 }
 
-void LeaderSessions::release(LeaderSession& session, const Release& release) {
+void LeaderSessions::release(RaftNode node, LeaderSession& session, const Release& release) {
     DEBUG_ASSERT(session.busy.is_locked());
     return_lease(session, release.session.lease);
     revoke_unreceived_grant(session, release.session, release.until);
-    if (release.session.release_from != 0)
-        this->release(session, release.session.release_from, release.until);
+    apply_release(session, release.session, release.until);
     if (release.transaction_ended && session.acquired.empty() &&
         session.transaction_number < release.until)
         end_transaction(session);
+    install_leased_tables(node, session, release.session.tables);
 }
 
 void LeaderSessions::end_transaction(LeaderSession& session) {

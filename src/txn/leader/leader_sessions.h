@@ -12,6 +12,7 @@
 #include "txn/leader/acquisition_numbers.h"
 #include "txn/leader/messages.h"
 #include "txn/leader/part_stager.h"
+#include "txn/leader/table_leases.h"
 #include "txn/locks/lock_table.h"
 
 namespace aerolith {
@@ -28,6 +29,8 @@ struct LeaderSession {
     }
 
     const std::uint64_t id;  ///< assigned by the session's node
+    /// The highest LeasedTableLocks::through that has been applied. Modified while `busy` is held.
+    std::atomic<std::uint64_t> tables_through{0};
     /// Guards the members below. Held while a request of the session is executing.
     FiberMutex busy;
     bool gone = false;
@@ -59,8 +62,9 @@ using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 /// The leader's sessions in one term, by node and session id. Thread-safe.
 class LeaderSessions {
   public:
-    LeaderSessions(LockTable& locks, IndexLeases& leases, CommitPipeline& commits)
-        : locks_(locks), leases_(leases), commits_(commits) {}
+    LeaderSessions(LockTable& locks, IndexLeases& leases, TableLeases& table_leases,
+                   CommitPipeline& commits)
+        : locks_(locks), leases_(leases), table_leases_(table_leases), commits_(commits) {}
     ~LeaderSessions();
 
     /// Returns the session, creating it if necessary. Does not lock its `busy` mutex.
@@ -77,12 +81,18 @@ class LeaderSessions {
     /// numbered `until` or higher, which shows that the release is outdated.
     void release(LeaderSession& session, std::uint64_t from, std::uint64_t until);
     /// Applies a lock release that the session's node sent asynchronously. Duplicate and outdated releases are ignored.
-    void release(LeaderSession& session, const Release& release);
+    void release(RaftNode node, LeaderSession& session, const Release& release);
     void end_transaction(LeaderSession& session);
     /// Removes the session and releases all its locks.
     void drop(RaftNode node, LeaderSession& session);
 
   private:
+    /// Applies `head.release_from`, but keeps the leased table locks that an earlier message has reported.
+    void apply_release(LeaderSession& session, const SessionHead& head, std::uint64_t until);
+    /// Adds the newly reported locks to the lock table. It omits those whose lease was revoked, so that the lock count
+    /// of the session's next request differs and its transaction fails.
+    void install_leased_tables(RaftNode node, LeaderSession& session,
+                               const LeasedTableLocks& tables);
     /// Ignores duplicate and outdated returns.
     void return_lease(LeaderSession& session, const LeaseReturn& returned);
     /// Releases a session-level lock that was granted before request `until`, if `head` does not count it.
@@ -91,6 +101,7 @@ class LeaderSessions {
 
     LockTable& locks_;
     IndexLeases& leases_;
+    TableLeases& table_leases_;
     CommitPipeline& commits_;
     std::mutex mutex_;
     std::map<std::pair<RaftNode, std::uint64_t>, LeaderSessionPtr> sessions_;

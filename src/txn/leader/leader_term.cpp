@@ -32,17 +32,22 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
       parts_(parts),
       replica_(parts.replica, term),
       locks_(parts.spill, &leases_),
+      table_leases_(locks_,
+                    [this](RaftNode node, std::uint64_t lease) {
+                        parts_.recall_leases(node, {{term_, lease}});
+                    }),
       prepared_(locks_),
       commits_(replica_, parts.clock, recovered, locks_, prepared_),
       sequences_(parts.store, replica_),
       stager_(term, parts.map, parts.parts, parts.part_sizes,
               [this] { return lists_key_ranges(); }),
       load_(parts.shard_writes),
-      sessions_(locks_, leases_, commits_) {}
+      sessions_(locks_, leases_, table_leases_, commits_) {}
 
 void LeaderTerm::end() {
     ended_.store(true);
     gate_.close();
+    table_leases_.close();
     locks_.close();
 }
 
@@ -143,7 +148,14 @@ bool LeaderTerm::is_registered(RaftNode node, std::uint64_t incarnation) {
     return found != registered_.end() && found->second.incarnation == incarnation;
 }
 
+std::set<RaftNode> LeaderTerm::nodes_with_locks() {
+    std::set<RaftNode> nodes = sessions_.nodes();
+    nodes.merge(table_leases_.holders());
+    return nodes;
+}
+
 void LeaderTerm::drop_node(RaftNode node) {
+    table_leases_.end(node);
     for (const LeaderSessionPtr& session : sessions_.of_node(node)) {
         std::lock_guard busy(session->busy);
         sessions_.drop(node, *session);
@@ -152,6 +164,7 @@ void LeaderTerm::drop_node(RaftNode node) {
 
 /// A session that commits without a quorum stays busy until a quorum returns, so this must not wait for busy sessions.
 bool LeaderTerm::drop_idle_sessions(RaftNode node) {
+    table_leases_.end(node);
     bool all = true;
     for (const LeaderSessionPtr& session : sessions_.of_node(node)) {
         std::unique_lock busy(session->busy, std::try_to_lock);
@@ -181,6 +194,7 @@ void LeaderTerm::maintain() {
         std::lock_guard lock(mutex_);
         nodes_to_drop_.push_back(node);
     }
+    table_leases_.recall_expired();
     const std::int64_t now = parts_.clock.monotonic_nanos();
     if (!parts_.parts || now < shards_looked_at_ + kLookAtShards) return;
     shards_looked_at_ = now;

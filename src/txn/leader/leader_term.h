@@ -42,7 +42,7 @@ struct LeaderComponents {
     /// Temporary disk space for row locks; if nullptr, they stay in memory.
     SpillSpace* spill = nullptr;
     /// Sends a RecallMessage to a node, without blocking.
-    std::function<void(RaftNode)> recall_leases;
+    std::function<void(RaftNode, const RecallMessage&)> recall_leases;
 };
 
 /// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
@@ -65,7 +65,8 @@ class LeaderTerm {
     void open() { gate_.open(); }
     bool is_open() const { return gate_.is_open(); }
     bool has_registered(RaftNode node);
-    std::set<RaftNode> nodes_with_sessions() { return sessions_.nodes(); }
+    /// Returns the nodes that have sessions or a table lease.
+    std::set<RaftNode> nodes_with_locks();
     /// Drops all sessions of a node that was removed or has restarted. Waits for their running requests.
     void drop_node(RaftNode node);
     /// Drops the node's sessions that are not executing a request. Returns whether all sessions were dropped.
@@ -179,6 +180,7 @@ class LeaderTerm {
     TermReplica replica_;
     IndexLeases leases_;
     LockTable locks_;
+    TableLeases table_leases_;
     PreparedLocks prepared_;
     CommitPipeline commits_;
     SequenceTable sequences_;

@@ -31,9 +31,9 @@ std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
     }
 }
 
-std::string LeaderTerm::take(RaftNode, const SnapshotRequest&, CancelToken& cancel) {
+std::string LeaderTerm::take(RaftNode from, const SnapshotRequest&, CancelToken& cancel) {
     const std::optional<Timestamp> visible = latest(cancel);
-    return visible ? done(TimestampAnswer{*visible}) : stale();
+    return visible ? done(SnapshotAnswer{*visible, table_leases_.lease_of(from)}) : stale();
 }
 
 std::string LeaderTerm::take(RaftNode from, const CommitMessage& request, CancelToken& cancel) {

@@ -1,6 +1,8 @@
 // The leader's handlers for lock requests.
 #include <algorithm>
 
+#include "common/fast_paths.h"
+#include "runtime/timeout_scale.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
@@ -47,7 +49,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, Cance
                            session.owner, lock.tag(), lock.mode,
                            of_session ? LockDuration::kSession : LockDuration::kTransaction,
                            request.policy, cancel)
-                     : locks_.acquire(session.owner, lock.tag(), lock.mode, request.policy, cancel);
+                     : table_leases_.acquire(session.owner, lock, request.policy, cancel);
         if (!outcome.ok()) return failure(outcome.error());
         if (*outcome != LockOutcome::kNotAvailable) {
             if (of_session) {
@@ -91,7 +93,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
         std::uint64_t number = request.number;
         for (const LockName& lock : request.locks) {
             const Result<LockOutcome> outcome =
-                locks_.acquire(session.owner, lock.tag(), lock.mode, WaitPolicy::kBlock, cancel);
+                table_leases_.acquire(session.owner, lock, WaitPolicy::kBlock, cancel);
             if (!outcome.ok()) {
                 locks_.release_after(session.owner, before);
                 session.acquired.truncate(before);
@@ -101,7 +103,10 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
         }
         // Read the timestamp first, so that the lease check proves that no later commit existed at that time.
         const Timestamp newest = parts_.replica.visible();
-        return done(AcquireAllAnswer{parts_.source.holds_lease(term_) ? newest : Timestamp()});
+        AcquireAllAnswer answer{parts_.source.holds_lease(term_) ? newest : Timestamp()};
+        if (!parts_.byzantine && from != parts_.source.self() && is_enabled(FastPath::kLockLease))
+            answer.table_lease = table_leases_.try_grant(from, request.locks);
+        return done(answer);
     });
 }
 
@@ -137,7 +142,7 @@ std::string LeaderTerm::take(RaftNode from, const LeaseRequest& request, CancelT
         session.lease = request.number;
         for (const std::uint32_t index : request.indexes)
             if (leases_.try_lease(session.owner, index,
-                                  [this, from] { parts_.recall_leases(from); }))
+                                  [this, from] { parts_.recall_leases(from, {}); }))
                 answer.indexes.push_back(index);
         return done(answer);
     });
@@ -167,7 +172,7 @@ void LeaderTerm::release(RaftNode from, const ReleaseRequest& request) {
     LeaderSessionPtr session = sessions_.find(from, request.release.session.id);
     if (!session || !session->busy.try_lock()) return;
     std::lock_guard busy(session->busy, std::adopt_lock);
-    if (!session->gone) sessions_.release(*session, request.release);
+    if (!session->gone) sessions_.release(from, *session, request.release);
 }
 
 std::string LeaderTerm::take(RaftNode from, const SettleRequest& request, CancelToken&) {
@@ -182,17 +187,28 @@ std::string LeaderTerm::take(RaftNode from, const SettleRequest& request, Cancel
         std::lock_guard busy(session->busy, std::adopt_lock);
         if (!session->gone) work(*session);
     };
+    bool has_all_tables = true;
     for (const Release& release : request.releases) {
+        const LeasedTableLocks& tables = release.session.tables;
+        const LeaderSessionPtr holder =
+            tables.locks.empty() ? nullptr : sessions_.find_or_create(from, release.session);
         for_idle(release.session.id,
-                 [&](LeaderSession& session) { sessions_.release(session, release); });
+                 [&](LeaderSession& session) { sessions_.release(from, session, release); });
+        // A busy session may have reported the same locks with its running request.
+        if (holder && holder->tables_through.load() < tables.through) has_all_tables = false;
     }
+    answer.is_lease_returned = request.table_lease != 0 && has_all_tables;
+    if (answer.is_lease_returned) table_leases_.end(from, request.table_lease);
     for (std::uint64_t id : request.ended) {
         for_idle(id, [&](LeaderSession& session) { sessions_.drop(from, session); });
     }
     return done(answer);
 }
 
-std::string LeaderTerm::take(RaftNode, const ListLocksRequest&, CancelToken&) {
+std::string LeaderTerm::take(RaftNode, const ListLocksRequest&, CancelToken& cancel) {
+    // The list is most needed when a node hangs, so it omits the leased locks of such a node.
+    constexpr std::chrono::milliseconds kRecallTimeout{500};
+    table_leases_.recall_all(Deadline::after(kRecallTimeout * failure_timeout_scale), cancel);
     ListLocksAnswer answer;
     for (const LockManager::Listed& lock : locks_.list()) {
         answer.lines.push_back({LockName(lock.tag, lock.mode), lock.granted, lock.fast_path,

@@ -47,7 +47,7 @@ enum class LeaderRequest : std::uint8_t {
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
-inline constexpr std::uint8_t kLeaderVersion = 5;
+inline constexpr std::uint8_t kLeaderVersion = 6;
 
 /// Ends a session's leases (see LeaseRequest), and reports the row locks that its node has granted under them. It is
 /// resent until the leader confirms it.
@@ -59,6 +59,29 @@ struct LeaseReturn {
     };
     std::uint64_t through = 0;  ///< the request number of the newest lease to end; 0 ends none
     std::vector<Lock> locks;
+    void fields(auto& archive) { archive(through, locks); }
+};
+
+/// Identifies a table lease; see TableLeases. Later leases compare greater.
+struct TableLeaseId {
+    RaftTerm term = 0;
+    std::uint64_t number = 0;  ///< 0 means no lease
+    auto operator<=>(const TableLeaseId&) const = default;
+    void fields(auto& archive) { archive(term, number); }
+};
+
+/// Reports the table locks that a session has got under a table lease since its last answered request, and still holds.
+struct LeasedTableLocks {
+    struct Lock {
+        std::uint64_t number = 0;  ///< the request number of the acquisition
+        std::uint64_t lease = 0;
+        LockName table;
+        void fields(auto& archive) { archive(number, lease, table); }
+    };
+    /// The request number of the session's newest leased table lock, even if it has been released. The leader ignores
+    /// the locks up to this number in reports that arrive later.
+    std::uint64_t through = 0;
+    std::vector<Lock> locks;  ///< in ascending order
     void fields(auto& archive) { archive(through, locks); }
 };
 
@@ -78,10 +101,11 @@ struct SessionHead {
     std::uint64_t held = 0;
     std::uint64_t session_held = 0;  ///< number of session-level advisory locks
     LeaseReturn lease;               ///< applied before `release_from`
+    LeasedTableLocks tables;         ///< applied after `release_from`, which does not cover them
 
     void fields(auto& archive) {
         archive(id, process_id, transaction_id, database, lock_timeout, deadlock_timeout,
-                release_from, held, session_held, lease);
+                release_from, held, session_held, lease, tables);
     }
 };
 
@@ -163,7 +187,9 @@ using AcquireAllRequest = AcquireManyRequest<LeaderRequest::kAcquireAll>;
 struct AcquireAllAnswer {
     /// The newest commit when all locks were held; 0 if the leader has no lease.
     Timestamp newest;
-    void fields(auto& archive) { archive(newest); }
+    /// The number of the table lease to which the leader has added all the tables; 0 if it has not.
+    std::uint64_t table_lease = 0;
+    void fields(auto& archive) { archive(newest, table_lease); }
 };
 
 /// Takes FOR UPDATE locks on a batch of rows to be inserted, without waiting; see LockManager::claim_rows().
@@ -197,10 +223,11 @@ struct LeaseAnswer {
     std::vector<std::uint32_t> indexes;  ///< the indexes that were leased
     void fields(auto& archive) { archive(indexes); }
 };
-/// Asks a node to return the leases of all its sessions.
+/// Asks a node to return the index leases of all its sessions, and optionally its table lease.
 struct RecallMessage {
     static constexpr LeaderRequest kKind = LeaderRequest::kRecall;
-    void fields(auto&) {}
+    TableLeaseId table_lease;
+    void fields(auto& archive) { archive(table_lease); }
 };
 
 /// Releases the session's lock acquisitions with request numbers in [session.release_from, until).
@@ -222,13 +249,16 @@ struct SettleRequest {
     RequestHead head;
     std::vector<Release> releases;
     std::vector<std::uint64_t> ended;
-    void fields(auto& archive) { archive(head, releases, ended); }
+    /// The number of a table lease to return, or 0. `releases` then includes every session with locks under it.
+    std::uint64_t table_lease = 0;
+    void fields(auto& archive) { archive(head, releases, ended, table_lease); }
 };
 /// The reply to a SettleRequest. Lists the sessions that were executing another request, for which the sender must
 /// retry.
 struct SettleAnswer {
     std::vector<std::uint64_t> busy;
-    void fields(auto& archive) { archive(busy); }
+    bool is_lease_returned = false;
+    void fields(auto& archive) { archive(busy, is_lease_returned); }
 };
 
 struct ReleaseAdvisoryRequest {
@@ -279,6 +309,11 @@ struct SnapshotRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kSnapshot;
     RequestHead head;
     void fields(auto& archive) { archive(head); }
+};
+struct SnapshotAnswer {
+    Timestamp newest;
+    std::uint64_t table_lease = 0;  ///< the number of the sender's table lease; 0 if it has none
+    void fields(auto& archive) { archive(newest, table_lease); }
 };
 struct TimestampAnswer {
     Timestamp timestamp;

@@ -87,6 +87,11 @@ class LockTable final : public LockManager {
     /// release the locks of `owner`. REQUIRES: `heir` has no locks.
     void inherit(LockOwner& heir, LockOwner& owner);
 
+    /// Returns false only if no lock in kStrongModes on the relation is held or awaited.
+    bool may_have_strong_lock(const LockTag& relation) {
+        return strong_counter(relation).load() != 0;
+    }
+
     /// Makes all current and future waits fail with 57P03. Called when this node loses the leadership.
     void close();
 

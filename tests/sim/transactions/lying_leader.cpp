@@ -205,7 +205,10 @@ void LyingLeader::alter_reply(LeaderRequest kind, std::string& bytes) {
                                      : encode_reply(Verdict::kLost, old_snapshot_);
             return;
         case LeaderRequest::kSnapshot:
-        case LeaderRequest::kAcquireAll:
+        case LeaderRequest::kAcquireAll:  // its answer has the same fields
+            if (tells(LeaderLie::kStaleSnapshot))
+                bytes = done_with(old_snapshot_, SnapshotAnswer{old_snapshot_});
+            return;
         case LeaderRequest::kBeginSerializable:
             if (tells(LeaderLie::kStaleSnapshot))
                 bytes = done_with(old_snapshot_, TimestampAnswer{old_snapshot_});

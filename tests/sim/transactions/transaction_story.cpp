@@ -24,6 +24,7 @@ TransactionStory::TransactionStory(std::uint64_t seed, RaftNode nodes)
     scheduler_.waiting_services = {"gateway", "leader", "rows"};
     world_.splits = random_.below(3) != 0;
     world_.places = random_.below(2) != 0;
+    world_.uses_all_requests = seed % 2 == 0;
 }
 
 std::unique_ptr<ReplicaNode> TransactionStory::make_node(RaftNode id) {

@@ -1,0 +1,67 @@
+// Grants weak table locks on this node, under a lease from the leader.
+#include "txn/leader/gateway_table_lease.h"
+
+#include "common/fast_paths.h"
+#include "txn/leader/gateway_locks.h"
+
+namespace aerolith {
+
+void GatewayTableLease::add(TableLeaseId id, std::span<const LockName> tables) {
+    const std::lock_guard lock(mutex_);
+    if (id < newest_) return;
+    if (std::exchange(newest_, id) != id) tables_.clear();
+    for (const LockName& table : tables) tables_.insert(table.low);
+}
+
+std::optional<TableLeaseId> GatewayTableLease::covering(std::span<const LockName> locks) {
+    const std::lock_guard lock(mutex_);
+    const auto is_covered = [&](const LockName& table) {
+        return (lock_bit(table.mode) & kWeakModes) && tables_.contains(table.low);
+    };
+    if (newest_ <= ended_ || !std::ranges::all_of(locks, is_covered)) return std::nullopt;
+    return newest_;
+}
+
+void GatewayTableLease::end(TableLeaseId id) {
+    const std::lock_guard lock(mutex_);
+    ended_ = std::max(ended_, id);
+}
+
+std::uint64_t GatewayTableLease::to_return(RaftTerm term) {
+    const std::lock_guard lock(mutex_);
+    return ended_.term == term && returned_ < ended_ ? ended_.number : 0;
+}
+
+void GatewayTableLease::confirm_return(TableLeaseId id) {
+    const std::lock_guard lock(mutex_);
+    returned_ = id;
+}
+
+// The lease covers the tables both before and after the snapshot is taken. So no strong lock was granted in between,
+// and the snapshot is as good as one taken under the locks.
+Result<std::optional<Timestamp>> GatewayLocks::lock_tables_under_lease(
+    GatewaySession& session, std::span<const LockName> tables, CancelToken& cancel) {
+    using Newest = std::optional<Timestamp>;
+    if (!is_enabled(FastPath::kLockLease)) return Newest();
+    const std::optional<TableLeaseId> lease = table_lease_.covering(tables);
+    const Leadership leader = client_.current();
+    if (!lease || lease->term != leader.term) return Newest();
+    {
+        const std::lock_guard lock(session.mutex);
+        // The leader applies the row locks of an index lease first, so they must not alternate with table locks.
+        if (!TRY(prepare(session, leader)) || session.lease.unconfirmed().through != 0 ||
+            session.leased_tables.locks.size() + tables.size() > kMaxLeasedBatch)
+            return Newest();
+    }
+    const SnapshotBatcher::Answer answer = TRY(snapshots_.take(cancel));
+    if (answer.table_lease != *lease) table_lease_.end(*lease);
+    // settle() looks at the session after a lease has ended, so the check and the grant must share the mutex.
+    const std::lock_guard lock(session.mutex);
+    if (session.lost || session.term != lease->term || table_lease_.covering(tables) != lease)
+        return Newest();
+    for (const LockName& table : tables) session.record_leased_table(table, lease->number);
+    count_hit(FastPath::kLockLease);
+    return Newest(answer.timestamp);
+}
+
+}  // namespace aerolith

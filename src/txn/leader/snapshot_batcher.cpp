@@ -1,0 +1,67 @@
+#include "txn/leader/snapshot_batcher.h"
+
+#include <boost/scope_exit.hpp>
+
+namespace aerolith {
+
+Result<SnapshotBatcher::Answer> SnapshotBatcher::take(CancelToken& cancel) {
+    const Answer answer = TRY(join_or_send(cancel));
+    TRY(client_.await_visible(answer.timestamp, cancel));
+    return answer;
+}
+
+Result<SnapshotBatcher::Answer> SnapshotBatcher::join_or_send(CancelToken& cancel) {
+    for (;;) {
+        std::unique_lock lock(mutex_);
+        if (!open_) return send(std::move(lock), cancel);
+        const std::shared_ptr<Batch> batch = open_;
+        Event& done = batch->waiters.emplace_back();
+        lock.unlock();
+        if (wait(done, Deadline::never(), &cancel) != WaitResult::kReady) return cancel.error();
+        if (!batch->result) continue;
+        if (!batch->result->ok()) return batch->result->error().clone();
+        return **batch->result;
+    }
+}
+
+Result<SnapshotBatcher::Answer> SnapshotBatcher::send(std::unique_lock<std::mutex> lock,
+                                                      CancelToken& cancel) {
+    // With a limit of one request, two busy sessions would always wait for each other.
+    constexpr std::size_t kMaxInFlight = 2;
+    // Bounds the added latency if the leader is far away.
+    constexpr std::chrono::milliseconds kMaxDelay{1};
+    const auto batch = std::make_shared<Batch>();
+    const bool is_delayed = ++in_flight_ > kMaxInFlight;
+    if (is_delayed) open_ = batch;
+    lock.unlock();
+    BOOST_SCOPE_EXIT_ALL(&) {
+        {
+            const std::lock_guard guard(mutex_);
+            --in_flight_;
+            if (open_ == batch) open_.reset();
+            if (open_ && in_flight_ <= kMaxInFlight) open_->may_send.set();
+        }
+        for (Event& waiter : batch->waiters) waiter.set();
+    };
+    if (is_delayed) {
+        (void)wait(batch->may_send, Deadline::after(kMaxDelay));
+        const std::lock_guard guard(mutex_);
+        open_.reset();
+    }
+    Result<Answer> answer = ask(cancel);
+    if (answer.ok())
+        batch->result.emplace(*answer);
+    else if (!cancel.is_cancelled())
+        batch->result.emplace(answer.error().clone());
+    return answer;
+}
+
+Result<SnapshotBatcher::Answer> SnapshotBatcher::ask(CancelToken& cancel) {
+    const Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
+        return encode_request(SnapshotRequest{client_.head(leader)});
+    }));
+    const auto answer = TRY(reply.as<SnapshotAnswer>());
+    return Answer{answer.newest, {reply.term, answer.table_lease}};
+}
+
+}  // namespace aerolith
