@@ -65,6 +65,7 @@ void LeaderService::maintain() {
         term->open();
     term->maintain();
     drop_absent_nodes(term);
+    if (times_.silence.count() > 0) drop_silent_blockers(term);
 }
 
 /// This polls the current state instead of reacting to events, because a node's two connections close at different
@@ -82,6 +83,24 @@ void LeaderService::drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term) {
     }
 }
 
+void LeaderService::drop_silent_blockers(const std::shared_ptr<LeaderTerm>& term) {
+    // A longer interval means that this node has stalled, and may not have read the other nodes' messages yet.
+    constexpr std::chrono::nanoseconds kMaxInterval = std::chrono::milliseconds(200);
+    const std::int64_t now = parts_.clock.monotonic_nanos();
+    const std::chrono::nanoseconds interval(now - std::exchange(silence_checked_at_, now));
+    for (const RaftNode node : term->nodes_with_locks()) {
+        if (node == parts_.source.self()) continue;
+        {
+            std::lock_guard lock(mutex_);
+            if ((silent_for_[node] += std::min(interval, kMaxInterval)) < times_.silence) continue;
+        }
+        if (!term->blocks_other_nodes(node)) continue;
+        LeaderTerm::propose_drop_locks(term, node);
+        std::lock_guard lock(mutex_);
+        silent_for_.erase(node);
+    }
+}
+
 bool LeaderService::is_present(RaftNode node) {
     if (node == parts_.source.self()) return true;
     if (!network_.connected(node)) return false;
@@ -92,6 +111,7 @@ bool LeaderService::is_present(RaftNode node) {
 void LeaderService::heard(RaftNode from) {
     std::lock_guard lock(mutex_);
     silent_.erase(from);
+    silent_for_.erase(from);
 }
 
 void LeaderService::disconnected(RaftNode peer) {

@@ -19,6 +19,9 @@ struct LeaderServiceTimeouts {
     std::chrono::milliseconds registration{1000};
     /// How long the leader keeps the locks of a disconnected node.
     std::chrono::milliseconds disconnection{1000};
+    /// How long the leader keeps the locks of a node that is connected but sends nothing, if other nodes wait for them.
+    /// 0 means until the connection closes. The network must call LeaderService::heard() more often than this.
+    std::chrono::milliseconds silence{0};
 };
 
 /// Serves the transaction requests of all nodes, including this one, while this node is the leader. Thread-safe.
@@ -56,6 +59,7 @@ class LeaderService final : public PeerHandler {
     void replace(std::shared_ptr<LeaderTerm> next);
     bool all_registered(LeaderTerm& term);
     void drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term);
+    void drop_silent_blockers(const std::shared_ptr<LeaderTerm>& term);
     bool is_present(RaftNode node);
 
     LeaderComponents parts_;
@@ -70,6 +74,8 @@ class LeaderService final : public PeerHandler {
     std::shared_ptr<LeaderTerm> term_;
     std::int64_t began_ = 0;
     std::set<RaftNode> silent_;  ///< nodes silent since their connection closed
+    std::map<RaftNode, std::chrono::nanoseconds> silent_for_;
+    std::int64_t silence_checked_at_ = 0;  ///< used only by maintain()
     std::uint64_t earlier_commits_ = 0;
     std::map<RaftNode, std::int64_t> absent_since_;  ///< used only by maintain()
 };

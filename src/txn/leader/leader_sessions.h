@@ -31,6 +31,8 @@ struct LeaderSession {
     const std::uint64_t id;  ///< assigned by the session's node
     /// The highest LeasedTableLocks::through that has been applied. Modified while `busy` is held.
     std::atomic<std::uint64_t> tables_through{0};
+    /// True once the log records that the locks of the node are dropped. The session is dropped as soon as it is idle.
+    std::atomic<bool> is_expired{false};
     /// Guards the members below. Held while a request of the session is executing.
     FiberMutex busy;
     bool gone = false;

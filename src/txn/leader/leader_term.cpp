@@ -154,6 +154,14 @@ std::set<RaftNode> LeaderTerm::nodes_with_locks() {
     return nodes;
 }
 
+bool LeaderTerm::blocks_other_nodes(RaftNode node) {
+    const std::vector<LeaderSessionPtr> sessions = sessions_.of_node(node);
+    std::set<const LockOwner*> owners;
+    for (const LeaderSessionPtr& session : sessions) owners.insert(&session->owner);
+    return table_leases_.is_awaited(node) || leases_.is_awaited(owners) ||
+           locks_.blocks_others(owners);
+}
+
 void LeaderTerm::drop_node(RaftNode node) {
     table_leases_.end(node);
     for (const LeaderSessionPtr& session : sessions_.of_node(node)) {
@@ -163,10 +171,10 @@ void LeaderTerm::drop_node(RaftNode node) {
 }
 
 /// A session that commits without a quorum stays busy until a quorum returns, so this must not wait for busy sessions.
-bool LeaderTerm::drop_idle_sessions(RaftNode node) {
-    table_leases_.end(node);
+bool LeaderTerm::drop_expired_sessions(RaftNode node) {
     bool all = true;
     for (const LeaderSessionPtr& session : sessions_.of_node(node)) {
+        if (!session->is_expired) continue;
         std::unique_lock busy(session->busy, std::try_to_lock);
         if (busy.owns_lock())
             sessions_.drop(node, *session);
@@ -178,8 +186,12 @@ bool LeaderTerm::drop_idle_sessions(RaftNode node) {
 
 void LeaderTerm::propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node) {
     self->replica_.propose(encode_entry(DropLocks{node}), {}, [self, node](const Status& written) {
+        if (!written.ok()) return;
+        self->table_leases_.end(node);
+        for (const LeaderSessionPtr& session : self->sessions_.of_node(node))
+            session->is_expired = true;
         std::lock_guard lock(self->mutex_);
-        if (written.ok()) self->nodes_to_drop_.push_back(node);
+        self->nodes_to_drop_.push_back(node);
     });
 }
 
@@ -190,7 +202,7 @@ void LeaderTerm::maintain() {
         nodes.swap(nodes_to_drop_);
     }
     for (RaftNode node : nodes) {
-        if (drop_idle_sessions(node)) continue;
+        if (drop_expired_sessions(node)) continue;
         std::lock_guard lock(mutex_);
         nodes_to_drop_.push_back(node);
     }

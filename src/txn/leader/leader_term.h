@@ -69,8 +69,8 @@ class LeaderTerm {
     std::set<RaftNode> nodes_with_locks();
     /// Drops all sessions of a node that was removed or has restarted. Waits for their running requests.
     void drop_node(RaftNode node);
-    /// Drops the node's sessions that are not executing a request. Returns whether all sessions were dropped.
-    bool drop_idle_sessions(RaftNode node);
+    /// Returns whether a session of another node waits for a lock of `node`, or any session for one of its leases.
+    bool blocks_other_nodes(RaftNode node);
     /// Proposes a DropLocks entry for an unreachable node, so that the node cannot register its locks with a later
     /// leader. Once the entry is applied, maintain() releases the locks.
     static void propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
@@ -134,6 +134,8 @@ class LeaderTerm {
     /// files are complete. Stops early if `go_on` returns false.
     void prepare_replicas(const PartStager::Staged& staged, std::size_t first_new, bool is_last,
                           const std::function<bool()>& go_on);
+    /// Drops the expired sessions that are not executing a request. Returns whether none remains.
+    bool drop_expired_sessions(RaftNode node);
     void drop_dead_parts();
     /// Fails if the term has ended, or if the previous change of shards or row placement is still undecided.
     /// REQUIRES: changing_map_ is held.

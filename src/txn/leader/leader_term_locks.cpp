@@ -25,6 +25,10 @@ std::string LeaderTerm::for_session_or(
         if (session->gone) continue;
         if (ended_.load()) return stale();
         if (std::optional<std::string> answer = known(*session)) return std::move(*answer);
+        if (session->is_expired) {
+            sessions_.drop(from, *session);
+            continue;
+        }
         if (!sessions_.bring_up_to_date(from, *session, head))
             return encode_reply(Verdict::kLost, parts_.replica.visible());
         return work(*session);
@@ -172,7 +176,7 @@ void LeaderTerm::release(RaftNode from, const ReleaseRequest& request) {
     LeaderSessionPtr session = sessions_.find(from, request.release.session.id);
     if (!session || !session->busy.try_lock()) return;
     std::lock_guard busy(session->busy, std::adopt_lock);
-    if (!session->gone) sessions_.release(from, *session, request.release);
+    if (!session->gone && !session->is_expired) sessions_.release(from, *session, request.release);
 }
 
 std::string LeaderTerm::take(RaftNode from, const SettleRequest& request, CancelToken&) {
@@ -189,6 +193,10 @@ std::string LeaderTerm::take(RaftNode from, const SettleRequest& request, Cancel
     };
     bool has_all_tables = true;
     for (const Release& release : request.releases) {
+        // An expired session would take the locks of a newer lease with it.
+        if (const LeaderSessionPtr old = sessions_.find(from, release.session.id);
+            old && old->is_expired)
+            for_idle(old->id, [&](LeaderSession& session) { sessions_.drop(from, session); });
         const LeasedTableLocks& tables = release.session.tables;
         const LeaderSessionPtr holder =
             tables.locks.empty() ? nullptr : sessions_.find_or_create(from, release.session);

@@ -76,6 +76,13 @@ void IndexLeases::end_lease(Index& index) {
     for (const std::shared_ptr<Event>& waiter : std::exchange(index.waiters, {})) waiter->set();
 }
 
+bool IndexLeases::is_awaited(const std::set<const LockOwner*>& holders) {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [id, index] : indexes_)
+        if (!index.waiters.empty() && holders.contains(index.holder)) return true;
+    return false;
+}
+
 void IndexLeases::close() {
     const std::lock_guard lock(mutex_);
     closed_ = true;

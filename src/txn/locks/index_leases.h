@@ -3,6 +3,7 @@
 #include <array>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <functional>
+#include <set>
 
 #include "txn/locks/lock_owner.h"
 
@@ -27,6 +28,9 @@ class IndexLeases {
     bool try_lease(LockOwner& owner, std::uint32_t index, std::function<void()> recall);
     /// Ends all leases of `owner`. REQUIRES: the row locks granted under them are in the lock table, or released.
     void end_leases(LockOwner& owner);
+
+    /// Returns whether a request has waited for a current lease of one of the `holders`.
+    bool is_awaited(const std::set<const LockOwner*>& holders);
 
     /// Ends all current and future waits.
     void close();

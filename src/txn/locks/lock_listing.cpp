@@ -57,4 +57,15 @@ std::vector<std::int32_t> LockTable::blockers(std::int32_t process_id) {
     return result;
 }
 
+bool LockTable::blocks_others(const std::set<const LockOwner*>& group) {
+    std::lock_guard lock(owners_mutex_);
+    AllLocks all = lock_all();
+    for (const LockOwner* owner : owners_) {
+        if (!owner->waiting_ || group.contains(owner)) continue;
+        for (const LockOwner* blocker : LockGraph(*this).blockers(*owner->waiting_))
+            if (group.contains(blocker)) return true;
+    }
+    return false;
+}
+
 }  // namespace aerolith

@@ -79,6 +79,8 @@ class LockTable final : public LockManager {
 
     std::vector<Listed> list() override;
     std::vector<std::int32_t> blockers(std::int32_t process_id) override;
+    /// Returns whether an owner outside `group` is queued behind a member of it.
+    bool blocks_others(const std::set<const LockOwner*>& group);
 
     /// Grants `locks` to `heir` without checking for conflicts. Call it before the current holder releases them, to
     /// hand locks over without a gap.

@@ -255,9 +255,10 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         std::make_unique<PartService>([this](std::uint64_t group) { return groups_->find(group); },
                                       store, *network_, configuration_.node, runtime.random.next());
     ClusterTransactionsOptions transactions;
-    for (auto* timeout : {&transactions.times.registration, &transactions.times.disconnection,
-                          &transactions.timeouts.next_leader, &transactions.timeouts.answer,
-                          &transactions.timeouts.release})
+    transactions.times.silence = std::chrono::seconds(2);  // four missed pings
+    for (auto* timeout : {&transactions.times.registration, &transactions.times.silence,
+                          &transactions.times.disconnection, &transactions.timeouts.next_leader,
+                          &transactions.timeouts.answer, &transactions.timeouts.release})
         *timeout *= failure_timeout_scale;
     transactions.map = options_.map;
     transactions.parts = parts_.get();
