@@ -57,6 +57,11 @@ void expect_few_messages(Connection& connection, const std::string& sql,
     expect(false, fmt::format("{} messages: {}", messages, sql));
 }
 
+/// Spreads the rows of a table over the nodes, with a single copy of each.
+constexpr std::string_view kSpread = "WITH (sharding = 'hash', shards = 3, replicas = 1)";
+/// Allows for the heartbeats of three more Raft groups. A call for each remote row would take at least 260.
+constexpr long long kMaxSpreadMessages = 150;
+
 void writes_are_batched(Cluster& cluster) {
     const ConnectionPtr follower = connect(cluster, kFollower);
     for (const char* key : {"serial PRIMARY KEY", "int GENERATED ALWAYS AS IDENTITY"}) {
@@ -75,6 +80,51 @@ void writes_are_batched(Cluster& cluster) {
         }
         answer(*follower, "DROP TABLE t");
     }
+}
+
+void remote_rows_are_batched(Cluster& cluster) {
+    const ConnectionPtr follower = connect(cluster, kFollower);
+    answer(*follower, fmt::format("CREATE TABLE parent (k int PRIMARY KEY) {}", kSpread));
+    answer(*follower, "INSERT INTO parent SELECT generate_series(1, 2000)");
+    answer(*follower, fmt::format("CREATE TABLE t (k int PRIMARY KEY REFERENCES parent, u int "
+                                  "UNIQUE, n int DEFAULT 0) {}",
+                                  kSpread));
+    const auto insert = [](int first, int last) {
+        return fmt::format("INSERT INTO t SELECT g, g FROM generate_series({}, {}) g ", first,
+                           last);
+    };
+    answer(*follower, insert(1, 1000));
+    const std::string half_new = insert(601, 1400);
+    for (const std::string& sql :
+         {insert(1001, 1800), half_new + "ON CONFLICT (k) DO UPDATE SET n = t.n + 1",
+          half_new + "ON CONFLICT (u) DO UPDATE SET n = t.n + 1",
+          half_new + "ON CONFLICT (k) DO NOTHING", half_new + "ON CONFLICT (u) DO NOTHING",
+          std::string("UPDATE t SET u = u + 5000 WHERE k <= 800")})
+        expect_few_messages(*follower, sql, kMaxSpreadMessages);
+    answer(*follower, "DROP TABLE t, parent");
+}
+
+/// A remote row that was cached under a lock must be read again once the lock no longer protects it.
+void cached_rows_are_not_stale(Cluster& cluster) {
+    const ConnectionPtr first = connect(cluster, kFollower), second = connect(cluster, 1);
+    answer(*first, fmt::format("CREATE TABLE cached (k int PRIMARY KEY, n int) {}", kSpread));
+    answer(*first, "INSERT INTO cached SELECT generate_series(1, 12), 0");
+    int updates = 0;
+    for (const std::string lock : {"SELECT 1 FROM cached FOR KEY SHARE",
+                                   "SAVEPOINT s; SELECT 1 FROM cached FOR UPDATE; ROLLBACK TO s"}) {
+        for (int k = 1; k <= 12; ++k) {
+            const std::string update = fmt::format("UPDATE cached SET n = n + 1 WHERE k = {}", k);
+            answer(*first, "BEGIN; " + lock);
+            answer(*second, update);
+            answer(*first, update + "; COMMIT");
+            answer(*first, "BEGIN ISOLATION LEVEL REPEATABLE READ; " + lock);
+            answer(*second, update);
+            expect(!first->execute(update).ok(), "a concurrent update was overlooked");
+            answer(*first, "ROLLBACK");
+            updates += 3;
+        }
+    }
+    expect_everywhere(cluster, "SELECT sum(n) FROM cached", std::to_string(updates));
 }
 
 void routines_are_batched(Cluster& cluster) {
@@ -144,9 +194,11 @@ void locks_order_the_reads_of_routines(Cluster& cluster) {
 }
 
 /// Every node upserts the same keys. In each round, half of the keys are new.
-void concurrent_upserts_lose_nothing(Cluster& cluster) {
+void concurrent_upserts_lose_nothing(Cluster& cluster, std::string_view options) {
     constexpr int kRounds = 30;
-    scalar(cluster, 1, "CREATE TABLE counted (id serial PRIMARY KEY, k int UNIQUE, n int)");
+    scalar(cluster, 1,
+           fmt::format("CREATE TABLE counted (id serial PRIMARY KEY, k int UNIQUE, n int) {}",
+                       options));
     on_every_node(cluster, [](Connection& connection) {
         for (int round = 0; round < kRounds; ++round)
             answer(
@@ -157,6 +209,7 @@ void concurrent_upserts_lose_nothing(Cluster& cluster) {
     });
     expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(n) FROM counted",
                       fmt::format("{} {}", kRounds * 10 + 10, cluster.size() * kRounds * 20));
+    scalar(cluster, 1, "DROP TABLE counted");
 }
 
 }  // namespace
@@ -172,6 +225,10 @@ int main(int argc, char** argv) {
         routines_are_batched(cluster);
         row_locks_are_leased(cluster);
         locks_order_the_reads_of_routines(cluster);
-        concurrent_upserts_lose_nothing(cluster);
+        concurrent_upserts_lose_nothing(cluster, "");
+        concurrent_upserts_lose_nothing(cluster, kSpread);
+        scalar(cluster, 1, "DROP TABLE t");
+        remote_rows_are_batched(cluster);
+        cached_rows_are_not_stale(cluster);
     });
 }

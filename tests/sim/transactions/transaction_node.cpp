@@ -33,7 +33,7 @@ void TransactionNode::wire(Runtime& runtime) {
     options.shard_writes = 2;
     options.times.registration = std::chrono::milliseconds(500);
     options.times.disconnection = std::chrono::milliseconds(500);
-    // Some leaders suspect healthy nodes, and drop their locks while they keep sending requests.
+    // Some leaders drop the locks of a silent node long before its connection closes.
     if (id() % 2 == 0 && replication.mode != ReplicationMode::kByzantine)
         options.times.silence = std::chrono::milliseconds(100);
     options.timeouts.next_leader = std::chrono::milliseconds(3000);
