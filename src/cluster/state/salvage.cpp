@@ -58,7 +58,7 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
     for (const std::string_view names :
          {kAppliedPrefix, kShardMap, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
           kLabelsPrefix, kVersion, kReplication, kPartPrefix, kDigestsPrefix, kPlacedPrefix,
-          kPlacesChanged, kLostRows, kCommitSlotPrefix, kTableLocksPrefix})
+          kPlacesChanged, kLostRows, kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix})
         batch.erase_states(names);
     batch.put_state(applied(kSystemGroup), encode_applied({salvaged.index, salvaged.commit}));
     TRY(batch.commit());

@@ -33,6 +33,28 @@ bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
            !CommitChecker::needs_own_batch(next.data);
 }
 
+void record_dropped_locks(RaftNode node, RaftIndex index, ApplyBatch& batch) {
+    std::string name(state_names::kLocksDroppedPrefix);
+    append_big(name, node);
+    batch.put_state(name, ByteWriter().put(index).take());
+}
+
+/// Tells `origins` what may have happened in the entries that a snapshot has replaced.
+Status report_skipped_entries(const AppliedState& before, const AppliedState& after,
+                              MvccStore& store, OriginRegistry& origins) {
+    constexpr std::string_view kPrefix = state_names::kLocksDroppedPrefix;
+    origins.missed();
+    if (after.index <= before.index) return {};
+    if (after.term > before.term) origins.committed_in(after.term - 1);
+    origins.committed_in(after.term);
+    const auto drops = store.iterate_state(kPrefix);
+    for (drops->seek(kPrefix); drops->valid(); drops->next()) {
+        if (TRY(ByteReader(drops->value()).get<RaftIndex>()) > before.index)
+            origins.dropped_locks(load_big<RaftNode>(drops->key().data() + kPrefix.size()));
+    }
+    return drops->status();
+}
+
 }  // namespace
 
 Result<AppliedState> StateMachine::read(bool durable) const {
@@ -48,10 +70,11 @@ Result<AppliedState> StateMachine::durable() const {
 }
 
 Status StateMachine::load() {
+    const AppliedState before = applied_;
     applied_ = TRY(read(false));
     ingester_.discard_all();
     if (placement_) TRY(placement_->load(store_));
-    if (origins_) origins_->missed();
+    if (origins_) TRY(report_skipped_entries(before, applied_, store_, *origins_));
     show(applied_.commit, nullptr);
     return {};
 }
@@ -135,9 +158,11 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
             TRY(begin_groups(*map, entry.index, next.configuration, batch, begun));
             map_changed = true;
         }
+        for (; dropped < context.dropped_locks().size(); ++dropped) {
+            record_dropped_locks(context.dropped_locks()[dropped], entry.index, batch);
+            if (origins_) origins_->dropped_locks(context.dropped_locks()[dropped]);
+        }
         if (!origins_) continue;
-        for (; dropped < context.dropped_locks().size(); ++dropped)
-            origins_->dropped_locks(context.dropped_locks()[dropped]);
         if (context.origins().size() > originated) origins_->committed_in(entry.term);
         originated = context.origins().size();
     }

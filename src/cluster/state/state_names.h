@@ -30,6 +30,7 @@ namespace aerolith::state_names {
 //   places changed                      -> index(u64) of the last PlaceRows in the log
 //   commit slot node(u64) slot(u32)     -> index(u64), see CommitTicket
 //   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
+//   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
 //   lost rows                           -> index(u64) at which this node installed a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
@@ -52,6 +53,7 @@ inline constexpr std::string_view kPlacesChanged = "places changed";
 inline constexpr std::string_view kLostRows = "lost rows";
 inline constexpr std::string_view kCommitSlotPrefix = "commit slot ";
 inline constexpr std::string_view kTableLocksPrefix = "table locks ";
+inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 
 std::string applied(std::uint64_t group);
 std::string part(std::uint64_t group, std::uint64_t index);

@@ -145,7 +145,8 @@ bool LeaderTerm::has_registered(RaftNode node) {
 bool LeaderTerm::is_registered(RaftNode node, std::uint64_t incarnation) {
     std::lock_guard lock(mutex_);
     auto found = registered_.find(node);
-    return found != registered_.end() && found->second.incarnation == incarnation;
+    return found != registered_.end() && found->second.incarnation == incarnation &&
+           !being_dropped_.contains(node);
 }
 
 std::set<RaftNode> LeaderTerm::nodes_with_locks() {
@@ -185,13 +186,19 @@ bool LeaderTerm::drop_expired_sessions(RaftNode node) {
 }
 
 void LeaderTerm::propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node) {
-    self->replica_.propose(encode_entry(DropLocks{node}), {}, [self, node](const Status& written) {
-        if (!written.ok()) return;
-        self->table_leases_.end(node);
-        for (const LeaderSessionPtr& session : self->sessions_.of_node(node))
-            session->is_expired = true;
+    {
         std::lock_guard lock(self->mutex_);
-        self->nodes_to_drop_.push_back(node);
+        if (!self->being_dropped_.insert(node).second) return;
+    }
+    self->replica_.propose(encode_entry(DropLocks{node}), {}, [self, node](const Status& written) {
+        if (written.ok()) {
+            self->table_leases_.end(node);
+            for (const LeaderSessionPtr& session : self->sessions_.of_node(node))
+                session->is_expired = true;
+        }
+        std::lock_guard lock(self->mutex_);
+        self->being_dropped_.erase(node);
+        if (written.ok()) self->nodes_to_drop_.push_back(node);
     });
 }
 

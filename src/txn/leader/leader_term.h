@@ -194,6 +194,9 @@ class LeaderTerm {
     FiberMutex registering_;
     std::mutex mutex_;
     std::map<RaftNode, Registered> registered_;
+    /// The nodes with an undecided DropLocks entry. Their requests are refused: a node can apply the entry before this
+    /// one does, and would assume that it does not concern the locks granted afterwards.
+    std::set<RaftNode> being_dropped_;
     std::vector<RaftNode> nodes_to_drop_;
     // Used only by maintain()
     std::int64_t shards_looked_at_ = 0;

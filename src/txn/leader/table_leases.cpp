@@ -2,6 +2,7 @@
 
 #include <boost/scope_exit.hpp>
 
+#include "common/scoped_value.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/locks/lock_wait_event.h"
 
@@ -65,7 +66,13 @@ Result<LockOutcome> TableLeases::acquire(LockOwner& owner, const LockName& lock,
         backoff_of(lock.low) = Deadline::after(kBackoff);
         return true;
     };
-    TRY(recall_and_wait(covers_table, owner.lock_deadline(), cancel));
+    const Deadline deadline = owner.lock_deadline();
+    TRY(recall_and_wait(covers_table, deadline, cancel));
+    // The recall counts towards lock_timeout.
+    const ScopedValue timeout(owner.lock_timeout);
+    if (!deadline.is_never())
+        owner.lock_timeout = std::chrono::ceil<std::chrono::milliseconds>(std::chrono::nanoseconds(
+            std::max<std::int64_t>(deadline.nanos - current_clock().monotonic_nanos(), 1)));
     return locks_.acquire(owner, lock.tag(), lock.mode, policy, cancel);
 }
 

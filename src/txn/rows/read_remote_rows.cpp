@@ -8,7 +8,7 @@ namespace {
 
 /// How long to wait for a node with the rows to come back or be replaced.
 constexpr std::chrono::seconds kTimeout{10};
-constexpr std::chrono::milliseconds kLookAgain{20};
+constexpr std::chrono::milliseconds kRowRetryInterval{20};
 
 Error nobody_has_rows(const Placement::Piece& piece) {
     std::string nodes;
@@ -63,7 +63,7 @@ Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& source
             if (!may_go_elsewhere(answer.error())) return answer.take_error();
         }
         if (timeouts.passed()) return nobody_has_rows(piece);
-        if (wait(never, Deadline::after(kLookAgain), &cancel) == WaitResult::kCancelled)
+        if (wait(never, Deadline::after(kRowRetryInterval), &cancel) == WaitResult::kCancelled)
             return cancel.error();
     }
 }
