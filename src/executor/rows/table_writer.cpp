@@ -111,7 +111,11 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
         Conflict conflict{&index, {}, {}};
         if (index.storage == format_->table().storage) {
             format_->encode_key(rows, row, 0, conflict.row_key);
-            if (taken_.contains(conflict.row_key) || TRY(claims_.row_taken(conflict.row_key)))
+            // A trigger may have deleted the row since prelock_conflicts().
+            const bool is_known =
+                taken_.contains(conflict.row_key) &&
+                !context_.transaction.has_written_in(KeySpan::of_key(conflict.row_key));
+            if (is_known || TRY(claims_.row_taken(conflict.row_key)))
                 return std::optional(std::move(conflict));
             continue;
         }
