@@ -185,7 +185,7 @@ class Transaction {
     /// Returns true if no key in [first, last] has any version, either committed or written by this transaction.
     Result<bool> untouched(std::string_view first, std::string_view last);
     /// Returns whether another transaction committed a version of the key after the snapshot. A result of false stays
-    /// valid only while the caller holds the row lock.
+    /// valid only while the caller holds the row lock. Under FOR KEY SHARE, it may ignore updates since the lock.
     Result<bool> changed_since(const Snapshot& snapshot, std::string_view key);
     /// Returns whether all versions committed after the snapshot kept the row's unique keys, so that a FOR KEY SHARE
     /// lock is also valid for the snapshot's version. REQUIRES: the row is visible in the snapshot.

@@ -173,7 +173,9 @@ struct Check {
     /// Locks the referenced rows, and returns whether they satisfy the foreign key for the event's key.
     Result<bool> lock_referenced() const {
         if (!constraint.has_period)
-            return queries.finds_and_locks(referenced, find_referenced(), event.key);
+            return queries.finds_and_locks(
+                referenced, find_referenced(), event.key,
+                std::ranges::is_permutation(constraint.referenced_columns, referenced.key_columns));
         // FOR KEY SHARE would protect only the columns of unique indexes.
         const std::string sql =
             fmt::format("SELECT 1 FROM (SELECT * FROM {} x WHERE {} FOR SHARE OF x) p{}",

@@ -42,9 +42,10 @@ class InternalQueries {
                                                std::string_view sql,
                                                std::vector<Value> parameters) = 0;
     /// Like run_as_owner(), for a query with a locking clause. Returns whether it found a row. Above READ COMMITTED,
-    /// only rows visible in the transaction's snapshot count.
+    /// only rows visible in the transaction's snapshot count. `is_by_row_key` means that the query compares exactly the
+    /// table's key columns.
     virtual Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
-                                         std::vector<Value> parameters) = 0;
+                                         std::vector<Value> parameters, bool is_by_row_key) = 0;
     /// Runs a SELECT that validates a constraint, as the current role, and returns its number of rows. The query may
     /// read `tables` without privileges; any other object is checked as usual. `first_row`, if set, receives the first
     /// row, which the caller must not show to a role that may not read it. `embedded` has the stored expressions that

@@ -133,12 +133,16 @@ Status RowInserter::remember(const Chunk& one) {
 
 Status RowInserter::check_visible(const TableWriter::Conflict& conflict) {
     if (context_.transaction.isolation() == IsolationLevel::kReadCommitted) return {};
-    if (!TRY(context_.transaction.changed_since(context_.snapshot, conflict.row_key))) {
+    const LatestVersion latest = TRY(context_.transaction.latest(conflict.row_key, buffer_));
+    const bool is_changed =
+        latest.source == LatestVersion::Source::kOwn
+            ? TRY(context_.transaction.changed_since(context_.snapshot, conflict.row_key))
+            : latest.commit > context_.snapshot.timestamp;
+    if (!is_changed) {
         // The row decides the statement's outcome even if nothing is written.
         context_.transaction.note_key_read(conflict.row_key);
         return {};
     }
-    const LatestVersion latest = TRY(context_.transaction.latest(conflict.row_key, buffer_));
     if (latest.source == LatestVersion::Source::kOwn) return {};
     return Error(SqlState::kSerializationFailure,
                  "could not serialize access due to concurrent update");

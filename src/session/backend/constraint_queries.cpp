@@ -184,14 +184,15 @@ Result<bool> ConstraintQueries::finds_in_snapshot(Oid table, std::string_view sq
 }
 
 Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
-                                                std::string_view sql,
-                                                std::vector<Value> parameters) {
+                                                std::string_view sql, std::vector<Value> parameters,
+                                                bool is_by_row_key) {
     std::optional<Timestamp> timestamp;
     if (backend_.transaction().isolation() != IsolationLevel::kReadCommitted)
         timestamp = backend_.transaction().snapshot().timestamp;
     const AsTableOwner owner(table, backend_);
     GuardedReads reads(backend_.transaction());
-    if (!timestamp && may_be_remote(table) && !table.partition_key) {
+    if (!timestamp && is_by_row_key && may_be_remote(table) && !table.partition_key &&
+        !table.partition_bound) {
         // Remote rows that were locked in a batch are cached for the statement's snapshot. The locking clause
         // rechecks a row that has changed since then, so only a miss needs a newer snapshot.
         Result<std::uint64_t> rows = run_at(backend_.transaction().snapshot().timestamp,

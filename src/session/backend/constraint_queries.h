@@ -28,7 +28,7 @@ class ConstraintQueries final : public InternalQueries {
     Result<bool> finds_in_snapshot(Oid table, std::string_view sql, std::vector<Value> parameters,
                                    const EmbeddedExpressions& embedded) override;
     Result<bool> finds_and_locks(const RelationDescriptor& table, std::string_view sql,
-                                 std::vector<Value> parameters) override;
+                                 std::vector<Value> parameters, bool is_by_row_key) override;
     Result<std::uint64_t> inspect(std::vector<Oid> tables, std::string_view sql,
                                   std::vector<Value> parameters, std::vector<Value>* first_row,
                                   const EmbeddedExpressions& embedded) override;
