@@ -157,6 +157,10 @@ Result<std::pair<Snapshot, std::string>> ListSession::begin_statement(Transactio
     const Transaction::RelationToLock table{ListWorld::kTable, RelationLockMode::kRowExclusive};
     const std::optional<Timestamp> newest = TRY(transaction.lock_relations({&table, 1}));
     const Snapshot snapshot = TRY(transaction.begin_statement(newest));
+    // The leader does not know a leased lock yet, so give recalls, partitions and rewrites time to happen.
+    if (!GatewayLocks::session_of(slot_->locks()).leased_tables.locks.empty() &&
+        random_.below(2) == 0)
+        sleep_up_to(1500);
     const TableState state = TRY(table_state(transaction, snapshot));
     if (writes && state.is_frozen) return changed_meanwhile();
     return std::pair(snapshot, ListWorld::key_of(key, state.generation));
