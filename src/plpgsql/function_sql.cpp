@@ -5,7 +5,6 @@
 #include "planner/planner.h"
 #include "plpgsql/capturing_client.h"
 #include "runtime/stack_depth.h"
-#include "runtime/statement_timeout.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -83,7 +82,7 @@ EvalContext& FunctionSql::eval() {
     return session_.eval();
 }
 void FunctionSql::dismiss_timeout() {
-    dismiss_statement_timeout(session_.cancel_token());
+    session_.cancel_token().dismiss_statement_timeout();
 }
 BindEnvironment FunctionSql::bind_environment() {
     return session_.bind_environment();

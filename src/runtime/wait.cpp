@@ -6,7 +6,6 @@
 
 #include "common/assert.h"
 #include "runtime/fiber.h"
-#include "runtime/statement_timeout.h"
 
 namespace aerolith {
 
@@ -46,11 +45,6 @@ class WaitNode {
     }
     static void wake_all(WaitNode* first) {
         for (WaitNode* node = first; node; node = node->next_) node->wake(kCancel);
-    }
-    static void dismiss_timeout(CancelToken& token) {
-        std::lock_guard lock(token.mutex_);
-        if (token.reason() == CancelReason::kStatementTimeout)
-            token.reason_.store(CancelReason::kNone);
     }
 
   private:
@@ -122,18 +116,9 @@ void Event::set() {
     if (old != 0 && old != kSet) WaitNode::wake_by_event(old);
 }
 
-void dismiss_statement_timeout(CancelToken& token) {
-    WaitNode::dismiss_timeout(token);
-}
-
-// A statement timeout can be dismissed, so it ranks below a user's request, which it would otherwise hide.
-static int precedence_of(CancelReason reason) {
-    return reason == CancelReason::kStatementTimeout ? 1 : 2 * static_cast<int>(reason);
-}
-
 void CancelToken::cancel(CancelReason reason) {
     std::lock_guard lock(mutex_);
-    if (precedence_of(reason) <= precedence_of(reason_.load(std::memory_order_relaxed))) return;
+    if (reason <= reason_.load(std::memory_order_relaxed)) return;
     reason_.store(reason, std::memory_order_release);
     WaitNode::wake_all(waiters_);
     if (listener_) listener_();
@@ -147,6 +132,11 @@ void CancelToken::cancel_for_memory() {
 void CancelToken::set_listener(std::function<void()> listener) {
     std::lock_guard lock(mutex_);
     listener_ = std::move(listener);
+}
+
+void CancelToken::dismiss_statement_timeout() {
+    std::lock_guard lock(mutex_);
+    if (reason() == CancelReason::kStatementTimeout) reason_.store(CancelReason::kNone);
 }
 
 void CancelToken::clear_statement() {

@@ -37,8 +37,8 @@ class Event {
 /// later reasons also terminate the session (severity FATAL).
 enum class CancelReason : std::uint8_t {
     kNone,
+    kStatementTimeout,  ///< can be dismissed, so it must not hide a user's request
     kUserRequest,
-    kStatementTimeout,
     kIdleInTransactionTimeout,
     kTransactionTimeout,
     kAdvisoryLocksLost,
@@ -64,6 +64,8 @@ class CancelToken final : public StopRequest {
     }
     /// Resets the token for a new statement. Reasons that terminate the session are kept.
     void clear_statement();
+    /// Resets the token if a statement timeout is its only cancellation.
+    void dismiss_statement_timeout();
     CancelReason reason() const { return reason_.load(std::memory_order_acquire); }
     /// Sets a callback that runs whenever cancel() changes the reason, on the cancelling thread and under the token's
     /// lock. This is how an idle connection learns that it is terminated. nullptr removes the callback.

@@ -8,7 +8,6 @@
 
 #include "common/timing_for_test.h"
 #include "runtime/fiber.h"
-#include "runtime/statement_timeout.h"
 #include "runtime/worker_pool.h"
 
 namespace aerolith {
@@ -87,12 +86,12 @@ TEST_CASE("many fibers wait for events set on other threads") {
 TEST_CASE("dismissing a statement timeout keeps a user's request") {
     CancelToken token;
     token.cancel(CancelReason::kStatementTimeout);
-    dismiss_statement_timeout(token);
+    token.dismiss_statement_timeout();
     CHECK(token.check().ok());
     token.cancel(CancelReason::kStatementTimeout);
     token.cancel(CancelReason::kUserRequest);
     token.cancel(CancelReason::kStatementTimeout);
-    dismiss_statement_timeout(token);
+    token.dismiss_statement_timeout();
     CHECK(token.reason() == CancelReason::kUserRequest);
 }
 
