@@ -1,5 +1,7 @@
 // LIKE and substring searches under a nondeterministic collation, as in PostgreSQL 18. Equal strings can differ in
 // length, so a search compares the sort keys of substrings. The last argument of each function is the collation's key.
+#include <unicode/uchar.h>
+
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/text/collation_list.h"
@@ -76,7 +78,8 @@ class CollatedSearch {
             TRY(append_binary_sort_key(*collation_, text_.substr(start, end - start), key));
             const std::size_t length = primary_length(key);
             const std::size_t settled = std::max(std::min(length, needed), kSlack) - kSlack;
-            if (has_stable_prefixes() && key.compare(0, settled, wanted_, 0, settled) != 0)
+            if (has_stable_prefixes() && key.compare(0, settled, wanted_, 0, settled) != 0 &&
+                !has_adjacent_marks(start, end))
                 return std::optional<std::size_t>();
             if (length + kSlack >= needed)
                 grows = false;
@@ -91,6 +94,22 @@ class CollatedSearch {
     /// Numeric ordering puts the length of a number before its digits, and custom rules can have long contractions.
     bool has_stable_prefixes() const {
         return collation_->tailoring.empty() && collation_->locale.find("-kn") == std::string::npos;
+    }
+
+    /// Returns whether two combining marks follow each other between the characters at `start` and `last`, inclusive. A
+    /// mark can be reordered, or complete a contraction, across any number of other marks.
+    bool has_adjacent_marks(std::size_t start, std::size_t last) const {
+        constexpr UChar32 kFirstMark = 0x300;
+        bool follows_mark = false;
+        for (std::size_t at = start; at <= last && at < text_.size();) {
+            const auto code = static_cast<UChar32>(next_character(text_, at));
+            const bool is_mark =
+                code >= kFirstMark &&
+                u_getIntPropertyValue(code, UCHAR_LEAD_CANONICAL_COMBINING_CLASS) != 0;
+            if (is_mark && follows_mark) return true;
+            follows_mark = is_mark;
+        }
+        return false;
     }
 
     /// The byte 1 separates the levels of an ICU sort key.
