@@ -9,9 +9,11 @@ RelationPtr with_ancestor_identities(const RelationPtr& table, const Catalog& ca
         for (const ColumnDescriptor& column : level->columns) {
             if (!column.identity) continue;
             if (!copy) copy = std::make_shared<RelationDescriptor>(*table);
-            for (ColumnDescriptor& own : copy->columns)
-                if (own.name == column.name && !own.default_value)
-                    own.default_value = column.default_value;
+            for (ColumnDescriptor& own : copy->columns) {
+                if (own.name != column.name || own.default_value) continue;
+                own.default_value = column.default_value;
+                own.identity = 'd';  // for OVERRIDING USER VALUE
+            }
         }
     }
     return copy ? copy : table;
