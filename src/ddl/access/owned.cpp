@@ -26,6 +26,10 @@ class Owned {
     }
 
     Status drop(bool cascade) {
+        if (const BuiltInAcl* entry = owned_built_in())
+            return error(SqlState::kDependentObjectsStillExist,
+                         "cannot drop {} because it is required by the database system",
+                         describe(*entry));
         TRY(lock_relations());
         TRY(leave_policies());
         TRY(drop_objects(cascade));
@@ -52,6 +56,16 @@ class Owned {
         return objects;
     }
 
+    /// Returns the entry of a built-in function that one of the roles other than `except` owns, or nullptr.
+    const BuiltInAcl* owned_built_in(Oid except = kInvalidOid) const {
+        for (const BuiltInAcl& entry : context_.catalog().schema(kPgCatalogSchema)->built_in_acls) {
+            if (entry.column != kBuiltInOwnerEntry) continue;
+            const Oid owner = entry.acl.front().grantee;
+            if (owner != except && roles_.contains(owner)) return &entry;
+        }
+        return nullptr;
+    }
+
     /// PostgreSQL makes the checks of ALTER ... OWNER TO, except for relations and types.
     Status check_may_reassign(Oid heir) const {
         const auto moves = [&](Oid owner) { return owner != heir && roles_.contains(owner); };
@@ -63,6 +77,8 @@ class Owned {
             if (moves(object.head.owner) && object.object_class != ObjectClass::kType &&
                 object.head.schema != kInvalidOid)
                 TRY(require_new_owner_can_create(heir, object.head.schema, context_));
+        if (owned_built_in(heir))
+            TRY(require_new_owner_can_create(heir, kPgCatalogSchema, context_));
         return {};
     }
 
