@@ -2,6 +2,7 @@
 #include "catalog/authority.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
+#include "ddl/alter_table/table_rewrite.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
@@ -69,6 +70,8 @@ Status TableAlteration::set_column_options(const ast::AlterTableCommand& command
             if (is_virtual_column(*column)) continue;
             TRY(make_column_virtual(*column, changed, context_.catalog()));
             TRY(check_virtual_definition(*column, changed, context_));
+            TRY(drop_column_statistics(table_->oid, column->number, context_));
+            column->statistics_target = -1;
             values_[column->number] = {make_constant(Value::null(column->type))};
             writes_rows_ = true;
             continue;

@@ -30,6 +30,12 @@ Result<RelationPtr> lock_statistics_table(const ast::RelationName& name,
     return lock_indexed(name, RelationLockMode::kShareUpdateExclusive, context);
 }
 
+Status check_not_virtual_for_statistics(const ColumnDescriptor& column) {
+    if (!is_virtual_column(column)) return {};
+    return Error(SqlState::kFeatureNotSupported,
+                 "statistics creation on virtual generated columns is not supported");
+}
+
 Status add_statistics_column(std::string_view name, const RelationDescriptor& table,
                              StatisticsDescriptor& object) {
     if (find_system_column(name))
@@ -37,9 +43,7 @@ Status add_statistics_column(std::string_view name, const RelationDescriptor& ta
                      "statistics creation on system columns is not supported");
     const ColumnDescriptor* column = table.find_column(name);
     if (!column) return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", name);
-    if (is_virtual_column(*column))
-        return Error(SqlState::kFeatureNotSupported,
-                     "statistics creation on virtual generated columns is not supported");
+    TRY(check_not_virtual_for_statistics(*column));
     if (!type_info(column->type.oid).compare)
         return error(SqlState::kFeatureNotSupported,
                      "column \"{}\" cannot be used in statistics because its type {} has no "
@@ -58,6 +62,8 @@ Status add_statistics_key(const ast::IndexElement& key, const RelationDescriptor
         define_expression(*key.expr, BoundTree::Kind::kKey, &table, context.bind_environment()));
     if (const auto* column = key.expr->try_as<ast::ColumnRef>())
         return add_statistics_column(column->parts.back(), table, object);
+    for (const std::int16_t number : own_columns(tree))
+        if (number > 0) TRY(check_not_virtual_for_statistics(table.column(number)));
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters({}, false);
     const Type type =

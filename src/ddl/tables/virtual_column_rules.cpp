@@ -1,6 +1,7 @@
 #include "ddl/tables/virtual_column_rules.h"
 
 #include "catalog/inheritance.h"
+#include "catalog/statistics_descriptor.h"
 #include "ddl/tables/table_builder.h"
 #include "planner/bind/binder.h"
 #include "types/type_info.h"
@@ -88,6 +89,9 @@ Status make_column_virtual(ColumnDescriptor& column, const RelationDescriptor& t
     if (!table.indexes.empty() ||
         std::ranges::count(table.constraints, 'f', &ConstraintDescriptor::kind) > 0)
         return not_supported("making a column virtual in a table with indexes or foreign keys");
+    for (const auto& [oid, object] : catalog.objects<StatisticsDescriptor>())
+        if (object->table == table.oid && object->table_columns().contains(column.number))
+            return not_supported("making a column with extended statistics virtual");
     column.generated = 'v';
     return {};
 }

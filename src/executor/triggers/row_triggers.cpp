@@ -1,5 +1,6 @@
 #include "executor/triggers/row_triggers.h"
 
+#include "catalog/generated_columns.h"
 #include "executor/rows/column_order.h"
 #include "executor/spill/row_spool.h"
 #include "types/text/collation.h"
@@ -120,6 +121,10 @@ Chunk Triggers::before_rows_batched(Operation operation, const Chunk* before, co
     Chunk rows = after;
     for (const TriggerDescriptor* trigger : triggers_) {
         if (rows.size == 0 || !fires(*trigger, 'b', true, operation)) continue;
+        // A trigger does not see the values that the previous one assigned to virtual columns.
+        for (std::size_t i = 0; call.trigger && i < row_.size(); ++i)
+            if (const ColumnDescriptor& column = table_->column(row_[i]); is_virtual_column(column))
+                rows.columns[i] = Vector::constant(Value::null(column.type));
         call.trigger = trigger;
         rows = context_.session.internal->fire_batched(call, before, rows);
     }
@@ -136,6 +141,9 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
     call.new_row = after ? &new_row : nullptr;
     for (const TriggerDescriptor* trigger : triggers_) {
         if (!fires(*trigger, table_->has_rows() ? 'b' : 'i', true, operation)) continue;
+        for (std::size_t i = 0; call.trigger && table_->has_rows() && i < new_row.size(); ++i)
+            if (const ColumnDescriptor& column = table_->column(row_[i]); is_virtual_column(column))
+                new_row[i] = Value::null(column.type);
         call.trigger = trigger;
         auto outcome = TRY(context_.session.internal->fire(call));
         if (!outcome.row) return false;

@@ -22,7 +22,10 @@ Result<BoundStatement> Binder::bind(const ast::Statement& statement) {
 Result<ExprPtr> Binder::bind_table_expression(const ast::Expr& expr,
                                               const RelationDescriptor* table,
                                               const std::vector<ScanColumn>& row, ExprPlace place) {
-    return aerolith::bind_table_expression(*context_, expr, table, row, place);
+    ExprPtr bound = TRY(aerolith::bind_table_expression(*context_, expr, table, row, place));
+    // USING is evaluated as it is bound here. Other expressions over a table are stored first.
+    if (place != ExprPlace::kTransform) return bound;
+    return expand_virtual_columns(*context_, std::move(bound), *table, row);
 }
 
 Result<ExprPtr> Binder::bind_stored(const BoundTree& tree, const RelationDescriptor* table,
