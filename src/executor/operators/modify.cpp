@@ -13,7 +13,8 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrig
       context_(context),
       unread_{node.unread, {}},
       foreign_keys_(node, context),
-      triggers_(node.table, node.row, context, node.root),
+      triggers_(node.table, node.row, context,
+                captures_child_rows(node.root) ? node.root : nullptr),
       checks_(node, context, origin ? &origin->change.checks_ : nullptr),
       origin_(origin),
       returning_(make_evaluators(node.returning, context)) {
@@ -28,8 +29,9 @@ ModifyBase::ModifyBase(const PhysicalModify& node, ExecContext& context, RowOrig
 ModifyBase::~ModifyBase() = default;
 
 bool ModifyBase::can_reuse_for_table() const {
-    return !modify_.route && !modify_.root && modify_.table->triggers.empty() &&
-           can_reuse(modify_.generated) && can_reuse(modify_.returning) &&
+    return !modify_.route && !captures_child_rows(modify_.root) &&
+           modify_.table->triggers.empty() && can_reuse(modify_.generated) &&
+           can_reuse(modify_.returning) &&
            std::ranges::all_of(modify_.checks,
                                [](const RowCheck& check) { return can_reuse(*check.condition); });
 }

@@ -180,20 +180,32 @@ Error RowChecks::with_row(Error error, const Chunk& rows, std::size_t row,
     if (named_)
         return named_->with_row(std::move(error), ColumnOrder(table, *named_->modify_.table)(rows),
                                 row, nullptr);
+    const RelationDescriptor& root = modify_.root ? *modify_.root : table;
+    return with_row_of(root, std::move(error), ColumnOrder(table, root)(rows), row);
+}
+
+Error RowChecks::with_row_of(const RelationDescriptor& table, Error error, const Chunk& rows,
+                             std::size_t row) const {
+    std::vector<std::int16_t> live, given;
+    for (const ColumnDescriptor& column : table.columns) {
+        if (column.dropped) continue;
+        live.push_back(column.number);
+        if (std::ranges::count(modify_.given, modify_.table->find_column(column.name)->number))
+            given.push_back(column.number);
+    }
     auto shows = [&](std::int16_t column) {
         return context_.eval.may_show(table.oid, std::span(&column, 1));
     };
     if (!context_.eval.may_show(table.oid, {})) return error;
     const Chunk labeled = with_virtual_labels(rows, table);
-    if (std::ranges::all_of(modify_.row, shows))
+    if (std::ranges::all_of(live, shows))
         return std::move(error).detail(fmt::format(
             "Failing row contains {}.", failing_row(labeled, row, context_.eval.format())));
     Chunk shown;
     std::string names;
-    for (std::size_t i = 0; i < modify_.row.size(); ++i) {
-        const std::int16_t number = modify_.row[i];
-        if (!shows(number) && std::ranges::find(modify_.given, number) == modify_.given.end())
-            continue;
+    for (std::size_t i = 0; i < live.size(); ++i) {
+        const std::int16_t number = live[i];
+        if (!shows(number) && std::ranges::count(given, number) == 0) continue;
         names += (names.empty() ? "" : ", ") + table.column(number).name;
         shown.columns.push_back(labeled.columns[i]);
     }

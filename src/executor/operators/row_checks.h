@@ -39,6 +39,9 @@ class RowChecks {
                           std::size_t row) const;
     /// Adds a detail with the columns of the row that the user may read or has supplied.
     Error with_row(Error error, const Chunk& rows, std::size_t row, const Loader& load) const;
+    /// Implements with_row() for `rows` that have the live columns of `table`, the table named in the statement.
+    Error with_row_of(const RelationDescriptor& table, Error error, const Chunk& rows,
+                      std::size_t row) const;
 
     const PhysicalModify& modify_;
     ExecContext& context_;

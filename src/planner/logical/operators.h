@@ -443,10 +443,15 @@ struct LogicalModify : LogicalOp {
     bool only = false;  // ONLY was specified: child tables are not modified
     /// For a partitioned table, routes new rows. For a partition, routes rows that an update moves out of it.
     std::shared_ptr<const Route> route;
-    /// The table named in the statement, if it has children and triggers whose transition tables must also capture the
-    /// children's rows; otherwise null. All operators of one statement share the same pointer.
+    /// The table named in the statement if it has children, otherwise null. Transition tables and error details show the
+    /// children's rows with its columns.
     RelationPtr root;
 };
+
+/// Returns whether `root`, a LogicalModify::root, has triggers whose transition tables capture its children's rows.
+inline bool captures_child_rows(const RelationPtr& root) {
+    return root && std::ranges::any_of(root->triggers, &TriggerDescriptor::has_transition_table);
+}
 
 struct ConflictClause {
     enum class Action : std::uint8_t { kNone, kNothing, kUpdate } action = Action::kNone;

@@ -89,7 +89,7 @@ bool RequiredValues::by_expressions(const std::string& name, ColumnId old_id) co
     const bool is_replaced = assigned != assignments_.end();
     // Within one statement, a column of the new rows must hold either only references or only values.
     if (is_replaced && assigned->second < set_lists_) return true;
-    if (change_.root || read_from_old_.contains(old_id)) return true;
+    if (captures_child_rows(change_.root) || read_from_old_.contains(old_id)) return true;
     bool is_row_id = false;
     for (auto [at, end] = row_ids_.equal_range(name); at != end; ++at) {
         const ColumnId id = at->second;

@@ -304,7 +304,6 @@ Result<BoundStatement> InheritanceBinder::bind_change(const ast::Statement& stat
     subqueries.share(first);
     TRY(check_supported(first));
     context_.rules->keep_actions();
-    const RelationPtr root = root_of(first);
     std::shared_ptr<const Route> route;
     if (may_move_rows(first, children, context_.environment.catalog))
         route = TRY(route_from(parent, row_columns(context_, *parent), {}));
@@ -312,7 +311,7 @@ Result<BoundStatement> InheritanceBinder::bind_change(const ast::Statement& stat
     all->all = true;
     const auto add = [&](BoundStatement& part) -> LogicalModify& {
         subqueries.share(*part.plan);
-        static_cast<LogicalModify&>(*part.plan).root = root;
+        static_cast<LogicalModify&>(*part.plan).root = parent;
         std::vector<ColumnId>& columns = all->inputs.emplace_back();
         for (const ResultField& field : part.fields) columns.push_back(field.id);
         return static_cast<LogicalModify&>(*all->children.emplace_back(std::move(part.plan)));

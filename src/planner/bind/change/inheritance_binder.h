@@ -50,9 +50,6 @@ class InheritanceBinder {
                                                     const ConflictClause& conflict);
     /// Builds the tuple routing nodes for the partitions of `route.table`. `conflict` has that table's arbiter indexes.
     Status extend(Route& route, const std::vector<ScanColumn>& row, const ConflictClause& conflict);
-    /// Returns the value of LogicalModify::root for the per-table operators: the target table if it has triggers with
-    /// transition tables, otherwise null.
-    static RelationPtr root_of(const LogicalModify& change);
     /// Retargets `change`, which was bound for the parent, to `child`.
     Status move_change(LogicalModify& change, const RelationPtr& child);
 

@@ -10,12 +10,6 @@
 
 namespace aerolith {
 
-RelationPtr InheritanceBinder::root_of(const LogicalModify& change) {
-    if (std::ranges::none_of(change.table->triggers, &TriggerDescriptor::has_transition_table))
-        return nullptr;
-    return std::make_shared<const RelationDescriptor>(*change.table);
-}
-
 Status InheritanceBinder::describe_member(LogicalModify& member, const RelationPtr& table,
                                           const std::vector<ScanColumn>& of) {
     if (table->server)
@@ -81,7 +75,7 @@ Result<std::shared_ptr<const Route>> InheritanceBinder::route_from(const Relatio
 Status InheritanceBinder::route_rows(LogicalModify& change) {
     if (!change.table->partition_key) return {};
     const ConflictClause none;
-    change.root = root_of(change);
+    change.root = change.table;
     if (PartitionChoice* choice = context_.environment.partitions;
         choice && change.kind == LogicalKind::kInsert) {
         if (defers(*change.table)) {
@@ -110,7 +104,7 @@ Result<LogicalPtr> InheritanceBinder::scan_target(const RelationPtr& parent,
 }
 
 Status InheritanceBinder::add_members(LogicalMerge& merge, const ScopeTable& target) {
-    if (!merge.root) merge.root = root_of(merge);
+    merge.root = merge.table;
     for (const RowMark& mark : std::span(target.family->marks).subspan(1)) {
         auto member = std::make_shared<LogicalMerge>();
         member->mark = mark;
