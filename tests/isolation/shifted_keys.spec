@@ -10,6 +10,7 @@ session b
   b_begin: BEGIN
   b_one: UPDATE t SET n = n + 1 WHERE name = 'x'
   b_all: UPDATE t SET n = n + 1
+  b_other: UPDATE t SET n = n + 1 WHERE id = 1 OR name = 'y'
   b_read: SELECT * FROM t ORDER BY id
 
 permutation a_shift b_one a_commit b_read
@@ -43,3 +44,12 @@ b_begin: BEGIN
 b_all: waits
 a_commit: COMMIT
 b_all: ERROR 40001 could not serialize access due to concurrent update of primary keys
+
+# The row that both keys lead to no longer matches, but y does.
+permutation a_shift b_other a_commit b_read
+---- read committed
+a_shift: UPDATE 1
+b_other: waits
+a_commit: COMMIT
+b_other: UPDATE 1
+b_read: (2, x, 0) (3, y, 1)

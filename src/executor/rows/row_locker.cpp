@@ -148,7 +148,15 @@ Status RowLocker::lock(Chunk& chunk, bool once, Strengths strengths) {
 /// Puts the newest values of changed rows into the chunk and tests the conditions on them.
 Status RowLocker::refresh(Chunk& chunk, const std::vector<Fresh>& changed,
                           std::vector<Fate>& fates) {
-    const Vector scanned_keys = chunk.columns[mark_.row_key_slot];
+    // If a row has taken over the key of another, both lead to that key, and the other row cannot be followed.
+    const VectorView scanned_keys = chunk.columns[mark_.row_key_slot].view();
+    std::map<std::string_view, std::string_view> origins;
+    for (const Fresh& fresh : changed) {
+        const auto origin = scanned_keys.get<std::string_view>(fresh.row);
+        if (origins.emplace(fresh.key, origin).first->second != origin)
+            return Error(SqlState::kSerializationFailure,
+                         "could not serialize access due to concurrent update of primary keys");
+    }
     auto slots = mark_.slots;
     slots.emplace_back(mark_.row_key_slot, kRowKeyColumn);
     std::vector<std::int16_t> numbers;
@@ -187,15 +195,7 @@ Status RowLocker::refresh(Chunk& chunk, const std::vector<Fresh>& changed,
     if (!recheck_) recheck_.emplace(conditions_, context_);
     SelectionPtr passed = TRY(recheck_->matching(candidates));
     for (const Fresh& fresh : changed) fates[fresh.row] = Fate::kGone;
-    // If a row has taken over the key of another, both lead to that key, and the other row cannot be followed.
-    std::map<std::string_view, std::string_view> origins;
-    for (std::uint32_t i : *passed) {
-        const auto origin = scanned_keys.view().get<std::string_view>(changed[i].row);
-        if (origins.emplace(changed[i].key, origin).first->second != origin)
-            return Error(SqlState::kSerializationFailure,
-                         "could not serialize access due to concurrent update of primary keys");
-        fates[changed[i].row] = Fate::kChanged;
-    }
+    for (std::uint32_t i : *passed) fates[changed[i].row] = Fate::kChanged;
     return {};
 }
 
