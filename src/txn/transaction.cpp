@@ -471,10 +471,14 @@ void Transaction::rollback() {
     if (active_) finish();
 }
 
-void Transaction::finish() {
-    active_ = false;
+void Transaction::unregister_reads() {
     if (SsiConflictTracker* tracker = read_spans_ ? manager_.commits_.ssi_tracker() : nullptr)
         tracker->running_readers().remove(reads_before_ ? *reads_before_ : *read_spans_);
+}
+
+void Transaction::finish() {
+    active_ = false;
+    unregister_reads();
     if (serializable_since_)
         manager_.commits_.end_serializable(session_.locks_, *serializable_since_);
     manager_.locks_.end_transaction(session_.locks_);

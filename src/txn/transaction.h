@@ -201,9 +201,11 @@ class Transaction {
     /// Checks a SERIALIZABLE transaction after a statement. Returns 40001 if the commit is already certain to fail;
     /// otherwise returns whether the transaction's reads are known to have been overwritten.
     Result<bool> precheck_commit();
-    /// Returns 40001 if a SERIALIZABLE transaction has read `key` before another transaction wrote it. Call it before
-    /// reporting the key as a duplicate, which would contradict that read.
-    Status check_duplicate(std::string_view key);
+    /// Returns 40001 if a SERIALIZABLE transaction has seen that the unique `key` was absent, by reading it or `row_key`,
+    /// the row that has it now. Call it before reporting the key as a duplicate, which would contradict that read.
+    Status check_duplicate(std::string_view key, std::string_view row_key);
+    /// Stops this transaction's reads from aborting other transactions. REQUIRES: it will not commit after this call.
+    void unregister_reads();
 
     // --- Writes. They are buffered until commit, and spill to disk if they are large. REQUIRES: the row's lock is
     // held, and a row replaced under a lock weaker than FOR UPDATE keeps its unique keys.

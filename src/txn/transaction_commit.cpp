@@ -44,7 +44,7 @@ Status Transaction::commit_reads() {
 }
 
 Result<bool> Transaction::precheck_commit() {
-    constexpr std::size_t kMaxWrites = 256;
+    constexpr std::size_t kMaxWrites = 256, kMaxCommits = 64;
     if (!read_spans_ || snapshot_.timestamp != serializable_since_ ||
         manager_.commits_.visible() == snapshot_.timestamp ||
         (write_set_ && (write_set_->has_spilled() || write_set_->count() > kMaxWrites)))
@@ -58,20 +58,28 @@ Result<bool> Transaction::precheck_commit() {
                                        }));
     read_spans_->settle();
     if (SsiConflictTracker* tracker = manager_.commits_.ssi_tracker())
-        return tracker->precheck(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr);
+        return tracker->precheck(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr,
+                                 kMaxCommits);
     if (writes &&
         TRY(find_overwritten_read(manager_.store_, *read_spans_, snapshot_.timestamp, visible())))
         return no_serial_order();
     return false;
 }
 
-Status Transaction::check_duplicate(std::string_view key) {
+Status Transaction::check_duplicate(std::string_view key, std::string_view row_key) {
     if (!read_spans_ || !TRY(changed_since(snapshot_, key))) return {};
     read_spans_->settle();
-    // SSI ignores a writer at a lower isolation level.
-    if (read_spans_->touches(key) && (!manager_.commits_.ssi_tracker() || TRY(precheck_commit())))
-        return no_serial_order();
-    return {};
+    if (!read_spans_->touches(key) && !read_spans_->touches(row_key)) return {};
+    RowBuffer row;
+    if (TRY(get({snapshot_.timestamp, UINT32_MAX}, key, row))) return {};
+    if (SsiConflictTracker* tracker = manager_.commits_.ssi_tracker()) {
+        // SSI ignores a writer at a lower isolation level.
+        ReadSpans absent;
+        absent.add_key(key);
+        absent.settle();
+        if (!TRY(tracker->precheck(snapshot_.timestamp, absent, nullptr, SIZE_MAX))) return {};
+    }
+    return no_serial_order();
 }
 
 Result<std::string> Transaction::effects(bool with_rows) {

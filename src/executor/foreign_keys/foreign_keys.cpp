@@ -10,6 +10,7 @@
 #include "executor/triggers/row_triggers.h"
 #include "executor/triggers/trigger_batch.h"
 #include "functions/text/text_functions.h"
+#include "txn/commit/recent_commits.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -431,7 +432,12 @@ Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& contex
     const bool waits = check ? can_wait(*check) && queries.is_deferred(check->use.constraint())
                              : queries.is_deferred(trigger_of(*as_trigger(event)));
     if (waits) return queries.defer(std::move(event));
-    return process_deferred_event(event, queries, context.eval.format(), false);
+    Status done = process_deferred_event(event, queries, context.eval.format(), false);
+    // A deferrable key has no unique entry for Transaction::check_duplicate(), so any overwritten read counts.
+    if (!done.ok() && done.error().state() == SqlState::kUniqueViolation && check &&
+        check->kind == ConstraintEvent::Kind::kUnique && TRY(context.transaction.precheck_commit()))
+        return no_serial_order();
+    return done;
 }
 
 }  // namespace

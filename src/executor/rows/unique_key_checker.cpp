@@ -56,15 +56,14 @@ Result<bool> UniqueKeyChecker::entry_taken(const std::string& entry_key, std::st
 
 Result<bool> UniqueKeyChecker::is_duplicate_row(std::string_view key) {
     if (!TRY(row_taken(key))) return false;
-    TRY(transaction_.check_duplicate(key));
+    TRY(transaction_.check_duplicate(key, key));
     return true;
 }
 
 Result<bool> UniqueKeyChecker::is_duplicate_entry(const std::string& entry_key) {
     std::string row_key;
     if (!TRY(entry_taken(entry_key, row_key))) return false;
-    TRY(transaction_.check_duplicate(entry_key));
-    TRY(transaction_.check_duplicate(row_key));  // the transaction may have scanned the table
+    TRY(transaction_.check_duplicate(entry_key, row_key));
     return true;
 }
 

@@ -84,10 +84,14 @@ Status SessionTransaction::set_options(const TransactionOptions& options,
     return {};
 }
 
+void SessionTransaction::release_durable_id(bool committed) {
+    if (XidRegistry* xids = durable_id_ != 0 ? backend_.storage().xids() : nullptr)
+        xids->release(backend_.process().slot->locks(), committed);
+}
+
 void SessionTransaction::finish(bool committed) noexcept {
     BackendProcess& process = backend_.process();
-    if (XidRegistry* xids = durable_id_ != 0 ? backend_.storage().xids() : nullptr)
-        xids->release(process.slot->locks(), committed);
+    release_durable_id(committed);
     backend_.settings().transaction_timer.set_in_transaction(false);
     backend_.settings().end_transaction(committed);
     savepoints_.clear();
@@ -216,6 +220,10 @@ void SessionTransaction::abort_statement() noexcept {
     SessionCatalog& catalog = backend_.catalog_state();
     catalog.own_changes_undone(catalog.has_own_changes());
     state_ = TransactionState::kFailed;
+    if (!savepoints_.empty()) return;
+    // The block cannot be resumed, so other sessions already see it as aborted.
+    transaction_->unregister_reads();
+    release_durable_id(false);
 }
 
 Status SessionTransaction::next() {

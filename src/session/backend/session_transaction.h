@@ -121,6 +121,7 @@ class SessionTransaction {
     /// Performs the commit itself, which cannot be undone.
     Status commit_written() noexcept;
     void finish(bool committed) noexcept;
+    void release_durable_id(bool committed);
 
     Backend& backend_;
     TransactionState state_ = TransactionState::kIdle;

@@ -7,7 +7,6 @@
 #include "session/run/measured_plan.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
-#include "txn/commit/recent_commits.h"
 
 namespace aerolith {
 
@@ -132,12 +131,7 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
                   ? run.run(target)
                   : run_explained(run, *context, prepared, target, backend);
     }
-    if (!ran.ok()) {
-        // A transaction that read the key as absent gets a serialization failure, not a unique violation.
-        const bool is_stale = ran.error().state() == SqlState::kUniqueViolation &&
-                              TRY(backend.transaction().precheck_commit());
-        return is_stale ? no_serial_order() : std::move(ran);
-    }
+    TRY(std::move(ran));
     TRY(backend.transaction().precheck_commit());
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!backend.in_transaction_block()) TRY(backend.constraints().settle_deferred(true));

@@ -68,10 +68,11 @@ class SsiConflictTracker {
     virtual Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) = 0;
     /// Commits a transaction that has written nothing. Returns 40001 if its reads fit no serial order.
     virtual Status commit_reads(Timestamp snapshot, const ReadSpans& reads) = 0;
-    /// Checks a running transaction early, if that is cheap. Returns 40001 if its commit is certain to fail; otherwise
-    /// returns whether its reads are known to have been overwritten. `writes` is nullptr if it has written nothing.
+    /// Checks a running transaction early, unless more than `max_commits` commits follow its snapshot. Returns 40001 if
+    /// its commit is certain to fail; otherwise returns whether a serializable transaction is known to have overwritten
+    /// `reads`. `writes` is nullptr if it has written nothing.
     virtual Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads,
-                                  const WrittenKeys* writes) = 0;
+                                  const WrittenKeys* writes, std::size_t max_commits) = 0;
     virtual RunningReaders& running_readers() = 0;
 
   protected:

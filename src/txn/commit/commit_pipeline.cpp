@@ -64,19 +64,21 @@ Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest r
     if (request.prepares) prepares = request.prepares->id;
     if (!request.ends_prepared.empty()) ends = request.ends_prepared;
     if (prepares) TRY(prepared_.keep(*request.prepares));
-    Result<Proposed> proposed = order_and_propose(owner, request);
+    ProposedXids ids;
+    Result<Proposed> proposed = order_and_propose(owner, request, ids);
     if (proposed.ok() && request.lends_thread) replica_.lend_thread();
     std::optional<Status> outcome =
         proposed.ok()
             ? proposed->proposal.await(request.cancel ? *request.cancel : statement_cancel_token())
             : Status(proposed.take_error());
     if (!outcome) {
-        undecided_.adopt(proposed->proposal, owner, [this, prepares, ends](const Status& late) {
-            finish_commit(late, prepares, ends);
-        });
+        undecided_.adopt(proposed->proposal, owner,
+                         [this, prepares, ends, ids](const Status& late) {
+                             finish_commit(late, prepares, ends, ids);
+                         });
         return commit_wait_cancelled();
     }
-    finish_commit(*outcome, prepares, ends);
+    finish_commit(*outcome, prepares, ends, ids);
     TRY(std::move(*outcome));
     if (request.proposed_at) *request.proposed_at = proposed->proposal.index();
     return proposed->commit;
@@ -84,14 +86,17 @@ Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest r
 
 void CommitPipeline::finish_commit(const Status& outcome,
                                    const std::optional<std::string>& prepares,
-                                   const std::optional<std::string>& ends) {
+                                   const std::optional<std::string>& ends,
+                                   const ProposedXids& ids) {
+    if (xids_ && !outcome.ok()) xids_->undo_commit(ids);
     if (prepares && !outcome.ok()) prepared_.release(*prepares);
     if (ends && outcome.ok()) prepared_.release(*ends);
     if (outcome.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
 }
 
 Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwner& owner,
-                                                                   CommitRequest& request) {
+                                                                   CommitRequest& request,
+                                                                   ProposedXids& ids) {
     const std::size_t inner = TRY(inner_at(request.entry));
     std::lock_guard lock(mutex_);
     // A faulty leader can use up the timestamps. One that wrapped around would be evidence against this leader.
@@ -114,7 +119,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwn
         recent_.add(std::move(ended));
         discard_old();
     }
-    if (xids_) xids_->note_commit(owner, commit, request.prepares != nullptr);
+    if (xids_) ids = xids_->note_commit(owner, commit, request.prepares != nullptr);
     const ProposeOptions options{
         .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
     return Proposed{commit, PendingProposal(replica_, std::move(request.entry), options)};
@@ -175,10 +180,9 @@ Result<Timestamp> CommitPipeline::begin_deferrable(const std::function<Status()>
 }
 
 Result<bool> CommitPipeline::precheck(Timestamp snapshot, const ReadSpans& reads,
-                                      const WrittenKeys* writes) {
-    constexpr std::size_t kMaxCommits = 64;
+                                      const WrittenKeys* writes, std::size_t max_commits) {
     std::lock_guard lock(mutex_);
-    if (recent_.count_after(snapshot) > kMaxCommits) return false;
+    if (recent_.count_after(snapshot) > max_commits) return false;
     return TRY(recent_.check({snapshot, reads, writes, true})).has_value();
 }
 

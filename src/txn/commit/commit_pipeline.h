@@ -18,6 +18,7 @@
 namespace aerolith {
 
 class XidRegistry;
+struct ProposedXids;
 
 /// Orders commits. Assigning the timestamp, checking serializability and proposing the log entry form one atomic step.
 /// Thread-safe.
@@ -75,8 +76,8 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
   private:
     Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) override;
     Status commit_reads(Timestamp snapshot, const ReadSpans& reads) override;
-    Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads,
-                          const WrittenKeys* writes) override;
+    Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads, const WrittenKeys* writes,
+                          std::size_t max_commits) override;
     RunningReaders& running_readers() override { return running_readers_; }
 
     /// How long written keys are still recorded after the last serializable transaction has ended, so that the next one
@@ -87,12 +88,13 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
         Timestamp commit;
         PendingProposal proposal;
     };
-    Result<Proposed> order_and_propose(const LockOwner& owner, CommitRequest& request);
+    Result<Proposed> order_and_propose(const LockOwner& owner, CommitRequest& request,
+                                       ProposedXids& ids);
     /// Counts the commit, and releases the locks of a prepared transaction if `outcome` requires it. `prepares` is the
     /// id of the transaction that the commit prepares, and `ends` the id of the prepared transaction that it ends;
-    /// either may be nullopt.
+    /// either may be nullopt. After a failure, corrects the states of `ids`.
     void finish_commit(const Status& outcome, const std::optional<std::string>& prepares,
-                       const std::optional<std::string>& ends);
+                       const std::optional<std::string>& ends, const ProposedXids& ids);
     bool recording();
     void discard_old();
     /// Runs RecentCommits::check(), and also checks that the commit invalidates no running reader and no prepared

@@ -77,6 +77,12 @@ bool ReadSpans::touches(std::string_view first, std::string_view last) const {
     return after != spans_.begin() && std::prev(after)->end > first;
 }
 
+bool ReadSpans::touches_unsettled(std::string_view first, std::string_view last) {
+    const std::lock_guard lock(mutex_);
+    return std::ranges::any_of(
+        spans_, [&](const KeySpan& span) { return span.start <= last && span.end > first; });
+}
+
 Status TrackingCursor::next(KeyValueBatch& batch, std::size_t max_rows) {
     TRY(base_->next(batch, max_rows));
     if (batch.empty()) {

@@ -26,6 +26,8 @@ class ReadSpans {
     bool touches(std::string_view key) const { return touches(key, key); }
     /// Returns whether a key in [first, last] may have been read. False positives are possible.
     bool touches(std::string_view first, std::string_view last) const;
+    /// Like touches(), but takes linear time and needs no settle(). Other threads may add ranges meanwhile.
+    bool touches_unsettled(std::string_view first, std::string_view last);
     /// Returns the ranges. REQUIRES: no concurrent call adds ranges.
     const std::vector<KeySpan>& spans() const { return spans_; }
 

@@ -26,7 +26,7 @@ class RunningReaders {
     bool have_read(const WrittenKeys& keys, Timestamp commit) const {
         const std::lock_guard lock(mutex_);
         for (const auto& [reads, snapshot] : snapshots_)
-            if (snapshot >= commit && keys.were_read(*reads->settled_copy())) return true;
+            if (snapshot >= commit && keys.were_read_so_far(*reads)) return true;
         return false;
     }
 

@@ -33,6 +33,14 @@ bool WrittenKeys::were_read(const ReadSpans& reads) const {
         spans_, [&](const Span& span) { return reads.touches(span.first, span.last); });
 }
 
+bool WrittenKeys::were_read_so_far(ReadSpans& reads) const {
+    // Copying and sorting a full read set costs about as much as this many passes over it.
+    constexpr std::size_t kMaxPasses = 32;
+    if (spans_.size() > kMaxPasses) return were_read(*reads.settled_copy());
+    return std::ranges::any_of(
+        spans_, [&](const Span& span) { return reads.touches_unsettled(span.first, span.last); });
+}
+
 void WrittenKeys::join_neighbours() {
     for (std::size_t i = 0; i < spans_.size() / 2; ++i) {
         Span& one = spans_[2 * i];

@@ -18,6 +18,8 @@ class WrittenKeys {
     void add(std::string_view key);
     /// Returns whether `reads` may contain one of the keys. There are no false negatives.
     bool were_read(const ReadSpans& reads) const;
+    /// Like were_read(), for the read set of a running transaction, which is not settled and may grow meanwhile.
+    bool were_read_so_far(ReadSpans& reads) const;
 
   private:
     struct Span {

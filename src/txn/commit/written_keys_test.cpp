@@ -11,8 +11,10 @@ namespace {
 bool meets(const WrittenKeys& written, std::string_view start, std::string_view end) {
     ReadSpans reads;
     reads.add(start, end);
+    const bool before_settling = written.were_read_so_far(reads);
     reads.settle();
-    return written.were_read(reads);
+    CHECK(written.were_read(reads) == before_settling);
+    return before_settling;
 }
 
 TEST_CASE("written keys: exactly those that were read, as long as they are few") {

@@ -67,11 +67,30 @@ std::vector<XidRegistry::Binding> XidRegistry::unbind(const LockOwner& owner) {
     return removed;
 }
 
-void XidRegistry::note_commit(const LockOwner& owner, Timestamp commit, bool prepares) {
-    if (!has_bindings_) return;
+ProposedXids XidRegistry::note_commit(const LockOwner& owner, Timestamp commit, bool prepares) {
+    ProposedXids ids;
+    if (!has_bindings_) return ids;
     const std::lock_guard lock(mutex_);
-    for (const auto& [id, role] : unbind(owner))
+    for (const auto& [id, role] : unbind(owner)) {
+        (role == Role::kOwn ? ids.own : ids.prepared) = id;
         if (!prepares) end(id, {commit, 0}, role != Role::kAbortsPrepared);
+    }
+    return ids;
+}
+
+void XidRegistry::undo_commit(const ProposedXids& ids) {
+    const std::lock_guard lock(mutex_);
+    if (ids.prepared) reopen(*ids.prepared);
+    if (!ids.own) return;
+    reopen(*ids.own);
+    end(*ids.own, {replica_.visible(), system_clock().wall_micros()}, false);
+}
+
+void XidRegistry::reopen(Xid id) {
+    if (!running_.insert(id).second) return;
+    aborted_.erase(id);
+    const auto ended = std::ranges::find(ended_.rbegin(), ended_.rend(), id, &Ended::id);
+    if (ended != ended_.rend()) ended_.erase(std::prev(ended.base()));
 }
 
 void XidRegistry::release(const LockOwner& owner, bool committed) {

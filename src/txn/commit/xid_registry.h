@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <vector>
 
@@ -27,6 +28,12 @@ inline constexpr SequenceOptions kTransactionIdOptions{.start = 3};
 /// The object class of the lock that a prepared transaction holds on its Xid, which thereby survives a restart.
 inline constexpr std::uint32_t kXidLocks = 1;
 
+/// The IDs whose states depend on a commit that has been proposed and can still fail.
+struct ProposedXids {
+    std::optional<Xid> own;       ///< of the transaction that commits or prepares
+    std::optional<Xid> prepared;  ///< of the prepared transaction that the commit ends
+};
+
 /// Records when the transactions with an Xid ended, so that a snapshot timestamp can be expressed as a set of IDs. It
 /// exists only on a standalone node, and only in memory. Thread-safe.
 class XidRegistry {
@@ -49,7 +56,9 @@ class XidRegistry {
     void adopt(const LockOwner& owner, const PreparedHold& prepared, bool commits);
     /// Ends the IDs of `owner` at `commit`, unless the commit `prepares` the transaction. REQUIRES: `commit` is not yet
     /// visible.
-    void note_commit(const LockOwner& owner, Timestamp commit, bool prepares);
+    ProposedXids note_commit(const LockOwner& owner, Timestamp commit, bool prepares);
+    /// Reverts the note_commit() that returned `ids`: its transaction is aborted, and a prepared one is running again.
+    void undo_commit(const ProposedXids& ids);
     /// Reports that the transaction of `owner` has ended. Has no effect after note_commit().
     void release(const LockOwner& owner, bool committed);
 
@@ -80,6 +89,7 @@ class XidRegistry {
     void bind(const LockOwner& owner, Binding binding);
     std::vector<Binding> unbind(const LockOwner& owner);
     void end(Xid id, EndTime at, bool committed);
+    void reopen(Xid id);
     std::vector<Xid> running_at(EndTime at) const;
 
     SequenceSource& sequences_;

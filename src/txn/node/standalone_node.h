@@ -37,9 +37,9 @@ class StandaloneNode {
     LocalReplica replica_;
     LockTable locks_;
     PreparedLocks prepared_{locks_};
-    std::unique_ptr<CommitPipeline> commits_;
     SequenceTable sequences_;
     XidRegistry xids_{sequences_, replica_};
+    std::unique_ptr<CommitPipeline> commits_;  // last, because its callbacks use the other members
 };
 
 }  // namespace aerolith
