@@ -57,6 +57,14 @@ Status check_nesting(const Scope& query, const std::set<ColumnId>& arguments) {
     return {};
 }
 
+Error no_such_ordered_set(const ast::FunctionCall& call, const std::vector<ExprPtr>& arguments) {
+    std::string types;
+    for (const ExprPtr& argument : arguments)
+        types += (types.empty() ? "" : ", ") + format_type({argument->type.oid});
+    return error(SqlState::kUndefinedFunction, "function {}({}) does not exist", call.name.base(),
+                 types);
+}
+
 /// Only the sort keys and the filter decide to which query an ordered-set aggregate belongs.
 Status check_direct_level(const Expr& aggregate, const Scope& home) {
     const auto* call = std::get_if<AggregateCall>(&aggregate.payload);
@@ -117,11 +125,7 @@ Result<ExprPtr> make_aggregate(BindContext& context, const ast::FunctionCall& ca
 Status match_hypothetical_row(BindContext& context, const ast::FunctionCall& call,
                               std::size_t direct, std::vector<ExprPtr>& arguments) {
     if (direct != call.order_by.size()) {
-        std::string types;
-        for (const ExprPtr& argument : arguments)
-            types += (types.empty() ? "" : ", ") + format_type({argument->type.oid});
-        return error(SqlState::kUndefinedFunction, "function {}({}) does not exist",
-                     call.name.base(), types)
+        return no_such_ordered_set(call, arguments)
             .hint(
                 fmt::format("To use the hypothetical-set aggregate {}, the number of hypothetical "
                             "direct arguments (here {}) must match the number of ordering "
@@ -144,11 +148,6 @@ Status match_hypothetical_row(BindContext& context, const ast::FunctionCall& cal
 Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& call,
                                ResolvedCall& resolved, std::vector<ExprPtr> arguments,
                                const Scope& scope, ExprPlace place) {
-    if (resolved.aggregate->spec->ordered_set) {
-        return error(SqlState::kWrongObjectType,
-                     "WITHIN GROUP is required for ordered-set aggregate {}", call.name.base())
-            .at(call.location);
-    }
     if (arguments.empty() && !call.star) {
         return error(SqlState::kWrongObjectType,
                      "{}(*) must be used to call a parameterless aggregate function",
@@ -216,6 +215,12 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
     AggregateCall aggregate;
     aggregate.function = resolved.aggregate;
     const bool is_hypothetical = is_hypothetical_set(*aggregate.function);
+    if (!is_hypothetical && call.order_by.size() != 1)
+        return no_such_ordered_set(call, arguments)
+            .hint(fmt::format("There is an ordered-set aggregate {}, but it requires {} direct "
+                              "argument{}, not {}.",
+                              name, arguments.size() - 1, arguments.size() == 2 ? "" : "s", direct))
+            .at(call.location);
     if (is_hypothetical)
         TRY(match_hypothetical_row(context, call, direct, arguments));
     else

@@ -259,6 +259,10 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
         return bind_ordered_set(context, call, std::move(arguments), scope, place);
     const std::size_t known_routines = context.uses.routines().size();
     ResolvedCall resolved = TRY(resolve_call(context, call, arguments));
+    if (resolved.kind == CallKind::kAggregate && resolved.aggregate->spec->ordered_set)
+        return error(SqlState::kWrongObjectType,
+                     "WITHIN GROUP is required for ordered-set aggregate {}", call.name.base())
+            .at(call.location);
     if (call.over || resolved.kind == CallKind::kWindow)
         return bind_window_call(context, call, resolved, std::move(arguments), scope, place);
     if (resolved.scalar && resolved.scalar->routine && resolved.scalar->routine->is_procedure()) {
