@@ -271,8 +271,6 @@ Status check_system_column(const ast::ColumnRef& ref, ExprPlace place) {
         return Error(SqlState::kFeatureNotSupported,
                      "index creation on system columns is not supported");
     const bool is_table_oid = ref.parts.back() == "tableoid";
-    if (place == ExprPlace::kPolicy && is_table_oid)
-        return not_supported("ONLY or a data change on a parent table whose policy reads tableoid");
     if ((place == ExprPlace::kPolicy || place == ExprPlace::kTriggerWhen) && !is_table_oid)
         return not_supported(
             fmt::format("the system column \"{}\" in {}", ref.parts.back(), place_name(place)),

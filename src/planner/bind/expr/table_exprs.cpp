@@ -52,6 +52,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
                                       const std::vector<ScanColumn>& row, ExprPlace place) {
     Scope& scope = context.new_scope();
     Collations collations(context);
+    bool lacks_table_oid = false;
     if (table) {
         ScopeTable& entry = add_row_to_scope(context, row, kOwnRow,
                                              context.symbols.own_table_name(*table), true, scope);
@@ -59,6 +60,8 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
             entry.schema = context.symbols.schema_name(*table);
             if (ExprPtr oid = table_oid_in_policy(context, *table, row))
                 scope.visible.push_back({"tableoid", std::move(oid), false});
+            else
+                lacks_table_oid = true;
         }
         // Such an expression is bound again for each partition and child.
         if (table->oid != kInvalidOid &&
@@ -71,7 +74,11 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
         collations.learn(*table, row);
         context.uses.note_collations_of(*table);
     }
-    return bind_in_row_scope(context, syntax, scope, collations, place);
+    Result<ExprPtr> bound = bind_in_row_scope(context, syntax, scope, collations, place);
+    // The policy was valid when it was stored, so no other column can be missing.
+    if (lacks_table_oid && !bound.ok() && bound.error().state() == SqlState::kUndefinedColumn)
+        return not_supported("ONLY or a data change on a parent table whose policy reads tableoid");
+    return bound;
 }
 
 Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax, const Scope& scope,
