@@ -10,6 +10,7 @@
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/indexes/exclusion_operators.h"
 #include "ddl/indexes/generated_names.h"
 #include "ddl/indexes/user_classes.h"
 #include "ddl/indexes/vector_index.h"
@@ -19,8 +20,6 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
-#include "planner/bind/binder.h"
-#include "planner/bind/resolve.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -145,16 +144,6 @@ Status make_key_temporal(ConstraintDescriptor& key, IndexDescriptor& index,
     key.operators.assign(index.columns.size() - 1, "=");
     key.operators.emplace_back("&&");
     return {};
-}
-
-Status check_excluding(std::string_view name, Type type, StatementContext& context) {
-    BindEnvironment environment = context.bind_environment();
-    ParameterTypes parameters;
-    const Binder binder(environment, parameters);
-    TRY(resolve_operator(name, type.oid, type.oid, binder.coercer(), -1));
-    if (name == "=" || name == "<>" || name == "&&" || name == "-|-" || name == "~=") return {};
-    return error(SqlState::kWrongObjectType, "operator {} is not commutative", name)
-        .detail("Only commutative operators can be used in exclusion constraints.");
 }
 
 }  // namespace
@@ -282,7 +271,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
         index.columns.push_back(TRY(index_column(exclusion.element, index)));
         keep_class_options(exclusion.element, index);
         constraint.operators.emplace_back(exclusion.operator_name.base());
-        TRY(check_excluding(constraint.operators.back(), index.columns.back().type, context_));
+        TRY(check_written_exclusion(exclusion.operator_name, index, context_));
         if (index.columns.back().number != 0)
             constraint.columns.push_back(index.columns.back().number);
         add_attribute_name(index, index_part_name(exclusion.element));

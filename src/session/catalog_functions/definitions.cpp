@@ -11,6 +11,7 @@
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/extensions/membership.h"
+#include "ddl/indexes/exclusion_operators.h"
 #include "ddl/objects/objects.h"
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
@@ -478,6 +479,14 @@ std::string foreign_key_definition(CatalogView& session, const RelationDescripto
     return text;
 }
 
+std::string exclusion_operator_text(CatalogView& session, const std::string& name,
+                                    const IndexDescriptor& index, std::size_t position) {
+    const OperatorSpec* added =
+        extension_operator_of(name, index.columns[position], index.method, session);
+    const std::string shown = added ? shown_names(session).operator_name(*added) : name;
+    return shown == name ? name : "OPERATOR(" + shown + ")";
+}
+
 Result<std::string> exclusion_definition(CatalogView& session, const RelationDescriptor& table,
                                          const IndexDescriptor& index, bool pretty) {
     const std::vector<std::string>& operators = table.constraint_of(index)->operators;
@@ -485,7 +494,7 @@ Result<std::string> exclusion_definition(CatalogView& session, const RelationDes
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
                 index_column_options(session, index, i) + " WITH " +
-                (operators.empty() ? "=" : operators[i]);
+                exclusion_operator_text(session, operators.empty() ? "=" : operators[i], index, i);
     }
     text += ")";
     if (!index.included.empty())
