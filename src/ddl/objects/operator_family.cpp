@@ -156,6 +156,17 @@ std::shared_ptr<const OperatorClassDescriptor> find_user_class(const ast::Object
     return find_for_method<OperatorClassDescriptor>(QualifiedName(name), method, context);
 }
 
+std::string default_class_name(Type type) {
+    const TypeInfo& base = type_info(base_type(type).oid);
+    if (base.oid == type_oid::kVarchar) return "text_ops";
+    if (base.is_array()) return "array_ops";
+    if (base.kind == 'e') return "enum_ops";
+    if (base.kind == 'c') return "record_ops";
+    if (base.kind == 'r') return "range_ops";
+    if (base.kind == 'm') return "multirange_ops";
+    return fmt::format("{}_ops", base.name);
+}
+
 Oid user_class_of_column(const ast::ObjectName& name, std::string_view method, Type type,
                          StatementContext& context) {
     const Oid base = base_type(type).oid;

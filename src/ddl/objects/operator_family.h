@@ -9,6 +9,9 @@ namespace aerolith {
 Oid user_class_of_column(const ast::ObjectName& name, std::string_view method, Type type,
                          StatementContext& context);
 
+/// Returns the name of the B-tree and hash operator classes that have the built-in order and equality of `type`.
+std::string default_class_name(Type type);
+
 /// Returns the user-defined operator class with this name, or null if there is none.
 std::shared_ptr<const OperatorClassDescriptor> find_user_class(const ast::ObjectName& name,
                                                                std::string_view method,

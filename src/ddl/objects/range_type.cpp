@@ -6,6 +6,7 @@
 #include "ddl/access/default_privileges.h"
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/operator_family.h"
 #include "planner/bind/collation/keys.h"
 #include "types/text/collation.h"
 
@@ -25,7 +26,7 @@ Result<RangeOptions> read_range_options(ast::List<ast::Option> options) {
         if (!found.emplace(option.name, &option).second)
             return Error(SqlState::kSyntaxError, "conflicting or redundant options")
                 .at(option.location);
-        if (option.name == "canonical" || option.name == "subtype_opclass")
+        if (option.name == "canonical")
             return not_supported(fmt::format("a range type with the option {}", option.name),
                                  option.location);
     }
@@ -60,6 +61,30 @@ Result<Oid> range_collation(const ast::Option& option, Oid subtype) {
             if (const Collation* found = find_collation(bytewise); found && name.name == bytewise)
                 return found->oid;
     return not_supported("a linguistic collation in a range type", option.location);
+}
+
+/// Applies subtype_opclass. A pattern class has the order of the collation "C", which is stored in its place.
+Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
+                           StatementContext& context) {
+    const QualifiedName name = TRY(option_name(option));
+    std::vector<std::string_view> parts{name.name};
+    if (!name.schema.empty()) parts.insert(parts.begin(), name.schema);
+    if ((name.schema.empty() || name.schema == "pg_catalog") &&
+        !find_user_class({parts, option.location}, "btree", context)) {
+        const std::string own = default_class_name({range.subtype});
+        const bool is_text = own == "text_ops";
+        if (name.name == own || (is_text && name.name == "varchar_ops") ||
+            (own == "cidr_ops" && name.name == "inet_ops"))
+            return {};
+        if ((is_text && (name.name == "text_pattern_ops" || name.name == "varchar_pattern_ops")) ||
+            (own == "bpchar_ops" && name.name == "bpchar_pattern_ops")) {
+            range.collation = find_collation("C")->oid;
+            return {};
+        }
+    }
+    return not_supported(fmt::format("the operator class \"{}\" in a range over {}", name.text(),
+                                     display_type_name(range.subtype, context)),
+                         option.location);
 }
 
 /// Ranges compare their bounds by bytes, so they cannot inherit a locale from the database or from their subtype.
@@ -167,6 +192,8 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
     definition.collation = type_info(definition.subtype).collation;
     if (const ast::Option* option = options["collation"])
         definition.collation = TRY(range_collation(*option, definition.subtype));
+    if (const ast::Option* option = options["subtype_opclass"])
+        TRY(apply_subtype_class(*option, definition, context));
     TRY(check_bytewise(definition, context.catalog()));
     if (const ast::Option* option = options["subtype_diff"])
         definition.difference = TRY(range_difference(*option, definition.subtype, context));

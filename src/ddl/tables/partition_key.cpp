@@ -52,18 +52,15 @@ Status use_partition_class(IndexColumn& column, const ast::ObjectName& name,
     const auto chosen = find_user_class(name, method, context);
     if (chosen && method == "hash") return use_hash_class(column, *chosen, context.catalog());
     const TypeInfo& type = type_info(base_type(column.type).oid);
-    const std::string_view stem = type.oid == type_oid::kVarchar ? "text"
-                                  : type.is_array()              ? "array"
-                                  : type.kind == 'e'             ? "enum"
-                                                                 : type.name;
+    const std::string default_class = default_class_name(column.type);
     if (!chosen) {
         if (!type.encode_key || !name.base().ends_with("_ops"))
             return error(SqlState::kUndefinedObject,
                          "operator class \"{}\" does not exist for access method \"{}\"",
                          name.base(), method);
-        if (name.base() == fmt::format("{}_ops", stem)) return {};
+        if (name.base() == default_class) return {};
         // Without a collation, all classes for strings compare bytes.
-        if (stem == "text" && !has_collated_keys(column) &&
+        if (default_class == "text_ops" && !has_collated_keys(column) &&
             (name.base() == "varchar_ops" || name.base() == "text_pattern_ops" ||
              name.base() == "varchar_pattern_ops")) {
             column.operator_class = name.base();
