@@ -6,6 +6,7 @@
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -144,7 +145,9 @@ Result<RelationPtr> TableBuilder::referenced_table(const ast::Constraint& syntax
 namespace {
 
 bool compares_as_is(Oid operand, Oid type) {
-    return operand == type || (operand == type_oid::kText && type == type_oid::kVarchar) ||
+    constexpr Oid kCidr = 650, kInet = 869;
+    return operand == type || (operand == kInet && type == kCidr) ||
+           (operand == type_oid::kText && type == type_oid::kVarchar) ||
            operand == type_oid::kAnyArray || operand == type_oid::kAny;
 }
 
@@ -179,7 +182,7 @@ Status TableBuilder::check_key_types(const ConstraintDescriptor& constraint,
         // The referenced key is looked up as it is: only the referencing value may be converted.
         // The GiST operator classes of a temporal key have no cross-type operators.
         bool as_is = equals.ok() && !constraint.has_period &&
-                     compares_as_is(equals->argument_types[0], to.type.oid);
+                     compares_as_is(equals->argument_types[0], base_type(to.type).oid);
         if (as_is || (equals.ok() && binder.coercer().can_coerce(from.type.oid, to.type.oid,
                                                                  CastContext::kImplicit)))
             continue;
