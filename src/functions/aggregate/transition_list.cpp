@@ -143,6 +143,14 @@ Status count_any_value(EvalContext&, std::span<const Vector> arguments, std::siz
     return {};
 }
 
+Status keep_transition_state(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                             Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    for (std::size_t row = 0; row < count; ++row)
+        if (!out.is_null(row)) out.set(row, arguments[0].at(row));
+    return {};
+}
+
 constexpr FunctionSpec kTransitionFunctions[] = {
     internal(208, "float4_accum(double precision[], real) -> double precision[]",
              vectorise<accumulate_moments<float>>),
@@ -179,6 +187,8 @@ constexpr FunctionSpec kTransitionFunctions[] = {
     internal(3571, "int4_avg_accum_inv(bigint[], integer) -> bigint[]",
              vectorise<accumulate_count_and_sum<std::int32_t, -1>>),
     internal(3572, "int2int4_sum(bigint[]) -> bigint", vectorise<sum_of_count_and_sum>),
+    internal(6292, "any_value_transfn(anyelement, anyelement) -> anyelement",
+             keep_transition_state),
 };
 
 }  // namespace
