@@ -11,6 +11,7 @@
 #include "ddl/indexes/function_indexes.h"
 #include "ddl/names.h"
 #include "ddl/objects/base_type.h"
+#include "ddl/objects/declared_type.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/objects.h"
 #include "ddl/objects/stored_settings.h"
@@ -172,7 +173,7 @@ class RoutineMaker {
                 return use_shell(shell, &type == &statement_.returns);
             ast::TypeName plain = *type.name;
             plain.set_of = false;
-            Result<Type> found = binder_.bind_type_name(plain);
+            Result<Type> found = bind_declared_type(plain, binder_);
             if (found.ok()) return Type{found->oid};
             // PostgreSQL does not quote the type of a parameter.
             if (&type != &statement_.returns && found.error().state() == SqlState::kUndefinedObject)

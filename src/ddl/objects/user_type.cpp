@@ -7,6 +7,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/objects/base_type.h"
+#include "ddl/objects/declared_type.h"
 #include "ddl/objects/objects.h"
 #include "ddl/objects/range_type.h"
 #include "ddl/tables/stored_expressions.h"
@@ -53,7 +54,8 @@ Result<std::string> put_new_type(TypeDescriptor type, const ast::ObjectName& nam
 Result<Type> type_named(const ast::TypeName& name, StatementContext& context) {
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters;
-    const Type type = TRY(Binder(environment, parameters).bind_type_name(name));
+    Binder binder(environment, parameters);
+    const Type type = TRY(bind_declared_type(name, binder));
     TRY(require_usage(type.oid, context));
     return type;
 }

@@ -5,6 +5,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/alter_table/alter_identity.h"
+#include "ddl/objects/declared_type.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/storage_clauses.h"
@@ -168,9 +169,9 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     Oid serial = serial_type(*syntax.type);
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters;
-    column.type = serial != kInvalidOid
-                      ? Type{serial}
-                      : TRY(Binder(environment, parameters).bind_type_name(*syntax.type));
+    Binder binder(environment, parameters);
+    column.type =
+        serial != kInvalidOid ? Type{serial} : TRY(bind_declared_type(*syntax.type, binder));
     TRY(check_column_type(column.name, column.type));
     column.collation = TRY(stored_collation(syntax.collation, column.type, context_));
     if (!syntax.storage.empty()) column.storage = TRY(column_storage(syntax.storage, column.type));
