@@ -10,39 +10,21 @@ RowHolder new_backfill_holder(RaftNode node) {
     return {node, true, false, kWhenApplied, kWhereApplied};
 }
 
-/// Keys start with their index id.
-constexpr std::size_t kIndexBytes = 4;
-
-std::string_view index_of(const PlacedRange& range) {
-    return std::string_view(range.span.start).substr(0, kIndexBytes);
-}
-
-constexpr std::uint64_t kHeavyBytes = 64u << 20;
-
 bool is_complete(const RowHolder& holder) {
     return !holder.fills;
 }
 
 }  // namespace
 
-PlacementPlan::PlacementPlan(const PlacedRanges& ranges, PlacementMembers members)
-    : before_(ranges), members_(std::move(members)), ranges_(ranges) {
+PlacementPlan::PlacementPlan(const PlacedRanges& ranges, PlacementMembers members,
+                             std::vector<Shard> shards)
+    : before_(ranges),
+      members_(std::move(members)),
+      shards_(std::move(shards)),
+      ranges_(ranges),
+      costs_(members_.labels, members_.bytes, shards_) {
     if (members_.take.empty()) members_.take = members_.all;  // eligibility is not known yet
-    for (const RaftNode node : members_.take) sites_[node];
-    for (const auto& [node, labels] : members_.labels)
-        sites_[node] = {std::string(label_of(labels, kRegionLabel)),
-                        std::string(label_of(labels, kZoneLabel))};
-    for (const PlacedRange& range : ranges_) {
-        for (const RowHolder& holder : range.holders)
-            if (!holder.leaves) sites_[holder.node].load += weight(range);
-    }
-}
-
-std::int64_t PlacementPlan::weight(const PlacedRange& range) const {
-    const auto known = members_.bytes.find(range.span.start);
-    return 1 + (known == members_.bytes.end()
-                    ? 0
-                    : static_cast<std::int64_t>(known->second / kHeavyBytes));
+    for (const PlacedRange& range : ranges_) costs_.count_all(range);
 }
 
 std::vector<PlacedRange> PlacementPlan::changes() const {
@@ -68,28 +50,12 @@ std::size_t PlacementPlan::wanted(const PlacedRange& range) {
     return range.replicas == 0 ? most : std::min<std::size_t>(range.replicas, most);
 }
 
-PlacementPlan::Cost PlacementPlan::cost(const PlacedRange& range, RaftNode node,
-                                        RaftNode instead_of) const {
-    const Site& site = sites_.at(node);
-    Cost cost{0, 0, site.load};
-    for (const RowHolder& holder : range.holders) {
-        if (holder.leaves) continue;
-        if (holder.node == node) cost[2] -= weight(range);
-        if (holder.node == node || holder.node == instead_of) continue;
-        const Site& other = sites_.at(holder.node);
-        cost[0] += other.region == site.region;
-        cost[1] += other.region == site.region && other.zone == site.zone;
-    }
-    return cost;
-}
-
-RaftNode PlacementPlan::best_candidate(const PlacedRange& range, RaftNode instead_of,
-                                       bool has_all) {
+RaftNode PlacementPlan::best_candidate(const PlacedRange& range, bool has_all) {
     RaftNode best = 0;
     Cost least{};
     for (const RaftNode node : takers(range.labels)) {
         if (range.find(node) || (has_all && members_.behind.contains(node))) continue;
-        const Cost cost = this->cost(range, node, instead_of);
+        const Cost cost = costs_.cost(range, node);
         if (best != 0 && cost >= least) continue;
         best = node;
         least = cost;
@@ -104,9 +70,15 @@ void PlacementPlan::cut(std::string_view key) {
     if (first.span.start >= key) return;
     PlacedRange second = first;
     second.span.start = first.span.end = key;
-    for (const RowHolder& holder : second.holders)
-        if (!holder.leaves) sites_[holder.node].load += weight(second);
+    costs_.count_all(second);
     ranges_.insert(ranges_.begin() + at + 1, std::move(second));
+}
+
+void PlacementPlan::append_by_shard(KeySpan span, std::vector<KeySpan>& pieces) const {
+    for (auto next = std::ranges::upper_bound(shards_, span.start, {}, &Shard::start);
+         next != shards_.end() && next->start < span.end; ++next)
+        pieces.push_back({std::exchange(span.start, next->start), next->start});
+    pieces.push_back(std::move(span));
 }
 
 /// Places a range that was stored on all nodes. Nodes that are not lagging need no backfill.
@@ -114,10 +86,10 @@ bool PlacementPlan::cover(PlacedRange gap) {
     const bool stays_everywhere = gap.replicas == 0 && gap.labels.empty();
     if (gap.span.start >= gap.span.end || stays_everywhere) return true;
     while (gap.holders.size() < wanted(gap)) {
-        const RaftNode node = best_candidate(gap, 0, true);
+        const RaftNode node = best_candidate(gap, true);
         if (node == 0) break;  // settle() backfills the rest
         gap.holders.push_back({node, false, false, {}, kWhereApplied});
-        sites_[node].load += weight(gap);
+        costs_.count(gap, node, 1);
     }
     if (gap.holders.empty()) return false;
     put_range(ranges_, std::move(gap));
@@ -133,9 +105,9 @@ bool PlacementPlan::place(const KeySpan& span, std::uint32_t replicas, const Nod
         if (range.span.start < span.start || range.span.start >= span.end) continue;
         range.replicas = replicas;
         range.labels = labels;
-        gaps.push_back({std::exchange(covered, range.span.end), range.span.start});
+        append_by_shard({std::exchange(covered, range.span.end), range.span.start}, gaps);
     }
-    gaps.push_back({std::move(covered), span.end});
+    append_by_shard({std::move(covered), span.end}, gaps);
     return std::ranges::all_of(gaps, [&](const KeySpan& gap) {
         return cover({gap, replicas, {}, labels});
     });
@@ -182,18 +154,32 @@ bool PlacementPlan::write_off(RaftNode node) {
     return true;
 }
 
+void PlacementPlan::add_holder(PlacedRange& range, RaftNode node) {
+    RowHolder* there = range.find(node);
+    if (!there) range.holders.push_back(new_backfill_holder(node));
+    if (!there || std::exchange(there->leaves, false)) costs_.count(range, node, 1);
+}
+
+void PlacementPlan::start_move(PlacedRange& range, RaftNode from, RaftNode to) {
+    if (!std::exchange(range.find(from)->leaves, true)) costs_.count(range, from, -1);
+    add_holder(range, to);
+}
+
 std::size_t PlacementPlan::move(const KeySpan& span, RaftNode from, RaftNode to) {
+    const auto can_move = [&](const PlacedRange& range) {
+        return range.find(from) && takers(range.labels).contains(to);
+    };
+    const auto is_named = [&](const PlacedRange& range) {
+        return range.span.start < span.end && range.span.end > span.start;
+    };
+    std::set<std::size_t> colocations;
+    for (const PlacedRange& range : ranges_)
+        if (is_named(range) && can_move(range)) colocations.insert(costs_.colocation_of(range));
     std::size_t moved = 0;
     for (PlacedRange& range : ranges_) {
-        RowHolder* old = range.find(from);
-        if (range.span.start >= span.end || range.span.end <= span.start || !old) continue;
-        if (!takers(range.labels).contains(to)) continue;
-        old->leaves = true;
+        if (!can_move(range) || !colocations.contains(costs_.colocation_of(range))) continue;
+        start_move(range, from, to);
         ++moved;
-        if (RowHolder* there = range.find(to))
-            there->leaves = false;
-        else
-            range.holders.push_back(new_backfill_holder(to));
     }
     return moved;
 }
@@ -217,13 +203,12 @@ void PlacementPlan::settle(PlacedRange& range) {
 bool PlacementPlan::add_one(PlacedRange& range) {
     for (RowHolder& holder : range.holders) {
         if (!holder.leaves || !takers(range.labels).contains(holder.node)) continue;
-        holder.leaves = false;
+        add_holder(range, holder.node);
         return true;
     }
     const RaftNode node = best_candidate(range);
     if (node == 0) return false;
-    range.holders.push_back(new_backfill_holder(node));
-    sites_[node].load += weight(range);
+    add_holder(range, node);
     return true;
 }
 
@@ -240,9 +225,9 @@ void PlacementPlan::drop_one(PlacedRange& range) {
         range.holders, [&](const RowHolder& holder) { return stays(range, holder); });
     if (surplus == range.holders.end() && range.holders.size() > enough) {
         surplus = std::ranges::max_element(range.holders, {}, [&](const RowHolder& holder) {
-            return std::pair(!serve(holder), cost(range, holder.node));
+            return std::pair(!serve(holder), costs_.cost(range, holder.node));
         });
-        sites_[surplus->node].load -= weight(range);
+        costs_.count(range, surplus->node, -1);
     }
     if (surplus != range.holders.end()) range.holders.erase(surplus);
 }
@@ -260,30 +245,30 @@ void PlacementPlan::even_out() {
     const bool all_settled = std::ranges::all_of(
         ranges_, [this](const PlacedRange& range) { return is_settled(range); });
     if (!all_settled) return;
-    const Move move = best_move();
-    if (!move.range) return;
-    move.range->find(move.from)->leaves = true;
-    move.range->holders.push_back(new_backfill_holder(move.to));
+    std::map<std::size_t, Ranges> colocations;
+    for (PlacedRange& range : ranges_) colocations[costs_.colocation_of(range)].push_back(&range);
+    Move best;
+    for (const auto& [colocation, ranges] : colocations)
+        for (const RaftNode from : members_.take) find_move(ranges, from, best);
+    for (PlacedRange* range : best.ranges) start_move(*range, best.from, best.to);
 }
 
-/// Breaks ties in favour of the index of which a node holds the most ranges, to spread each table's ranges.
-PlacementPlan::Move PlacementPlan::best_move() {
-    Move best;
-    std::map<std::pair<std::string_view, RaftNode>, std::size_t> parts;
-    for (PlacedRange& range : ranges_) {
-        for (const RowHolder& holder : range.holders) {
-            Move move{&range, holder.node, best_candidate(range, holder.node)};
-            move.parts = ++parts[{index_of(range), holder.node}];
-            if (move.to == 0) continue;
-            const Cost now = cost(range, move.from), then = cost(range, move.to, move.from);
-            std::ranges::transform(now, then, move.gain.begin(), std::minus());
-            move.gain[2] *= weight(range);  // moving a large range helps more
-            if (move.gain > Cost{} &&
-                std::tie(move.gain, move.parts) > std::tie(best.gain, best.parts))
-                best = move;
-        }
+void PlacementPlan::find_move(const Ranges& colocated, RaftNode from, Move& best) {
+    Ranges held, movable;
+    for (PlacedRange* range : colocated)
+        if (range->find(from)) held.push_back(range);
+    if (held.empty()) return;
+    for (const RaftNode to : members_.take) {
+        const auto consider = [&](std::span<PlacedRange* const> ranges) {
+            const Cost gain = costs_.gain(ranges, from, to);
+            if (gain > best.gain) best = {Ranges(ranges.begin(), ranges.end()), from, to, gain};
+        };
+        movable.clear();
+        for (PlacedRange* range : held)
+            if (!range->find(to) && takers(range->labels).contains(to)) movable.push_back(range);
+        if (movable.size() > 1) consider(movable);
+        for (PlacedRange* const& range : movable) consider({&range, 1});
     }
-    return best;
 }
 
 }  // namespace aerolith

@@ -1,10 +1,9 @@
 #pragma once
 
-#include <array>
 #include <map>
 #include <set>
 
-#include "cluster/placement/placed_range.h"
+#include "cluster/placement/replica_costs.h"
 
 namespace aerolith {
 
@@ -24,7 +23,10 @@ struct PlacementMembers {
 /// holder keeps its copy until no snapshot needs it.
 class PlacementPlan {
   public:
-    PlacementPlan(const PlacedRanges& ranges, PlacementMembers members);
+    /// `shards` is the shard map. It determines where new ranges are cut, and which ranges are colocated.
+    PlacementPlan(const PlacedRanges& ranges, PlacementMembers members,
+                  std::vector<Shard> shards = {});
+    PlacementPlan(const PlacementPlan&) = delete;
 
     /// Sets the replication factor of `span`, using only nodes that have `labels`. `replicas` 0 means all such nodes.
     /// Returns false if no such node is eligible; the plan must then be discarded.
@@ -41,30 +43,24 @@ class PlacementPlan {
     /// the only copy of some rows; the plan must then be discarded.
     [[nodiscard]] bool write_off(RaftNode node);
     /// Moves the replicas that overlap `span` from one node to another, and returns the number of ranges affected.
-    /// Skips ranges for which `to` is not eligible.
+    /// Colocated ranges move too. Skips ranges for which `to` is not eligible.
     std::size_t move(const KeySpan& span, RaftNode from, RaftNode to);
     /// Splits the range that contains `key`, so that its halves can be placed on different nodes.
     void cut(std::string_view key);
     /// Adds missing replicas and drops surplus ones. If nothing else has changed, moves one replica to improve the
-    /// balance.
+    /// balance, together with the colocated replicas.
     void settle();
 
     /// Returns the ranges that differ from those passed to the constructor.
     std::vector<PlacedRange> changes() const;
 
   private:
-    struct Site {
-        std::string region, zone;
-        std::int64_t load = 0;  // the sum of weight() over the node's replicas
-    };
-    /// The cost of placing a replica on a node, compared lexicographically: the number of other holders in its region,
-    /// the number in its zone, and its load.
-    using Cost = std::array<std::int64_t, 3>;
+    using Cost = ReplicaCosts::Cost;
+    using Ranges = std::vector<PlacedRange*>;
     struct Move {
-        PlacedRange* range = nullptr;
+        Ranges ranges;
         RaftNode from = 0, to = 0;
         Cost gain{};
-        std::size_t parts = 0;  // the number of key ranges of the same index that `from` stores
     };
 
     /// Returns the eligible nodes that have the labels.
@@ -73,8 +69,8 @@ class PlacementPlan {
         return !holder.leaves && takers(range.labels).contains(holder.node);
     }
     std::size_t wanted(const PlacedRange& range);
-    /// Returns the load that a replica of the range adds, which grows with its size.
-    std::int64_t weight(const PlacedRange& range) const;
+    /// Appends `span` to `pieces`, cut at the shard boundaries.
+    void append_by_shard(KeySpan span, std::vector<KeySpan>& pieces) const;
     bool cover(PlacedRange gap);
     /// Returns the node's backfills within `span` that started at log index `applies`.
     std::vector<RowHolder*> fills(RaftNode node, const KeySpan& span, RaftIndex applies);
@@ -83,17 +79,20 @@ class PlacementPlan {
     void drop_one(PlacedRange& range);
     bool is_settled(const PlacedRange& range);
     void even_out();
-    Move best_move();
-    Cost cost(const PlacedRange& range, RaftNode node, RaftNode instead_of = 0) const;
-    /// Returns the best node for an additional replica, or to replace `instead_of`; 0 if there is none. Set `has_all`
-    /// for rows that all nodes have stored so far: it excludes lagging nodes, whose copy may be incomplete.
-    RaftNode best_candidate(const PlacedRange& range, RaftNode instead_of = 0,
-                            bool has_all = false);
+    /// Replaces `best` if moving some of the `colocated` ranges off `from` gains more.
+    void find_move(const Ranges& colocated, RaftNode from, Move& best);
+    void start_move(PlacedRange& range, RaftNode from, RaftNode to);
+    /// Makes `node` a holder that stays. Starts a backfill unless the node already has the range.
+    void add_holder(PlacedRange& range, RaftNode node);
+    /// Returns the best node for an additional replica, or 0 if there is none. Set `has_all` for rows that all nodes
+    /// have stored so far: it excludes lagging nodes, whose copy may be incomplete.
+    RaftNode best_candidate(const PlacedRange& range, bool has_all = false);
 
     const PlacedRanges before_;
     PlacementMembers members_;
+    const std::vector<Shard> shards_;
     PlacedRanges ranges_;
-    std::map<RaftNode, Site> sites_;
+    ReplicaCosts costs_;
     std::map<NodeLabels, std::set<RaftNode>> takers_;
 };
 

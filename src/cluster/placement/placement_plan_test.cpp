@@ -3,6 +3,8 @@
 
 #include <doctest/doctest.h>
 
+#include <random>
+
 namespace aerolith {
 namespace {
 
@@ -33,9 +35,11 @@ std::set<RaftNode> nodes_of(const PlacedRange& range) {
 }
 
 /// Until nothing changes any more; whoever is to be filled is at once.
-PlacedRanges settled(PlacedRanges ranges, const PlacementMembers& members, RaftIndex index = 100) {
-    for (int rounds = 0; rounds < 100; ++rounds) {
-        PlacementPlan plan(ranges, members);
+PlacedRanges settled(PlacedRanges ranges, const PlacementMembers& members,
+                     const std::vector<Shard>& shards = {}) {
+    RaftIndex index = 100;
+    for (int rounds = 0; rounds < 500; ++rounds) {
+        PlacementPlan plan(ranges, members, shards);
         for (const PlacedRange& range : ranges) {
             bool has_source = false;
             for (const RowHolder& holder : range.holders) has_source |= !holder.fills;
@@ -238,6 +242,97 @@ TEST_CASE("rows that no node may have any more stay where they are") {
     CHECK(PlacementPlan(ranges, five).move({"a", "b"}, 5, 1) == 0);
     five.labels[2]["region"] = "us";
     CHECK(nodes_of(settled(std::move(ranges), five)[0]) == std::set<RaftNode>{2});
+}
+
+/// Tables with equally many shards. The first two are colocated.
+struct ShardedTables {
+    static constexpr int kTables = 3;
+
+    explicit ShardedTables(int shard_count) : count(shard_count) {
+        shards.push_back({kSystemShard, kSystemGroup, "", key(0, 0)});
+        for (int table = 0; table < kTables; ++table)
+            for (int at = 0; at < count; ++at)
+                shards.push_back({{shards.size() + 1},
+                                  static_cast<std::uint64_t>(2 + at + table / 2 * count),
+                                  key(table, at),
+                                  at + 1 < count ? key(table, at + 1) : key(table + 1, 0)});
+        shards.push_back({{shards.size() + 1}, kSystemGroup, key(kTables, 0), ""});
+    }
+    static std::string key(int table, int shard) {
+        std::string start{'t', 'a', 'b', static_cast<char>('0' + table)};
+        if (shard > 0) start += static_cast<char>('a' + shard);
+        return start;
+    }
+    void place(int table, std::uint32_t replicas, const PlacementMembers& nodes) {
+        PlacementPlan plan(ranges, nodes, shards);
+        REQUIRE(plan.place({key(table, 0), key(table + 1, 0)}, replicas));
+        ranges = apply(std::move(ranges), plan, 1);
+    }
+    std::set<RaftNode> holders(int table, int shard) const {
+        return nodes_of(*range_of(ranges, key(table, shard)));
+    }
+    void check_colocated() const {
+        for (int at = 0; at < count; ++at)
+            CHECK(std::ranges::includes(holders(0, at), holders(1, at)));
+    }
+    void check_spread(const PlacementMembers& nodes) const {
+        for (int table = 0; table < kTables; ++table) {
+            std::multiset<RaftNode> all;
+            for (int at = 0; at < count; ++at) all.merge(holders(table, at));
+            std::set<std::size_t> loads;
+            for (const RaftNode node : nodes.take) loads.insert(all.count(node));
+            CHECK(*loads.rbegin() - *loads.begin() <= 1);
+        }
+    }
+
+    int count;
+    std::vector<Shard> shards;
+    PlacedRanges ranges;
+};
+
+TEST_CASE("shards are spread and colocated from the start, and as nodes join and leave") {
+    for (const int count : {1, 4, 9}) {
+        PlacementMembers nodes = members({1, 2, 3, 4, 5, 6});
+        ShardedTables tables(count);
+        for (const int table : {0, 2, 1}) tables.place(table, 3, nodes);
+        tables.check_colocated();
+        tables.check_spread(nodes);
+        nodes = members({1, 2, 3, 4, 5, 6, 7, 8, 9});
+        for (const std::set<RaftNode>& take : {nodes.all, {2, 4, 6, 7, 9}, {1, 2, 3}}) {
+            nodes.take = take;
+            tables.ranges = settled(tables.ranges, nodes, tables.shards);
+            tables.check_colocated();
+            tables.check_spread(nodes);
+        }
+    }
+}
+
+TEST_CASE("a replica that is moved by hand takes the colocated ones along") {
+    ShardedTables tables(2);
+    for (const int table : {0, 1, 2}) tables.place(table, 1, members({1}));
+    PlacementPlan plan(tables.ranges, members({1, 2}), tables.shards);
+    CHECK(plan.move(tables.ranges[0].span, 1, 2) == 2);
+    tables.ranges = apply(tables.ranges, plan, 2);
+    CHECK(tables.holders(1, 0).contains(2));
+}
+
+TEST_CASE("scattered replicas of any size and number end up colocated and in different regions") {
+    for (unsigned seed = 0; seed < 30; ++seed) {
+        CAPTURE(seed);
+        std::mt19937 random(seed);
+        PlacementMembers nodes = members({1, 2, 3, 4, 5}, kTwoRegions);
+        ShardedTables tables(4);
+        for (const int table : {0, 1, 2}) tables.place(table, table == 1 ? 1 + seed % 3 : 3, nodes);
+        std::vector<RaftNode> order{1, 2, 3, 4, 5};
+        for (PlacedRange& range : tables.ranges) {
+            std::ranges::shuffle(order, random);
+            for (std::size_t i = 0; i < range.holders.size(); ++i) range.holders[i].node = order[i];
+            nodes.bytes[range.span.start] = random() % (512u << 20);
+        }
+        tables.ranges = settled(tables.ranges, nodes, tables.shards);
+        tables.check_colocated();
+        for (int at = 0; at < tables.count; ++at) CHECK(*tables.holders(0, at).rbegin() >= 4);
+    }
 }
 
 TEST_CASE("a stored range is read as it was written, and damage is seen") {

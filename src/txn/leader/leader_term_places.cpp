@@ -45,7 +45,7 @@ Status LeaderTerm::change_places(const std::function<Status(PlacementPlan&)>& ch
     TRY(check_last_change());
     PlacementMembers members = parts_.placement_members();
     members.bytes = placed_bytes_;
-    PlacementPlan plan(*parts_.placement->ranges(), std::move(members));
+    PlacementPlan plan(*parts_.placement->ranges(), std::move(members), *parts_.map.shards());
     TRY(change(plan));
     std::vector<PlacedRange> changes = plan.changes();
     if (changes.empty()) return {};
