@@ -76,8 +76,19 @@ Timestamp TransactionManager::visible() const {
 }
 
 Status TransactionManager::catch_up(CancelToken& cancel) {
+    // The time of the request counts, because the reply may be delayed. No other node's clock is involved.
+    const std::int64_t began = clock_.monotonic_nanos();
     TRY(commits_.snapshot(cancel));
+    std::int64_t known = caught_up_at_.load();
+    while (known < began && !caught_up_at_.compare_exchange_weak(known, began)) {
+    }
     return {};
+}
+
+Status TransactionManager::catch_up_within(std::chrono::nanoseconds staleness,
+                                           CancelToken& cancel) {
+    const std::int64_t oldest = clock_.monotonic_nanos() - staleness.count();
+    return caught_up_at_.load() > oldest ? Status() : catch_up(cancel);
 }
 
 // This writes the slot and then reads the horizon; advance_horizon() writes the horizon and then reads the slots. So at

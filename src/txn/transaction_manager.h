@@ -52,7 +52,7 @@ struct LockInfo {
     LockClass lock_class;
     /// The locked object; for a row, the index id and the hash of the key.
     std::uint64_t high, low;
-    std::uint8_t mode;        ///< RowLockMode for rows, else RelationLockMode
+    std::uint8_t mode;  ///< RowLockMode for rows, else RelationLockMode
     bool granted;
     bool fast_path;
     std::int32_t process_id;
@@ -82,6 +82,9 @@ class TransactionManager {
     Timestamp visible() const;
     /// Waits until every commit that any node has acknowledged is visible on this node.
     Status catch_up(CancelToken& cancel);
+    /// Like catch_up(), but only for the commits that were acknowledged at least `staleness` ago. Does not contact the
+    /// leader if a successful catch_up() began since then.
+    Status catch_up_within(std::chrono::nanoseconds staleness, CancelToken& cancel);
     std::vector<TransactionInfo> transactions();
     std::vector<LockInfo> locks();
     LockManager& lock_manager() { return locks_; }
@@ -124,6 +127,8 @@ class TransactionManager {
     std::mutex sessions_mutex_;
     std::vector<SessionSlot*> sessions_;
     std::vector<std::uint32_t> held_back_;  // indexes with a separate GC horizon
+    // Every commit acknowledged before this time, in monotonic nanoseconds, is visible on this node.
+    std::atomic<std::int64_t> caught_up_at_{INT64_MIN};
 };
 
 }  // namespace aerolith

@@ -133,6 +133,38 @@ void needs_no_leader(Cluster& cluster) {
     cluster.wait_until_it_answers(leader);
 }
 
+void obeys_max_staleness(Cluster& cluster) {
+    const int leader = cluster.await_leader(1), follower = other_than(leader);
+    ConnectionPtr writer = connect(cluster, leader, false);
+    ConnectionPtr reader = connect(cluster, follower, true);
+    const std::string look = "SELECT v FROM t WHERE id = 1";
+    for (int n = 0; n < 60; ++n) {
+        const int millis = n % 3;
+        answer_of(*reader, fmt::format("SET aerolith.max_follower_staleness = {}", millis));
+        answer_of(*writer, fmt::format("UPDATE t SET v = {} WHERE id = 1", n));
+        answer_of(*writer, fmt::format("SELECT pg_sleep({} / 1000.0)", millis));
+        expect(answer_of(*reader, look).rows[0][0] == std::to_string(n),
+               "a follower read is staler than its limit");
+    }
+    ConnectionPtr fixed = connect(cluster, follower, true);
+    answer_of(*fixed, "SET aerolith.max_follower_staleness = 0");
+    answer_of(*fixed, "BEGIN ISOLATION LEVEL REPEATABLE READ");
+    answer_of(*fixed, look);
+    for (int node = 1; node <= cluster.size(); ++node)
+        if (node != follower) cluster.signal(node, SIGSTOP);
+    answer_of(*fixed, look);
+    answer_of(*reader, "SET aerolith.max_follower_staleness = '1h'");
+    answer_of(*reader, look);
+    answer_of(*reader, "SELECT pg_sleep(0.02)");
+    answer_of(*reader, "SET aerolith.max_follower_staleness = '10ms'");
+    answer_of(*reader, "SET statement_timeout = '200ms'");
+    const Answer stale = reader->execute(look);
+    for (int node = 1; node <= cluster.size(); ++node) cluster.signal(node, SIGCONT);
+    expect(stale.sqlstate == "57014",
+           "a stale node does not wait for the leader: " + stale.summary());
+    cluster.wait_until_it_answers(leader);
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -146,6 +178,7 @@ int main(int argc, char** argv) {
         reads_what_it_has(cluster);
         tables_may_change_meanwhile(cluster);
         needs_no_leader(cluster);
+        obeys_max_staleness(cluster);
     } catch (const std::exception& problem) {
         fmt::print(stderr, "FAILED {}\n", problem.what());
         return 1;

@@ -141,9 +141,14 @@ Result<Snapshot> StatementRun::take_snapshot() {
     const bool is_from_follower = reads_from_follower();
     if (!is_from_follower)
         return backend_->transaction_state().begin_statement(newest_, is_nested_);
-    return backend_->settings().hot().reads_without_leader
-               ? transaction.begin_statement(backend_->storage().transactions().visible())
-               : transaction.begin_recent_statement();
+    TransactionManager& transactions = backend_->storage().transactions();
+    if (!backend_->settings().hot().reads_without_leader && !transaction.fixed_snapshot()) {
+        const std::chrono::milliseconds limit(
+            backend_->settings().integer("aerolith.max_follower_staleness"));
+        if (limit.count() < 0) return transaction.begin_recent_statement();
+        TRY(transactions.catch_up_within(limit, backend_->cancel_token()));
+    }
+    return transaction.begin_statement(transactions.visible());
 }
 
 Result<Timestamp> StatementRun::choose_moment(const std::vector<Value>& parameters) {
