@@ -303,7 +303,7 @@ class DescriptorMapper {
     }
 
     void map(Sharding& d, catalog_proto::Sharding& m) {
-        VALUE(slot_hash), VALUE(shards), VALUE(colocated_with);
+        VALUE(slot_hash), VALUE(hash_columns), VALUE(shards), VALUE(colocated_with);
     }
 
     void map(RowCopy& d, catalog_proto::RowCopy& m) {

@@ -77,7 +77,7 @@ MEMBERS(PolicyDescriptor, d.oid, d.name, d.command, d.permissive, d.roles, d.vis
         d.comment)
 MEMBERS(RuleDescriptor, d.oid, d.name, d.event, d.instead, d.enabled, d.condition, d.actions,
         d.comment)
-MEMBERS(Sharding, d.slot_hash, d.shards, d.colocated_with)
+MEMBERS(Sharding, d.slot_hash, d.hash_columns, d.shards, d.colocated_with)
 MEMBERS(RowCopy, d.journal, d.storages)
 MEMBERS(SequenceDescriptor, d.type, d.start, d.increment, d.minimum, d.maximum, d.cache, d.cycle,
         d.generation, d.restart, d.owner_table, d.owner_column, d.is_identity)

@@ -4,6 +4,12 @@
 
 namespace aerolith {
 
+std::span<const std::int16_t> RelationDescriptor::hashed_columns() const {
+    const std::span<const std::int16_t> key(key_columns);
+    const std::size_t count = sharding.hash_columns;
+    return count > 0 && count < key.size() ? key.first(count) : key;
+}
+
 std::vector<IndexId> RelationDescriptor::storages() const {
     std::vector<IndexId> all{storage};
     if (overflow != 0) all.push_back(overflow);

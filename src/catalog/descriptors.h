@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -330,6 +331,8 @@ struct Sharding {
     /// Identifies the hash function that maps a row's key to one of 65536 hash slots (storage/encoding/key_slot.h). 0
     /// means no hashing: rows are stored in key order.
     std::uint8_t slot_hash = 0;
+    /// The number of leading primary key columns that are hashed. 0 means the whole key.
+    std::uint8_t hash_columns = 0;
     /// The number of shards that the table's hash slots are divided into. 0 if unspecified.
     std::uint16_t shards = 0;
     /// The table that this one is colocated with, meaning that they share Raft groups. kInvalidOid if there is none.
@@ -464,6 +467,8 @@ struct RelationDescriptor : ObjectHead {
     const ColumnDescriptor& column(std::int16_t number) const;
     const IndexDescriptor* find_index(Oid oid) const;
     const IndexDescriptor* primary_key() const;
+    /// Returns the leading key columns that determine a row's hash slot. REQUIRES: the table is hash-sharded.
+    std::span<const std::int16_t> hashed_columns() const;
     const ConstraintDescriptor* find_constraint(std::string_view name) const;
     /// Returns the constraint that `index` enforces, or null if there is none.
     const ConstraintDescriptor* constraint_of(const IndexDescriptor& index) const;

@@ -9,6 +9,8 @@ std::vector<std::string> table_options(const RelationDescriptor& table, const Ca
     if (table.sharding.is_hashed()) options.push_back("sharding=hash");
     if (table.sharding.shards > 0)
         options.push_back(fmt::format("shards={}", table.sharding.shards));
+    if (table.sharding.is_hashed() && table.sharding.hash_columns > 0)
+        options.push_back(fmt::format("hash_columns={}", table.sharding.hash_columns));
     if (const RelationPtr other = catalog.relation(table.sharding.colocated_with))
         options.push_back(fmt::format("colocated_with={}.{}",
                                       quoted_name(catalog.schema(other->schema)->name),

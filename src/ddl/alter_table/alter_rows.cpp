@@ -7,6 +7,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/command_progress.h"
 #include "ddl/indexes/index_build.h"
+#include "ddl/sharding/sharding.h"
 #include "ddl/tables/referencing.h"
 #include "executor/foreign_keys/foreign_keys.h"
 
@@ -49,6 +50,7 @@ Status TableAlteration::rewrite_or_validate_rows() {
             planned->emplace_back(table_->oid, reason);
         return {};
     }
+    TRY(check_hash_columns(*table_));
     if (table_->kind != RelationKind::kForeignTable)
         TRY(writes_rows_ ? write_rows() : check_rows());
     TRY(verify_references());

@@ -119,7 +119,8 @@ Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
     if (resets) TRY(check_reset(command.options));
     std::vector<ast::Option> parameters;
     for (const ast::Option& option : command.options) {
-        if (option.name == "sharding" || option.name == "shards" || option.name == "colocated_with")
+        if (option.name == "sharding" || option.name == "shards" || option.name == "hash_columns" ||
+            option.name == "colocated_with")
             return not_supported(fmt::format("changing the option \"{}\"", option.name),
                                  command.location);
         if (option.name != kReplicasName && option.name != kPlacementName)

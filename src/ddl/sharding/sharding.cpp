@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "catalog/index_cover.h"
 #include "ddl/access/authorize.h"
 #include "ddl/names.h"
 #include "ddl/sharding/replica_placement.h"
@@ -10,12 +11,15 @@
 #include "ddl/tables/storage_clauses.h"
 #include "storage/encoding/key_slot.h"
 #include "types/oid/object_names.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
 constexpr std::string_view kShardingName = "sharding", kShardsName = "shards",
-                           kColocatedName = "colocated_with";
+                           kColocatedName = "colocated_with", kHashColumnsName = "hash_columns";
+/// The most columns that a primary key can have.
+constexpr std::size_t kMaxHashColumns = 32;
 
 const ast::Option* option_named(ast::List<ast::Option> options, std::string_view name) {
     for (const ast::Option& option : options) {
@@ -32,17 +36,21 @@ Result<bool> is_hash(std::string_view word) {
         .detail("Valid values are \"range\" and \"hash\".");
 }
 
-Result<std::uint16_t> shard_count(const ast::Option& option) {
+/// Returns the value of an option of hash-sharded tables, which must be between 1 and `max`.
+Result<std::uint16_t> hash_option(const ast::Option& option, std::size_t max, bool hashed) {
     const std::string text = option_text(option);
     std::int64_t value = 0;
     const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (problem != std::errc{} || end != text.data() + text.size())
         return error(SqlState::kInvalidParameterValue,
-                     "invalid value for integer option \"{}\": {}", kShardsName, text);
-    if (value < 1 || value > static_cast<std::int64_t>(kMaxHashShards))
+                     "invalid value for integer option \"{}\": {}", option.name, text);
+    if (value < 1 || value > static_cast<std::int64_t>(max))
         return error(SqlState::kInvalidParameterValue, "value {} out of bounds for option \"{}\"",
-                     text, kShardsName)
-            .detail(fmt::format("Valid values are between \"1\" and \"{}\".", kMaxHashShards));
+                     text, option.name)
+            .detail(fmt::format("Valid values are between \"1\" and \"{}\".", max));
+    if (!hashed)
+        return error(SqlState::kInvalidParameterValue, "option \"{}\" requires {} = 'hash'",
+                     option.name, kShardingName);
     return static_cast<std::uint16_t>(value);
 }
 
@@ -67,10 +75,20 @@ std::string misfit(const RelationDescriptor& table, const RelationDescriptor& ot
         return fmt::format("One table has {} shards and the other has {}.", table.sharding.shards,
                            other.sharding.shards);
     const bool same_types = std::ranges::equal(
-        table.key_columns, other.key_columns, {},
+        table.hashed_columns(), other.hashed_columns(), {},
         [&](std::int16_t number) { return table.column(number).type.oid; },
         [&](std::int16_t number) { return other.column(number).type.oid; });
-    return same_types ? "" : "Their primary keys have different types.";
+    if (same_types) return {};
+    return table.sharding.hash_columns == 0
+               ? "Their primary keys have different types."
+               : "The hashed columns of their primary keys have different types.";
+}
+
+bool has_colocated_table(const RelationDescriptor& table, const Catalog& catalog) {
+    if (table.sharding.colocated_with != kInvalidOid) return true;
+    for (const auto& [oid, other] : catalog.relations())
+        if (other->sharding.colocated_with == table.oid) return true;
+    return false;
 }
 
 }  // namespace
@@ -90,20 +108,49 @@ Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
         return Error(SqlState::kInvalidTableDefinition,
                      "cannot hash-shard or colocate a temporary table");
     if (hashed) sharding.slot_hash = kSlotHash;
-    if (count) {
-        sharding.shards = TRY(shard_count(*count));
-        if (!hashed)
-            return error(SqlState::kInvalidParameterValue, "option \"{}\" requires {} = 'hash'",
-                         kShardsName, kShardingName);
-    }
+    if (count) sharding.shards = TRY(hash_option(*count, kMaxHashShards, hashed));
+    if (const ast::Option* columns = option_named(options, kHashColumnsName))
+        sharding.hash_columns =
+            static_cast<std::uint8_t>(TRY(hash_option(*columns, kMaxHashColumns, hashed)));
     if (colocated) sharding.colocated_with = TRY(table_named(option_text(*colocated), context));
     return sharding;
+}
+
+Status check_hash_columns(const RelationDescriptor& table) {
+    const std::size_t count = table.sharding.hash_columns;
+    // A dump adds the primary key after the rows.
+    if (!table.sharding.is_hashed() || count == 0 || !table.primary_key()) return {};
+    if (table.key_columns.empty())
+        return error(SqlState::kFeatureNotSupported,
+                     "option \"{}\" is not supported with the primary key of table \"{}\"",
+                     kHashColumnsName, table.name)
+            .detail("The key is deferrable, or has a column that is not compared bytewise.")
+            .hint(
+                "Make the key NOT DEFERRABLE, and declare its string columns with COLLATE \"C\".");
+    if (count > table.key_columns.size())
+        return error(SqlState::kInvalidTableDefinition,
+                     "primary key of table \"{}\" has fewer columns than {} = {}", table.name,
+                     kHashColumnsName, count);
+    if (count == table.key_columns.size()) return {};
+    for (const std::int16_t number : table.hashed_columns()) {
+        const ColumnDescriptor& column = table.column(number);
+        if (!is_decodable_key(column.type.oid))
+            return error(SqlState::kFeatureNotSupported,
+                         "option \"{}\" is not supported for column \"{}\" of type {}",
+                         kHashColumnsName, column.name, format_type({column.type.oid}))
+                .hint(
+                    "Use an integer, text, varchar, uuid, boolean, date, time or timestamp "
+                    "column.");
+    }
+    return {};
 }
 
 Status adopt_colocation(RelationDescriptor& table, StatementContext& context) {
     if (table.sharding.colocated_with == kInvalidOid) return {};
     const RelationPtr other = context.catalog().relation(table.sharding.colocated_with);
     if (table.sharding.shards == 0) table.sharding.shards = other->sharding.shards;
+    if (table.sharding.hash_columns == 0)
+        table.sharding.hash_columns = other->sharding.hash_columns;
     std::string why = misfit(table, *other);
     if (why.empty()) return {};
     return error(SqlState::kInvalidObjectDefinition,
@@ -111,28 +158,32 @@ Status adopt_colocation(RelationDescriptor& table, StatementContext& context) {
         .detail(std::move(why));
 }
 
+// The shards come first, so that the replicas of each start on their final nodes.
 Status create_table_shards(const RelationDescriptor& table, const Catalog& catalog,
                            StatementContext& context) {
-    TRY(place_table_replicas(table, context));
     SlotRanges ranges(context);
     if (!ranges.has_cluster()) return {};
     if (const RelationPtr other = catalog.relation(table.sharding.colocated_with)) {
-        ranges.plan_shards_like(table, other->storage);
+        ranges.plan_colocated_shards(table, other->storage);
     } else if (table.sharding.shards > 0) {
         ranges.plan_even_shards(table, table.sharding.shards);
     }
-    return ranges.place();
+    TRY(ranges.place());
+    return place_table_replicas(table, context);
 }
 
 Status shard_rewritten_table(const RelationDescriptor& table, IndexId before,
                              StatementContext& context) {
-    TRY(place_table_replicas(table, context));
+    TRY(check_hash_columns(table));
     SlotRanges ranges(context);
-    const bool has_shards =
-        table.sharding.is_hashed() || table.sharding.colocated_with != kInvalidOid;
-    if (!has_shards || !ranges.has_cluster() || !ranges.begins_at(before)) return {};
-    ranges.plan_shards_like(table, before);
-    return ranges.place();
+    if (ranges.has_cluster() && ranges.begins_at(before)) {
+        if (has_colocated_table(table, context.catalog()))
+            ranges.plan_colocated_shards(table, before);
+        else if (table.sharding.is_hashed())
+            ranges.plan_shards_like(table, before);
+        TRY(ranges.place());
+    }
+    return place_table_replicas(table, context);
 }
 
 std::vector<RelationPtr> colocated_tables(const RelationPtr& table, const Catalog& catalog) {

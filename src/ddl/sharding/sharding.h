@@ -5,12 +5,15 @@
 
 namespace aerolith {
 
-/// Returns a new table's sharding from the options `sharding`, `shards` and `colocated_with`. The method defaults to
-/// aerolith.default_sharding.
+/// Returns a new table's sharding from the options `sharding`, `shards`, `hash_columns` and `colocated_with`. The method
+/// defaults to aerolith.default_sharding.
 Result<Sharding> table_sharding(ast::List<ast::Option> options, bool temporary,
                                 StatementContext& context);
-/// Makes a new table default to the shard count of the table it is colocated with. Call it once the primary key is
-/// known. Fails with 42P17 if the two tables cannot be sharded identically.
+/// Checks the primary key, if there is one, against the option `hash_columns`. Fails with 42P16 if the key has too few
+/// columns, and with 0A000 if its prefix cannot be hashed.
+Status check_hash_columns(const RelationDescriptor& table);
+/// Makes a new table default to the `shards` and `hash_columns` of the table it is colocated with. Call it once the
+/// primary key is known. Fails with 42P17 if the two tables cannot be sharded identically.
 Status adopt_colocation(RelationDescriptor& table, StatementContext& context);
 /// Creates the shards of a new table. Takes effect immediately and is not undone by a rollback. Does nothing in
 /// single-node mode. `catalog` must contain the table that `table` is colocated with, if any.

@@ -89,12 +89,27 @@ void SlotRanges::plan_even_shards(const RelationDescriptor& table, std::size_t c
 }
 
 void SlotRanges::plan_shards_like(const RelationDescriptor& table, IndexId other) {
-    const std::vector<std::uint32_t> slots =
-        table.sharding.is_hashed() ? slots_of(other) : std::vector<std::uint32_t>{0};
+    const std::vector<std::uint32_t> slots = slots_of(other);
     if (slots.size() == 1 && group_of(table.storage) == group_of(other)) return;
     fence(table.storage);
     for (std::uint32_t slot : slots)
         starts_.push_back({Group::kLike, key_of(table.storage, slot), key_of(other, slot)});
+}
+
+void SlotRanges::plan_colocated_shards(const RelationDescriptor& table, IndexId other) {
+    const std::string_view prefix = key_of(other, 0);
+    const std::size_t first = shard_at(*shards_, prefix);
+    fence(other);
+    fence(table.storage);
+    if (group_of(other) == kSystemGroup || !is_within_index((*shards_)[first]))
+        starts_.push_back({Group::kOwn, prefix, {}});
+    starts_.push_back({Group::kLike, key_of(table.storage, 0), prefix});
+    if (!table.sharding.is_hashed()) return;
+    for (const Shard& shard : std::span(*shards_).subspan(first + 1)) {
+        if (!shard.start.starts_with(prefix)) break;
+        keys_.push_back(index_prefix(table.storage) + shard.start.substr(prefix.size()));
+        starts_.push_back({Group::kLike, keys_.back(), shard.start});
+    }
 }
 
 std::size_t SlotRanges::divide(const std::vector<RelationPtr>& tables, std::size_t count) {

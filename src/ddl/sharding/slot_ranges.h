@@ -22,8 +22,12 @@ class SlotRanges {
     /// Plans `count` shards with equal ranges of hash slots for a new table, each in its own Raft group.
     void plan_even_shards(const RelationDescriptor& table, std::size_t count);
     /// Plans shards for a new table with the same boundaries and Raft groups as the table with the storage ID `other`.
-    /// A table that is not hash-sharded goes entirely into the Raft group of the first shard of `other`.
+    /// REQUIRES: both are hash-sharded.
     void plan_shards_like(const RelationDescriptor& table, IndexId other);
+    /// Like plan_shards_like(), but also copies the boundaries of automatic splits, and first gives `other` a Raft group
+    /// if it shares one with unrelated tables. Replica placement recognizes colocated shards by group and boundary.
+    /// A table that is not hash-sharded goes entirely into the Raft group of the first shard of `other`.
+    void plan_colocated_shards(const RelationDescriptor& table, IndexId other);
     /// Plans to halve the widest hash slot ranges of the first table until it has `count` shards, and to split the
     /// other tables at the same slots. Returns the resulting number of shards.
     std::size_t divide(const std::vector<RelationPtr>& tables, std::size_t count);

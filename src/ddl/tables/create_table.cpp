@@ -138,6 +138,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(check_partitioned(table));
     builder.place_rows();
     TRY(adopt_colocation(table, context));
+    TRY(check_hash_columns(table));
     if (is_foreign) TRY(make_foreign_table(table, statement, context));
     TRY(change_expiry(statement.options, false, table, context));
     TRY(ensure_overflow_storage(table, context));

@@ -58,6 +58,7 @@ constexpr Parameter kTableParameters[] = {
     {"autovacuum_freeze_table_age", Parameter::Kind::kOther},
     {"sharding", Parameter::Kind::kSharding},
     {"shards", Parameter::Kind::kSharding},
+    {"hash_columns", Parameter::Kind::kSharding},
     {"colocated_with", Parameter::Kind::kSharding},
     {"replicas", Parameter::Kind::kSharding},
     {"placement", Parameter::Kind::kSharding},

@@ -152,7 +152,7 @@ Status add_ranges(const IndexRange& range, std::span<const KeyPart> parts,
 /// Returns the bytes that precede the columns in every key of the scan.
 std::string key_start(const PhysicalScan& scan) {
     std::string key;
-    // Without a full key the rows of all slots are read.
+    // Without the hashed columns, the rows of all slots are read.
     if (scan.index || scan.range.equal.empty())
         key = index_prefix(scan.index ? scan.index->storage : scan.table->storage);
     else
@@ -218,18 +218,21 @@ Status add_spans(const PhysicalScan& scan, std::span<const KeyPart> parts, std::
                  ExecContext& context, std::vector<KeySpan>& spans) {
     const IndexRange& range = scan.range;
     std::vector<std::string> prefixes{std::move(start)};
+    std::span<const KeyPart> rest = parts.subspan(range.equal.size());
     for (std::size_t at = 0; at < range.equal.size(); ++at) {
         const std::vector<std::string> values = TRY(equal_values(range, at, parts[at], context));
         if (values.empty()) return {};
         if (std::min(prefixes.size(), values.size()) > 1 &&
-            prefixes.size() * values.size() > kMaxKeyCombinations)
-            return add_ranges(range, {}, prefixes, context, spans);
+            prefixes.size() * values.size() > kMaxKeyCombinations) {
+            rest = {};
+            break;
+        }
         for (const std::string& prefix : std::exchange(prefixes, {}))
             for (const std::string& value : values) prefixes.push_back(prefix + value);
     }
     for (std::string& prefix : prefixes) finish_key(scan, prefix);
     if (!scan.index && scan.table->sharding.is_hashed()) std::ranges::sort(prefixes);
-    return add_ranges(range, parts.subspan(range.equal.size()), prefixes, context, spans);
+    return add_ranges(range, rest, prefixes, context, spans);
 }
 
 /// Skip scan: adds spans for each distinct value of the first index column.

@@ -10,6 +10,7 @@
 #include "common/bytes.h"
 #include "executor/overflow/stored_pieces.h"
 #include "executor/rows/ctid.h"
+#include "executor/rows/entry_columns.h"
 #include "executor/rows/entry_value.h"
 #include "planner/logical/operators.h"
 #include "storage/encoding/crc32c.h"
@@ -63,6 +64,18 @@ void copy_all(std::span<std::string_view> texts, Arena& arena) {
     }
 }
 
+/// Returns the prefix of the encoded key columns that determines the hash slot.
+std::string_view hashed_bytes(const RelationDescriptor& table, std::string_view columns) {
+    if (table.sharding.hash_columns == 0 || table.sharding.hash_columns >= table.key_columns.size())
+        return columns;
+    KeyReader reader(columns);
+    for (const std::int16_t number : table.hashed_columns()) {
+        // A ctid from a client may be malformed. No slot has a row with such a key.
+        if (!read_key_column(reader, {}, table.column(number).type.oid, nullptr, 0).ok()) break;
+    }
+    return columns.substr(0, columns.size() - reader.rest().size());
+}
+
 }  // namespace
 
 std::string index_prefix(IndexId index) {
@@ -79,7 +92,8 @@ void begin_row_key(const RelationDescriptor& table, std::string& out) {
 void end_row_key(const RelationDescriptor& table, std::string& key) {
     if (!table.sharding.is_hashed()) return;
     constexpr std::size_t kColumns = sizeof(IndexId) + sizeof(std::uint16_t);
-    const std::uint16_t slot = key_slot(std::string_view(key).substr(kColumns));
+    const std::uint16_t slot =
+        key_slot(hashed_bytes(table, std::string_view(key).substr(kColumns)));
     store_little(key.data() + sizeof(IndexId), byte_swap(slot));
 }
 

@@ -109,6 +109,7 @@ std::string index_prefix(IndexId index);
 /// Appends the part of a row key that precedes the key columns.
 void begin_row_key(const RelationDescriptor& table, std::string& out);
 /// Completes a row key after its columns have been appended, by filling in the hash slot of a hash-sharded table.
+/// Also accepts a key prefix that has all hashed columns.
 void end_row_key(const RelationDescriptor& table, std::string& key);
 
 }  // namespace aerolith

@@ -174,14 +174,20 @@ std::vector<KeyColumn> key_of(const RelationDescriptor& table, const IndexDescri
     return key;
 }
 
+/// A hash-sharded table can be searched only with values for all hashed columns. Its rows are in key order only among
+/// those with the same such values.
+void restrict_to_hash_slots(const RelationDescriptor& table, AccessPath& path) {
+    const std::size_t hashed = table.hashed_columns().size();
+    // The executor may ignore every list but the first.
+    const int lists = std::popcount(path.range.arrays & ((std::uint64_t{1} << hashed) - 1));
+    if (path.range.equal.size() < hashed || lists > 1) path = AccessPath{};
+    if (lists > 0 || hashed == table.key_columns.size()) path.order.clear();
+}
+
 AccessPath table_key_path(const RelationDescriptor& table, const RangeMatcher& matcher) {
     AccessPath path = matcher.match(key_of(table));
     const bool has_whole_key = path.range.equal.size() == table.key_columns.size();
-    // A hash-sharded table supports lookups only by the whole key.
-    if (table.sharding.is_hashed()) {
-        if (!has_whole_key || std::popcount(path.range.arrays) > 1) path = AccessPath{};
-        path.order.clear();
-    }
+    if (table.sharding.is_hashed()) restrict_to_hash_slots(table, path);
     path.is_table_key = true;
     path.order_is_unique = !path.order.empty();
     path.unique_lookup = has_whole_key && !path.range.equal.empty() && path.range.is_one_key();

@@ -8,6 +8,8 @@
 ///   SELECT * FROM t, u WHERE (u.ok AND 1 / t.a = 1) OR (u.ok AND t.a = 2)
 /// Values that joined columns must both equal are compared with each other before any table is read:
 ///   t.a = u.a AND t.a = 1 AND u.a = $1   implies   1 = $1
+/// A value is passed on to a joined column of a hashed key prefix, so that the scan reads one shard:
+///   tenant.id = bill.tenant AND tenant.id = 7   implies   bill.tenant = 7
 namespace aerolith {
 namespace {
 
@@ -65,10 +67,24 @@ void collect_equalities(const LogicalOp& op, std::vector<const Expr*>& equalitie
     for (const LogicalPtr& child : op.children) collect_equalities(*child, equalities);
 }
 
+/// Collects the hashed columns of the joined tables that have the option `hash_columns`.
+void collect_hashed_prefixes(const LogicalOp& op, std::set<ColumnId>& columns) {
+    if (op.kind == LogicalKind::kJoin || op.kind == LogicalKind::kFilter)
+        for (const LogicalPtr& child : op.children) collect_hashed_prefixes(*child, columns);
+    if (op.kind != LogicalKind::kScan) return;
+    const auto& scan = static_cast<const LogicalScan&>(op);
+    if (!scan.table->sharding.is_hashed() || scan.table->sharding.hash_columns == 0) return;
+    for (const ScanColumn& column : scan.columns)
+        if (std::ranges::count(scan.table->hashed_columns(), column.number) > 0)
+            columns.insert(column.id);
+}
+
 void add_value_tests(LogicalFilter& filter) {
     std::vector<const Expr*> equalities;
     collect_equalities(filter, equalities);
-    if (equalities.size() < 3) return;
+    std::set<ColumnId> hashed;
+    collect_hashed_prefixes(filter, hashed);
+    if (equalities.size() < 3 && hashed.empty()) return;
     std::map<ColumnId, ColumnId> parents;  // a union-find forest of the columns that are equal
     const auto root_of = [&](ColumnId id) {
         while (parents.contains(id)) id = parents[id];
@@ -81,6 +97,7 @@ void add_value_tests(LogicalFilter& filter) {
         if (left->kind != ExprKind::kColumn) continue;
         if (right->is_constant() || right->kind == ExprKind::kParameter) {
             values.emplace_back(left->column(), right);
+            hashed.erase(left->column());
         } else if (right->kind == ExprKind::kColumn) {
             const ColumnId one = root_of(left->column()), other = root_of(right->column());
             if (one != other) parents[one] = other;
@@ -91,6 +108,14 @@ void add_value_tests(LogicalFilter& filter) {
         const Expr* first = first_values.try_emplace(root_of(column), value).first->second;
         if (ExprPtr test = make_equality_test(*first, *value))
             filter.conditions.push_back(std::move(test));
+    }
+    for (const Expr* equality : equalities) {
+        for (const ExprPtr& side : equality->children) {
+            if (side->kind != ExprKind::kColumn || hashed.erase(side->column()) == 0) continue;
+            const Expr* value = first_values[root_of(side->column())];
+            if (ExprPtr test = value ? make_equality_test(*side, *value) : nullptr)
+                filter.conditions.push_back(std::move(test));
+        }
     }
 }
 

@@ -54,6 +54,19 @@ LiveRows live_rows(KeySpan rest, const std::set<std::uint32_t>& dropped, Committ
     return live;
 }
 
+/// Moves a split point back to the start of its hash slot, so that rows with the same hash key stay in one shard, unless
+/// the first half would become too small. For a table that is not hashed, the result is as good a split point as any.
+std::string at_slot_start(const std::string& start, const std::string& middle,
+                          CommittedRows& rows) {
+    constexpr std::size_t kSlotEnd = sizeof(std::uint32_t) + sizeof(std::uint16_t);
+    if (middle.size() <= kSlotEnd + 1) return middle;
+    // The extra byte distinguishes the boundary from those that the option `shards` counts.
+    const std::string rounded = middle.substr(0, kSlotEnd) + '\0';
+    const bool is_balanced = rounded > start && 2 * rows.approximate_bytes({start, rounded}) >
+                                                    rows.approximate_bytes({start, middle});
+    return is_balanced ? rounded : middle;
+}
+
 }  // namespace
 
 void LeaderTerm::drop_dead_parts() {
@@ -141,7 +154,8 @@ void LeaderTerm::split_large_shards() {
         if (live.bytes < parts_.shard_bytes) continue;
         Result<std::vector<KeySpan>> halves = rows.divide(live.largest, 2, never);
         if (!halves.ok() || halves->size() < 2) continue;
-        if (!split_shard(shard, (*halves)[1].start, group_of_half(span), {}).ok()) return;
+        const std::string middle = at_slot_start(live.largest.start, (*halves)[1].start, rows);
+        if (!split_shard(shard, middle, group_of_half(span), {}).ok()) return;
     }
 }
 
