@@ -1,0 +1,289 @@
+"""Measures the work that each node does for a transaction, in clusters of several sizes on this machine.
+
+The nodes share the machine's cores, so elapsed time shows nothing. The figures are CPU time and counts, minus those of
+the idle cluster. Projected throughput is 1 / the CPU time of the busiest node: the limit with one core for each node,
+and no limit from disks or the network. Every node has the same number of clients and runs as many transactions.
+"""
+import argparse
+import contextlib
+import ctypes
+import math
+import os
+import random
+import signal
+import statistics
+import subprocess
+import sys
+import tempfile
+import time
+from pathlib import Path
+
+from plot import TEXT, WIN, label
+
+ROWS = 20_000
+LAYOUTS = "default", "sharded"
+KEYS = "".join(f"\\set {key} random(1, {ROWS})\n" for key in "atb")
+READ = "SELECT balance FROM account WHERE id = :a;\n"
+UPDATE = "UPDATE account SET balance = balance + 1 WHERE id = :a;\n"
+# The script of each load, and the number of transactions in a short round on the whole cluster.
+LOADS = {
+    "point read": (READ, 11_520),
+    "update": (UPDATE, 2_880),
+    "tpcb-like": (f"""BEGIN;\n{UPDATE}{READ}UPDATE teller SET balance = balance + 1 WHERE id = :t;
+                      UPDATE branch SET balance = balance + 1 WHERE id = :b;
+                      INSERT INTO history VALUES (:a, :t, :b, now());
+                      END;\n""", 864),
+}
+STATEMENTS = {
+    "insert of 2,000 rows": f"INSERT INTO account SELECT n + {ROWS}, 0 FROM generate_series(1, 2000) n",
+    "insert of 2,000 rows, serial key": "INSERT INTO teller (balance) SELECT 0 FROM generate_series(1, 2000)",
+    "UPDATE ... IN, 200 keys": f"UPDATE account SET balance = 0 WHERE id IN {tuple(range(1, ROWS, ROWS // 200))}",
+}
+COUNTERS = """
+    SELECT sum(value) FILTER (WHERE name IN ('peer_frames_sent', 'peer_frames_received')),
+           sum(value) FILTER (WHERE name = 'entries_committed'),
+           sum(value) FILTER (WHERE name = 'log_syncs')
+    FROM aerolith.node_metrics GROUP BY node ORDER BY node"""
+ARRANGEMENT = """
+    SELECT * FROM aerolith.row_places; SELECT * FROM aerolith.replicas; SELECT leader FROM aerolith.shards"""
+
+
+def cpu_micros(pid):
+    """Returns the CPU time of all threads of a process. /proc has it only in steps of 10 ms."""
+    clock = ctypes.c_int()
+    if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
+        sys.exit(f"scale-out: the node with process ID {pid} has exited")
+    return time.clock_gettime(clock.value) * 1e6
+
+
+class Cluster:
+    """The processes of `aerolith demo`. Nodes are numbered from 1."""
+
+    def __init__(self, binary, size, folder):
+        self.nodes, self.folder, self.port = range(1, size + 1), folder, random.randrange(20_000, 28_000)
+        self.pids, self.sessions, self.idle = [], [], None
+        with open(folder / "log", "w") as log:
+            self.demo = subprocess.Popen(
+                [binary, "demo", f"--nodes={size}", f"--data-dir={folder}/data", f"--port={self.port}", "--",
+                 "--timeout-scale=5", "--digest-interval=0", "-c", "aerolith.disabled_fast_paths=polling"],
+                stdout=log, stderr=log)
+
+    def close(self):
+        for session in self.sessions:
+            session.kill()
+            session.wait()
+        for pid in self.pids:  # The data is discarded, so skip the clean shutdown.
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+        self.demo.terminate()
+        self.demo.wait()
+
+    def conninfo(self, node, layout="default"):
+        return (f"host={self.folder}/data port={self.port + node - 1} user=postgres dbname=postgres "
+                f"options=-csearch_path={layout}_tables")
+
+    def connect(self):
+        """Waits until all nodes have joined, and opens a session on each."""
+        deadline = time.monotonic() + 120
+        for node in self.nodes:
+            psql = ["psql", "-XqAt", "-v", "ON_ERROR_STOP=1", self.conninfo(node)]
+            while subprocess.run([*psql, "-c", "SELECT 1"], capture_output=True).returncode != 0:
+                if self.demo.poll() is not None or time.monotonic() > deadline:
+                    sys.exit(f"scale-out: node {node} did not start\n{(self.folder / 'log').read_text()}")
+                time.sleep(0.3)
+            self.sessions.append(subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
+            self.pids.append(int(subprocess.check_output(
+                ["pgrep", "-P", str(self.demo.pid), "-f", "--", f"--port.{self.port + node - 1}"])))
+        self.settle(60, quiet_seconds=1.5)
+
+    def sql(self, node, text):
+        session, lines = self.sessions[node - 1], []
+        print(f"{text};\n\\echo done", file=session.stdin, flush=True)
+        while (line := session.stdout.readline()) != "done\n":
+            if not line:
+                sys.exit(f"scale-out: a statement failed on node {node}: {text[:100]}")
+            lines.append(line)
+        return "".join(lines).strip()
+
+    def leader(self):
+        return int(self.sql(1, "SELECT node FROM aerolith.nodes WHERE is_leader"))
+
+    def settle(self, timeout, quiet_seconds=3):
+        """Waits until replicas and leaders stop moving. Returns False after `timeout` seconds."""
+        start = changed = time.monotonic()
+        before = None
+        while time.monotonic() < changed + quiet_seconds:
+            if (now := self.sql(1, ARRANGEMENT)) != before:
+                before, changed = now, time.monotonic()
+            if changed > start + timeout:
+                return False
+            time.sleep(0.3)
+        return True
+
+    def work_during(self, action):
+        """Returns the duration of action(), and each node's CPU microseconds, frames, log entries and syncs."""
+        def counters():
+            return [[float(value) for value in line.split("|")] for line in self.sql(1, COUNTERS).splitlines()]
+
+        def cpu():
+            return [cpu_micros(pid) for pid in self.pids]
+
+        counts, times, start = counters(), cpu(), time.monotonic()
+        action()
+        seconds = time.monotonic() - start
+        return seconds, [[spent - times[i], *(new - old for new, old in zip(counted, counts[i]))]
+                         for i, (spent, counted) in enumerate(zip(cpu(), counters()))]
+
+    def measure_idle(self):
+        """Measures the cost of reading the counters, and of one idle second."""
+        self.idle = self.work_during(lambda: None)[1], self.work_during(lambda: time.sleep(1))[1]
+
+    def net_work(self, action, count):
+        """Returns the four figures of work_during(), each as a list by node, minus idle work and divided by `count`."""
+        seconds, work = self.work_during(action)
+        return zip(*([max(0, total - fixed - (second - fixed) * seconds) / count for total, fixed, second in zip(*node)]
+                     for node in zip(work, *self.idle)))
+
+
+def create_tables(cluster, layout):
+    """Sharded tables are hashed, and have three replicas and one shard per node. Those with a key are colocated."""
+    def options(more=""):
+        return f"WITH (sharding = hash, shards = {len(cluster.nodes)}{more})" * (layout == "sharded")
+
+    leader = cluster.leader()
+    cluster.sql(leader, f"CREATE SCHEMA {layout}_tables; SET search_path = {layout}_tables")
+    for table in "account", "teller", "branch":
+        cluster.sql(leader, f"""
+            CREATE TABLE {table} (id serial PRIMARY KEY, balance int)
+                {options("" if table == "account" else ", colocated_with = account")};
+            INSERT INTO {table} (balance) SELECT 0 FROM generate_series(1, {ROWS}); ANALYZE {table}""")
+    cluster.sql(leader, f"CREATE TABLE history (account int, teller int, branch int, at timestamptz) {options()}")
+    if layout == "sharded":  # Loading is faster while the leader has all rows.
+        for table in "account", "teller", "branch", "history":
+            cluster.sql(leader, f"ALTER TABLE {table} SET (replicas = 3)")
+
+
+def measure_load(cluster, layout, load, clients, length):
+    """Runs one round, and returns its figures per transaction in the order of print_loads()."""
+    text, total = LOADS[load]
+    script = cluster.folder / "script.sql"
+    script.write_text(KEYS + text)
+    each = max(1, length * total // (clients * len(cluster.nodes)))
+
+    def run():
+        runs = [subprocess.Popen(["pgbench", "-n", "-Mprepared", f"-c{clients}", f"-t{each}", f"-f{script}",
+                                  cluster.conninfo(node, layout)], stdout=subprocess.DEVNULL) for node in cluster.nodes]
+        if any([process.wait() for process in runs]):
+            sys.exit(f"scale-out: pgbench failed: {layout}, {load}")
+
+    cpu, frames, entries, syncs = cluster.net_work(run, each * clients * len(cluster.nodes))
+    busiest = max(cpu) or math.nan  # if background work has distorted the idle measurement
+    return busiest, sum(cpu), statistics.mean(entries), statistics.mean(syncs), frames[cluster.leader() - 1], *cpu
+
+
+def measure_statement(cluster, layout, text):
+    """Returns the frames that a node other than the leader sends and receives to run the statement."""
+    node = max(set(cluster.nodes) - {cluster.leader()})
+    cluster.sql(node, f"SET search_path = {layout}_tables")
+    _, frames, *_ = cluster.net_work(lambda: cluster.sql(node, text), 1)
+    return frames[node - 1]
+
+
+def measure(build, binary, size, options, loads, statements):
+    """Adds the figures of one cluster to loads[title][build, size] and statements[title][build, size]."""
+    with tempfile.TemporaryDirectory(prefix="aerolith-bench.") as folder, \
+            contextlib.closing(Cluster(binary, size, Path(folder))) as cluster:
+        cluster.connect()
+        for layout in LAYOUTS:
+            print(f"measuring {build}, {size} nodes, {layout} tables", file=sys.stderr)
+            create_tables(cluster, layout)
+            if layout == "default" or cluster.settle(35 if options.short else 300):
+                cluster.measure_idle()
+            else:  # Subtracting work that then ends would look like a speed-up.
+                print(f"note: {build}, {size} nodes: the sharded figures include moves of replicas or leaders")
+            for load in LOADS:
+                rounds = [measure_load(cluster, layout, load, options.clients, 1 if options.short else 4)
+                          for _ in range(1 if options.short else 5)]
+                loads.setdefault(f"{layout}, {load}", {})[build, size] = sorted(rounds)[len(rounds) // 2]
+            for name, text in STATEMENTS.items():
+                statements.setdefault(f"{layout}, {name}", {})[build, size] = measure_statement(cluster, layout, text)
+
+
+def speedups(clusters):
+    """Returns the projected throughput of each cluster relative to the first."""
+    reference = next(iter(clusters.values()))[0]
+    return {cluster: reference / figures[0] for cluster, figures in clusters.items()}
+
+
+def print_loads(loads):
+    print(f"\n{'per transaction':22} busiest  all nodes  projected  relative  log entries  log syncs  frames at  CPU of each"
+          f"\n{'':21} node, us         us    1,000/s               per node   per node     leader  node, us")
+    for title, clusters in loads.items():
+        print(title)
+        for (build, size), ratio in speedups(clusters).items():
+            busiest, total, entries, syncs, frames, *cpu = clusters[build, size]
+            print(f"  {f'{build}, {size} nodes':20}{busiest:8.1f}{total:11.0f}{1000 / busiest:11.1f}{ratio:9.2f}x"
+                  f"{entries:13.2f}{syncs:11.2f}{frames:11.2f} ", *map(round, cpu))
+
+
+def print_statements(statements):
+    print(f"\n{'frames at a gateway that is not the leader':44}",
+          *(f"{build:>9}, {size}" for build, size in next(iter(statements.values()))))
+    for title, clusters in statements.items():
+        print(f"{title:44}", *(f"{frames:12.0f}" for frames in clusters.values()))
+
+
+def draw(loads, versions):
+    """Returns an SVG picture with a column of bars for each main figure."""
+    columns = {"Projected throughput, relative": speedups,
+               "Log entries per node": lambda clusters: {key: row[2] for key, row in clusters.items()},
+               "Frames at the leader": lambda clusters: {key: row[4] for key, row in clusters.items()}}
+    marks, y = [], 0
+    for column, (heading, values_of) in enumerate(columns.items()):
+        x, y = 170 + column * 240, 20
+        largest = max(1, *(value for clusters in loads.values() for value in values_of(clusters).values()))
+        marks.append(label(x, y, heading, weight="bold"))
+        for title, clusters in loads.items():
+            y += 26
+            if column == 0:
+                marks.append(label(8, y, title, weight="bold"))
+            for (build, size), value in values_of(clusters).items():
+                y += 18
+                width, color = 170 * value / largest, TEXT if build == "baseline" else WIN
+                marks += [f'<rect x="{x}" y="{y - 11}" width="{width:.1f}" height="13" fill="{color}"/>',
+                          label(x + width + 6, y, f"{value:.2f}", color=color)]
+                if column == 0:
+                    marks.append(label(20, y, f"{build}, {size} nodes"))
+    for note in ["Counts are per transaction. Projected throughput is 1 / CPU time of the busiest node.", *versions]:
+        y += 22
+        marks.append(label(8, y, note))
+    return "\n".join([f'<svg xmlns="http://www.w3.org/2000/svg" width="880" height="{y + 12}" font-family="sans-serif" '
+                      'font-size="13" role="img">', "<title>Work per node by cluster size</title>", *marks, "</svg>\n"])
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("binary")
+    parser.add_argument("baseline", nargs="?", help="an earlier binary to compare with")
+    parser.add_argument("--short", action="store_true", help="run one short round instead of five long ones")
+    parser.add_argument("--nodes", type=int, nargs="+", default=[3, 9], choices=range(3, 10), help="cluster sizes")
+    parser.add_argument("--clients", type=int, default=16, help="clients per node")
+    parser.add_argument("--plot", type=Path, default=Path("build/bench/scale-out.svg"), help="file for the picture")
+    options = parser.parse_intermixed_args()
+    builds = {name: path for name, path in (("baseline", options.baseline), ("current", options.binary)) if path}
+    versions = [f"{name}: {subprocess.check_output([path, 'version'], text=True).splitlines()[0]}"
+                for name, path in builds.items()]
+    print(*versions, f"{options.clients} clients per node, {ROWS:,} rows per table", sep="\n")
+    loads, statements = {}, {}
+    for size in options.nodes:
+        for build, binary in builds.items():
+            measure(build, binary, size, options, loads, statements)
+    print_loads(loads)
+    print_statements(statements)
+    options.plot.parent.mkdir(parents=True, exist_ok=True)
+    options.plot.write_text(draw(loads, versions), encoding="utf-8")
+    print(f"\nplot: {options.plot}")
+
+
+if __name__ == "__main__":
+    main()
