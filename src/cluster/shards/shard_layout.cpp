@@ -10,6 +10,8 @@ namespace aerolith {
 
 namespace {
 
+constexpr std::size_t kIndexBytes = 4;
+
 class ShardPlacer {
   public:
     ShardPlacer(std::vector<Shard> shards, bool is_automatic)
@@ -31,12 +33,22 @@ class ShardPlacer {
         }
         if (is_new) TRY(cut(at++, start.key));
         shards_[at].is_automatic = by_itself_ && (is_new || shards_[at].is_automatic);
+        if (is_new && copies_automatic_split(start)) shards_[at].is_automatic = true;
         choose_group(start, at, is_new);
         return {};
     }
     std::vector<Shard> take() { return std::move(shards_); }
 
   private:
+    /// Colocated shards move and merge together only if their boundaries are of the same kind.
+    bool copies_automatic_split(const ShardStart& start) const {
+        if (start.group != ShardStart::Group::kLike || start.key.size() <= kIndexBytes)
+            return false;
+        const Shard& original = shards_[shard_at(shards_, start.like)];
+        return original.is_automatic && original.start == start.like &&
+               start.like.ends_with(start.key.substr(kIndexBytes));
+    }
+
     Status cut(std::size_t at, std::string_view key) {
         if (shards_.size() >= kMaxShards)
             return Error(SqlState::kProgramLimitExceeded, "there are too many shards")
@@ -86,8 +98,6 @@ class ShardPlacer {
     const bool by_itself_;
     std::uint64_t last_id_ = 0, last_group_ = 0;
 };
-
-constexpr std::size_t kIndexBytes = 4;
 
 }  // namespace
 

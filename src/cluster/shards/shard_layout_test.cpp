@@ -65,6 +65,19 @@ TEST_CASE("shards of colocated tables are cut alike") {
     CHECK(colocated_split_keys(one_table(), kFirst + "a").empty());
 }
 
+TEST_CASE("a colocated table's copy of an automatic split is automatic") {
+    const std::string split = kInner + "a", copy = kSecondInner + "a";
+    const ShardStart by_size{Group::kSame, split, {}};
+    const ShardStart starts[] = {{Group::kSame, kBehindSecond, {}},
+                                 {Group::kLike, kSecond, kFirst},
+                                 {Group::kLike, kSecondInner, kInner},
+                                 {Group::kLike, copy, split}};
+    const std::vector<Shard> shards =
+        place_shards(place_shards(one_table(), {&by_size, 1}, true).value(), starts).value();
+    CHECK(shards[shard_at(shards, copy)].is_automatic);
+    CHECK_FALSE(shards[shard_at(shards, kSecondInner)].is_automatic);
+}
+
 TEST_CASE("what was cut off a shard for its size goes where that goes") {
     const std::string third = kInner + "a", half_key = kInner + "0";
     const ShardStart for_size[] = {{Group::kSame, kInner, {}}, {Group::kSame, third, {}}};

@@ -79,6 +79,14 @@ void collect_hashed_prefixes(const LogicalOp& op, std::set<ColumnId>& columns) {
             columns.insert(column.id);
 }
 
+/// Returns the operand without the cast to text that a comparison adds to a varchar column.
+const Expr* without_text_cast(const Expr& operand) {
+    if (operand.kind != ExprKind::kRelabel || operand.type.oid != type_oid::kText) return &operand;
+    const Expr& inner = *operand.children[0];
+    return inner.kind == ExprKind::kColumn && inner.type.oid == type_oid::kVarchar ? &inner
+                                                                                   : &operand;
+}
+
 void add_value_tests(LogicalFilter& filter) {
     std::vector<const Expr*> equalities;
     collect_equalities(filter, equalities);
@@ -92,7 +100,8 @@ void add_value_tests(LogicalFilter& filter) {
     };
     std::vector<std::pair<ColumnId, const Expr*>> values;
     for (const Expr* equality : equalities) {
-        const Expr *left = equality->children[0].get(), *right = equality->children[1].get();
+        const Expr *left = without_text_cast(*equality->children[0]),
+                   *right = without_text_cast(*equality->children[1]);
         if (left->kind != ExprKind::kColumn) std::swap(left, right);
         if (left->kind != ExprKind::kColumn) continue;
         if (right->is_constant() || right->kind == ExprKind::kParameter) {
@@ -111,8 +120,9 @@ void add_value_tests(LogicalFilter& filter) {
     }
     for (const Expr* equality : equalities) {
         for (const ExprPtr& side : equality->children) {
-            if (side->kind != ExprKind::kColumn || hashed.erase(side->column()) == 0) continue;
-            const Expr* value = first_values[root_of(side->column())];
+            const Expr* column = without_text_cast(*side);
+            if (column->kind != ExprKind::kColumn || hashed.erase(column->column()) == 0) continue;
+            const Expr* value = first_values[root_of(column->column())];
             if (ExprPtr test = value ? make_equality_test(*side, *value) : nullptr)
                 filter.conditions.push_back(std::move(test));
         }
