@@ -130,7 +130,7 @@ Status run_join(SetupOptions& options) {
     TRY(set_up_joining_node(setup));
     fmt::print(
         "node {0} of cluster \"{1}\"   {2}\n\n"
-        "Start the node while the cluster is running; it copies the data and becomes a voter:\n"
+        "Start the node while the cluster is running; it copies the data and becomes a member:\n"
         "  aerolith start --data-dir {2}\n"
         "Check its progress:\n"
         "  aerolith cluster status --host HOST --port PORT\n",

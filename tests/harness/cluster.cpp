@@ -29,7 +29,7 @@ Cluster::Cluster(std::string binary, int nodes, std::vector<std::string> options
     for (int node = 1; node <= nodes; ++node) wait_until_it_answers(node);
     // A node answers before it votes, and groups begin with the voters of the moment.
     for (int node = 1; node <= nodes; ++node)
-        await(*this, node, "SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'",
+        await(*this, node, "SELECT count(*) FROM aerolith.nodes WHERE role IN ('voter', 'standby')",
               std::to_string(nodes));
 }
 

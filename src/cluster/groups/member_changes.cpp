@@ -1,28 +1,8 @@
 #include "cluster/groups/member_changes.h"
 
+#include "cluster/groups/start_member_change.h"
+
 namespace aerolith {
-
-namespace {
-
-RaftUpdate carry_out(const MemberChange& change, RaftCore& core) {
-    switch (change.kind) {
-        case MemberChange::Kind::kAdd:
-            return core.add_member(change.node);
-        case MemberChange::Kind::kPromote:
-            return core.change_role(change.node, RaftRole::kVoter);
-        case MemberChange::Kind::kDemote:
-            return core.change_role(change.node, RaftRole::kStandby);
-        case MemberChange::Kind::kRetire:
-            return core.change_role(change.node, RaftRole::kSpare);
-        case MemberChange::Kind::kRemove:
-            return core.remove_member(change.node);
-        case MemberChange::Kind::kHandOver:
-            break;
-    }
-    return {};
-}
-
-}  // namespace
 
 void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs, RaftIndex applied) {
     Group& group = groups_[replica.group()];
@@ -39,13 +19,7 @@ void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs, RaftInd
         present, replica.self(), needs, with_log,
         [&](RaftNode node) { return has_written_(node, group.unneeded[node]); },
         [&](RaftNode node) { return may_go_(replica, node); });
-    if (!change) return;
-    group.is_changing->store(true);
-    auto done = [changing = group.is_changing](RaftOutcome) { changing->store(false); };
-    if (change->kind == MemberChange::Kind::kHandOver)
-        return replica.transfer_leadership(change->node, std::move(done));
-    replica.request([change = *change](RaftCore& core) { return carry_out(change, core); },
-                    std::move(done));
+    if (change) start_member_change(replica, *change, group.is_changing);
 }
 
 }  // namespace aerolith

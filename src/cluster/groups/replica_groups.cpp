@@ -294,7 +294,7 @@ Result<std::map<std::uint64_t, std::uint64_t>> ReplicaGroups::droppable(std::uin
 std::set<RaftNode> ReplicaGroups::members_of_all() const {
     std::set<RaftNode> nodes;
     for (const RaftMember& member : system_->status().configuration) {
-        if (member.role == RaftRole::kVoter) nodes.insert(member.id);
+        if (member.role != RaftRole::kSpare) nodes.insert(member.id);
     }
     for (const auto& replica : all()) {
         const RaftConfiguration members = replica->status().configuration;

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/list.h"
 #include "cluster/membership/cluster_version.h"
+#include "cluster/placement/system_voters.h"
 #include "cluster/raft/raft_configuration.h"
 #include "runtime/timeout_scale.h"
 
@@ -14,7 +15,7 @@ constexpr std::chrono::seconds kAnswer{10};
 /// group in which the new node already votes, and the new node depends on this leader to learn of that.
 void promote_one(RaftReplica& replica, const AddressBook& members) {
     for (const RaftMember& member : replica.status().configuration) {
-        if (member.role == RaftRole::kVoter || !members.contains(member.id)) continue;
+        if (member.role != RaftRole::kSpare || !members.contains(member.id)) continue;
         return replica.request(
             [id = member.id](RaftCore& core) { return core.change_role(id, RaftRole::kVoter); },
             [](RaftOutcome) {});
@@ -42,8 +43,9 @@ void ClusterMembership::follow_joining(const AddressBook& members) {
     if (!joining_) return;
     const auto all = groups_.all();
     const auto votes = std::ranges::count_if(all, [this](const auto& replica) {
-        return replica->is_spare() ||
-               is_voter(replica->status().configuration, configuration_.node);
+        RaftConfiguration roles = replica->status().configuration;
+        if (replica.get() == &replica_) roles = with_standbys_as_voters(std::move(roles));
+        return replica->is_spare() || is_voter(roles, configuration_.node);
     });
     joining_->progress(static_cast<std::uint64_t>(votes), all.size());
     if (static_cast<std::size_t>(votes) < all.size() || !members.contains(configuration_.node))
@@ -197,6 +199,9 @@ Status ClusterMembership::write_down(RaftNode node, const std::string& address) 
 }
 
 void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
+    if (replica.group() == kSystemGroup &&
+        uses_standbys(replica.replication(), needs.nodes.size(), replica.status().configuration))
+        return;  // VoterBalancer reconfigures the group
     if (needs.nodes.contains(configuration_.node))
         return changes_.advance(replica, needs, replica_.applied_index());
     // This node was removed, or has not recorded itself as a member yet.

@@ -1,5 +1,6 @@
 #include "cluster/commands/list.h"
 #include "cluster/membership/cluster_membership.h"
+#include "cluster/placement/system_voters.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/raft/raft_guards.h"
 #include "runtime/timeout_scale.h"
@@ -95,7 +96,8 @@ Status ClusterMembership::take_in(RaftNode node, const std::string& address, boo
     // A founder must first record the cluster version and its own membership.
     if (!leads() || !TRY(members()).contains(configuration_.node)) return not_leader_error();
     if (TRY(was_removed(node))) return removed_before(node);
-    if (begins_empty && is_voter(replica_.status().configuration, node))
+    // A standby has voted before, and may be a voter in other groups.
+    if (begins_empty && is_voter(with_standbys_as_voters(replica_.status().configuration), node))
         return error(SqlState::kObjectInUse,
                      "node {} cannot join: it is already a voter but has lost its data", node)
             .hint("Join with a new node number, and remove the old number from the cluster.");

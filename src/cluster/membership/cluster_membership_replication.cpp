@@ -7,6 +7,21 @@ namespace aerolith {
 namespace {
 constexpr std::chrono::seconds kWriteDown{5};
 constexpr std::chrono::milliseconds kLookForOrder{10};
+
+/// Waits until VoterBalancer has promoted all standbys, so that byzantine mode has its full fault tolerance from the
+/// start. Fails with 57P03 after a while, which makes the requesting node retry.
+Status await_standby_promotions(const RaftReplica& system) {
+    const Deadline deadline = Deadline::after(kWriteDown);
+    Event never;
+    for (;;) {
+        const RaftConfiguration roles = system.status().configuration;
+        if (std::ranges::count(roles, RaftRole::kStandby, &RaftMember::role) == 0) return {};
+        if (deadline.passed())
+            return Error(SqlState::kCannotConnectNow, "not all standbys have become voters yet");
+        (void)wait(never, Deadline::after(kLookForOrder), nullptr);
+    }
+}
+
 }  // namespace
 
 Status ClusterMembership::request_replication_change(RaftNode leader, ReplicationMode mode,
@@ -47,6 +62,7 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
             TRY(network_.call(node, PeerService::kMembers, request.bytes(),
                               Deadline::after(kWriteDown)));
     }
+    if (mode == ReplicationMode::kByzantine) TRY(await_standby_promotions(replica_));
     order.in_force = true;
     return replica_.propose_and_wait(encode_entry(SetReplication{order}));
 }

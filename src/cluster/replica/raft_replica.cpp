@@ -1,12 +1,23 @@
 #include "cluster/replica/raft_replica.h"
 
 #include "cluster/commands/place_rows.h"
+#include "cluster/shards/shard_map.h"
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/mutex_held.h"
 #include "runtime/timeout_scale.h"
 
 namespace aerolith {
+
+namespace {
+
+bool is_system_standby(std::uint64_t group, const RaftStatus& status, RaftNode node) {
+    if (group != kSystemGroup) return false;
+    const RaftMember* member = find_member(status.configuration, node);
+    return member && member->role == RaftRole::kStandby;
+}
+
+}  // namespace
 
 RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore& log,
                          Runtime& runtime, Send send)
@@ -252,7 +263,9 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         const RaftTerm term = message.term;
         pacing_.answered(message);
         const auto* result = std::get_if<AppendEntriesResult>(&message.body);
-        if (result && result->rejected == 0 && result->last_index > machine_.applied().index)
+        // Only this thread writes status_, so reading it needs no lock.
+        if (result && result->rejected == 0 && result->last_index > machine_.applied().index &&
+            !is_system_standby(group(), status_, from))
             thrifty_.answered_in_time(from);
         take(core_->receive(std::move(message)));
         if (!of_leader || core_->status().term != term) continue;
@@ -403,11 +416,16 @@ void RaftReplica::publish() {
     RaftStatus status = core_->status();
     const bool is_spare = apply_leader_announcement(status);
     is_spare_.store(is_spare);
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    // A voter drops a silent leader by starting an election, which a standby never does.
+    if (is_system_standby(group(), status, self()) && !is_quiesced() &&
+        timers_.leader_contact_at() < now - nanos(options_.raft.election_timeout) &&
+        !leader_is_sending())
+        status.leader = 0;
     const RaftTerm term = status.term;
     const bool caught_up = (is_spare || machine_.applied().term == term) && !is_suspended();
     const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
     const bool leads = next.leader == self();
-    const std::int64_t now = runtime_.clock.monotonic_nanos();
     const ReplicationMode mode = options_.signing.replication.mode;
     const std::int64_t until = leads ? lease_.until(status.configuration, term, now, mode) : 0;
     const std::int64_t followed =

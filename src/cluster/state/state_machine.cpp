@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "cluster/commands/list.h"
+#include "cluster/placement/system_voters.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/commit_checker.h"
 #include "cluster/state/origin_registry.h"
@@ -155,7 +156,8 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
             TRY(apply_entry(entry.data, context));
         }
         if (const auto map = context.take_shard_map()) {
-            TRY(begin_groups(*map, entry.index, next.configuration, batch, begun));
+            TRY(begin_groups(*map, entry.index, with_standbys_as_voters(next.configuration), batch,
+                             begun));
             map_changed = true;
         }
         for (; dropped < context.dropped_locks().size(); ++dropped) {

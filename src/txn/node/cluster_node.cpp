@@ -2,6 +2,7 @@
 
 #include "cluster/groups/election_log.h"
 #include "cluster/membership/cluster_version.h"
+#include "cluster/membership/voter_balancer.h"
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
@@ -196,7 +197,9 @@ DigestOptions ClusterNode::digest_options() {
     };
     digests.leadership = [this] { return replica().leadership(); };
     digests.jury = [this] {
-        return DigestQuorum{configuration_.replication.mode, replica().status().configuration};
+        // Standbys count, because they may be the only nodes that store a shard.
+        return DigestQuorum{configuration_.replication.mode,
+                            with_standbys_as_voters(replica().status().configuration)};
     };
     digests.network = network_.get();
     digests.on_differs = [this](const Error& damage) {
@@ -299,12 +302,17 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     digests_->start(replica());
     TRY(network_->start());
     transactions_->start();
-    maintenance_ = runtime.scheduler.start_service({"members", {}, kMaintenanceInterval}, [this] {
-        membership_->run();
-        balance_->run();
-        if (elections_) elections_->summarize_other_groups();
-        return false;
-    });
+    const auto voters = std::make_shared<VoterBalancer>(
+        replica(), *membership_, store, *network_,
+        [this](RaftNode node) { return rows_->board().behind({node}).empty(); });
+    maintenance_ =
+        runtime.scheduler.start_service({"members", {}, kMaintenanceInterval}, [this, voters] {
+            membership_->run();
+            (void)voters->run();  // the next round retries
+            balance_->run();
+            if (elections_) elections_->summarize_other_groups();
+            return false;
+        });
     return {};
 }
 
