@@ -15,7 +15,7 @@ inline constexpr const char* kStableLeader = "--timeout-scale=5";
 /// numbered from 1, and node 1 bootstraps the cluster.
 class Cluster {
   public:
-    /// Starts the nodes and waits until all of them accept queries and are voters. If `network` is given, the
+    /// Starts the nodes and waits until all of them accept queries and have joined. If `network` is given, the
     /// nodes communicate through it, and it must outlive the cluster. `configuration` is appended to each
     /// node.conf.
     Cluster(std::string binary, int nodes, std::vector<std::string> options = {},

@@ -166,8 +166,8 @@ class ClusterMembership final : public PeerHandler {
     Status write_labels(RaftNode node, const NodeLabels& changes);
     Status check_drain(RaftNode node) const;
     std::vector<RaftNode> reachable_voters() const;
-    /// Updates the progress of the background job of kind "joining", which lasts until a new node is a voter in all of
-    /// its Raft groups.
+    /// Updates the progress of the background job of kind "joining", which lasts until a new node is a voter or
+    /// standby in all of its Raft groups.
     void follow_joining(const AddressBook& members);
     // The administrative states that a peer has applied as of log index `index`. A node that was offline while a
     // quarantine ended learns of the end this way.
