@@ -108,6 +108,17 @@ constexpr ScalarKernel kNumericOrder = order_all_numerics<Is>;
 template <class Is>
 constexpr ScalarKernel kTypedOrder = order_typed<Is>;
 
+/// An operator class names this support function to declare that its equal values are identical.
+bool equal_image(std::int32_t) {
+    return true;
+}
+/// For strings, the answer depends on the collation of an index, which a call from SQL does not have.
+Result<bool> string_equal_image(std::int32_t) {
+    return Error(SqlState::kIndeterminateCollation,
+                 "could not determine which collation to use for string comparison")
+        .hint("Use the COLLATE clause to set the collation explicitly.");
+}
+
 constexpr FunctionSpec kComparisons[] = {
     internal(63, "int2eq(smallint, smallint) -> boolean",
              kOrder<IsEqual, std::int16_t, std::int16_t>),
@@ -379,6 +390,8 @@ constexpr FunctionSpec kComparisons[] = {
     internal(356, "btoidcmp(oid, oid) -> integer", compare_typed),
     internal(1693, "btboolcmp(boolean, boolean) -> integer", compare_typed),
     internal(359, "btnamecmp(name, name) -> integer", compare_typed),
+    internal(5050, "btvarstrequalimage(oid) -> boolean", vectorise<string_equal_image>),
+    internal(5051, "btequalimage(oid) -> boolean", vectorise<equal_image>),
 };
 
 }  // namespace
