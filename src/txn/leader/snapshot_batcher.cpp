@@ -2,6 +2,8 @@
 
 #include <boost/scope_exit.hpp>
 
+#include "txn/leader/leader_errors.h"
+
 namespace aerolith {
 
 Result<SnapshotBatcher::Answer> SnapshotBatcher::take(CancelToken& cancel) {
@@ -57,11 +59,24 @@ Result<SnapshotBatcher::Answer> SnapshotBatcher::send(std::unique_lock<std::mute
 }
 
 Result<SnapshotBatcher::Answer> SnapshotBatcher::ask(CancelToken& cancel) {
-    const Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
-        return encode_request(SnapshotRequest{client_.head(leader)});
-    }));
-    const auto answer = TRY(reply.as<SnapshotAnswer>());
-    return Answer{answer.newest, {reply.term, answer.table_lease}};
+    // A cancelled call still waits for its reply. This request has no effects, so short attempts are safe, and they
+    // keep a hanging leader from delaying the cancellation.
+    std::chrono::milliseconds attempt{500};
+    for (const Deadline deadline = client_.next_leader_deadline(); !deadline.passed();
+         client_.pause()) {
+        const Leadership leader = TRY(client_.leader(deadline, cancel));
+        Reply reply =
+            TRY(client_.call(leader, encode_request(SnapshotRequest{client_.head(leader)}),
+                             Deadline::after(attempt), cancel));
+        if (reply.error) return std::move(*reply.error);
+        if (reply.verdict == Verdict::kDone) {
+            const auto answer = TRY(reply.as<SnapshotAnswer>());
+            return Answer{answer.newest, {reply.term, answer.table_lease}};
+        }
+        TRY(cancel.check());
+        attempt = std::min(2 * attempt, client_.timeouts().answer);
+    }
+    return no_leader_error();
 }
 
 }  // namespace aerolith
