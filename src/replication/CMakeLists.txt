@@ -1,0 +1,1 @@
+aerolith_library(replication DEPENDS aerolith_backup aerolith_ddl PCH catalog)
