@@ -14,6 +14,7 @@
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
 #include "jobs/job_scheduler.h"
+#include "replication/stream/stream_host.h"
 #include "security/md5_password.h"
 #include "session/instance_parts.h"
 #include "session/jobs/start_scheduler.h"
@@ -307,6 +308,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     parts->backups = std::make_unique<BackupScheduler>(BackupScheduler::Host{
         *parts->storage, [parts = parts.get()] { return backup_plan(*parts->setting_files); },
         leads, report});
+    parts->changes = open_change_stream(
+        {parts->storage->transactions(), std::bind_front(&Parts::catalog, parts.get()),
+         std::bind_front(&SettingFiles::integer, parts->setting_files.get()), leads, report});
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
     instance->parts_->job_scheduler = start_job_scheduler(*instance, leads, report);
     if (!instance->storage().cluster()) TRY(instance->join({}));

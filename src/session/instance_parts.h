@@ -47,6 +47,7 @@ class RowIdAllocator final : public RowIdSource {
 };
 
 struct BackendProcess;
+class ChangeStream;
 class JobScheduler;
 
 /// A session's entry in the node's registry. The pointers are valid while the session is registered.
@@ -106,6 +107,7 @@ struct Instance::Parts {
     std::unique_ptr<AutoAnalyzer> analyzer;
     std::unique_ptr<BackupScheduler> backups;
     std::shared_ptr<JobScheduler> job_scheduler;
+    std::shared_ptr<ChangeStream> changes;
 
     /// Returns the latest committed catalog of `database`. On a cache miss, loads it in a separate transaction.
     Result<CatalogPtr> catalog(Oid database);

@@ -48,6 +48,9 @@ class SessionSlot {
     std::atomic<std::int64_t> transaction_start_micros_{0};  // 0: no transaction
     std::atomic<std::uint8_t> isolation_{0};
     std::atomic<std::uint64_t> write_bytes_{0};
+    // Caches whether the session's database has a replication slot.
+    Timestamp slots_read_at_;
+    bool has_slot_ = false;
 };
 
 }  // namespace aerolith

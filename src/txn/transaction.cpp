@@ -428,7 +428,8 @@ std::vector<std::string> Transaction::catalog_keys() const {
 SavepointId Transaction::savepoint() {
     savepoints_.push_back({next_savepoint_, write_set_ ? write_set_->position() : 0,
                            session_.locks_.position(), dropped_indexes_.size(),
-                           basis_ ? basis_->position() : 0, options_.read_only});
+                           basis_ ? basis_->position() : 0, options_.read_only,
+                           change_log_ ? change_log_->mark() : ChangeLog::Mark()});
     return next_savepoint_++;
 }
 
@@ -445,6 +446,8 @@ void Transaction::rollback_to(SavepointId savepoint) {
     manager_.locks_.release_after(session_.locks_, mark->lock_position);
     if (locked_rows_) locked_rows_->on_release_after(mark->lock_position);
     if (basis_) basis_->undo_after(mark->basis_position);
+    if (change_log_) change_log_->undo_after(mark->changes);
+    recording_ = {};
     dropped_indexes_.resize(mark->dropped_indexes);
     options_.read_only = mark->read_only;
     savepoints_.erase(std::next(mark), savepoints_.end());
@@ -488,6 +491,7 @@ void Transaction::finish() {
     session_.write_bytes_.store(0, std::memory_order_relaxed);
     savepoints_.clear();
     write_set_.reset();
+    change_log_.reset();
     read_spans_.reset();
     reads_before_.reset();
     locked_rows_.reset();

@@ -15,6 +15,7 @@
 #include "storage/timestamp.h"
 #include "txn/locks/lock_modes.h"
 #include "txn/rows/prefetched_versions.h"
+#include "txn/writes/change_log.h"
 #include "txn/writes/sorted_run.h"
 #include "txn/writes/write_memory.h"
 
@@ -235,6 +236,19 @@ class Transaction {
     /// Returns the catalog keys that this transaction has written, including writes that were rolled back.
     std::vector<std::string> catalog_keys() const;
 
+    // --- The change stream (writes/change_log.cpp)
+    /// Returns whether changes of `table` must be appended to change_log(), because the database has a replication
+    /// slot. REQUIRES: the table is locked for writing or is new; or `table` is kUnrecordedChangesLock.
+    Result<bool> records_changes(Oid table) {
+        if (table != recording_.table) TRY(decide_recording(table));
+        return recording_.records;
+    }
+    ChangeLog& change_log();
+    /// Sets the origin with which the transaction appears in the change stream.
+    void set_origin(ChangeOrigin origin) { change_log().origin = std::move(origin); }
+    /// Returns a number that is 0 until the transaction writes to the catalog, and grows with each such write.
+    std::uint64_t catalog_write_bytes() const;
+
     // --- Locks. They are held until the transaction ends or rolls back to an earlier savepoint.
     Result<LockOutcome> lock_row(std::string_view key, RowLockMode mode,
                                  WaitPolicy policy = WaitPolicy::kBlock);
@@ -323,6 +337,7 @@ class Transaction {
         std::size_t dropped_indexes;
         std::size_t basis_position;
         bool read_only;  // restored when the savepoint ends
+        ChangeLog::Mark changes;
     };
 
     Status take_snapshot(bool recent, std::optional<Timestamp> newest);
@@ -359,6 +374,10 @@ class Transaction {
     Result<std::string> effects_to_prepare(PreparedHold& hold);
     Result<bool> claim_prepared(std::string_view id);
     Status replay_writes(std::string_view entry);
+    Result<bool> database_has_slot();
+    Status decide_recording(Oid table);
+    /// Sets change_head_ if the transaction belongs in the change stream.
+    Status seal_changes(bool synchronous);
     std::vector<SavepointMark>::iterator find_savepoint(SavepointId id);
 
     TransactionManager& manager_;
@@ -387,6 +406,14 @@ class Transaction {
     std::string ends_prepared_;
 
     std::unique_ptr<LockedRowCache> locked_rows_;  // null until a remote row is locked in a batch
+
+    /// The last result of records_changes(), valid while the table's lock is held.
+    struct Recording {
+        Oid table = kInvalidOid;
+        bool records = false;
+    } recording_;
+    std::unique_ptr<ChangeLog> change_log_;
+    std::string change_head_;
 };
 
 }  // namespace aerolith

@@ -2,6 +2,7 @@
 #include "cluster/commands/notify.h"
 #include "cluster/commands/write_transaction.h"
 #include "common/assert.h"
+#include "storage/mvcc/change_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/overwritten_reads.h"
@@ -87,16 +88,22 @@ Result<std::string> Transaction::effects(bool with_rows) {
     if (!write_set_) return builder.take();
     if (write_set_->has_spilled()) TRY(spill());
     const WriteSet::Part part = with_rows ? WriteSet::Part::kAll : WriteSet::Part::kCatalog;
-    if (with_rows) builder.reserve(write_set_->count(), write_set_->content_bytes(part));
+    if (with_rows)
+        builder.reserve(write_set_->count() + 1, write_set_->content_bytes(part) +
+                                                     kUnstampedHeadKey.size() + change_head_.size());
     TRY(for_each_committed(*write_set_, part, basis_.get(), [&](const EncodedWrite& write) {
         builder.add(write);
         return Status();
     }));
+    // The head stays in the log entry of a large commit, because its key is completed when the entry is applied.
+    if (!change_head_.empty())
+        builder.add({WriteEffect::kInsertNew, std::nullopt, kUnstampedHeadKey, change_head_, {}});
     return builder.take();
 }
 
 Status Transaction::propose_writes(const CommitOptions& options) {
     TRY(manager_.admit_commit(*this));
+    TRY(seal_changes(options.synchronous));
     CommitRequest request;
     const bool is_large = write_set_ && write_set_->content_bytes(WriteSet::Part::kRows) >
                                             manager_.commits_.large_commit_bytes();

@@ -3,9 +3,11 @@
 #include <algorithm>
 
 #include "cluster/shards/shard_map.h"
+#include "storage/mvcc/change_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/history_floor.h"
 #include "txn/cleanup/retention.h"
+#include "txn/cleanup/slot_holds.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
 #include "txn/locks/lock_manager.h"
@@ -114,7 +116,9 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
     const std::uint64_t replacements = store_.replacements();
     const Timestamp newest = visible(), old = horizon();
     const Result<std::vector<Retention>> retentions = read_retentions(store_);
-    if (!retentions.ok() || newest == Timestamp() || replacements != store_.replacements())
+    const Result<std::vector<SlotHold>> slots = read_slot_holds(store_);
+    if (!retentions.ok() || !slots.ok() || newest == Timestamp() ||
+        replacements != store_.replacements())
         return old;
     Timestamp candidate = newest;
     if (keep_history) {
@@ -138,10 +142,15 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         hold_back(retention.index, own);
         for (const std::uint32_t index : kCatalogIndexIds) hold_back(index, own);
     }
+    Timestamp consumed = newest;
+    for (const SlotHold& slot : *slots) consumed = std::min(consumed, slot.after.value_or(newest));
+    for (const std::uint32_t index : kCatalogIndexIds)
+        if (!slots->empty()) hold_back(index, std::min(candidate, consumed));
     // A reader below the default horizon must be able to continue after the retention has been removed.
     for (const std::uint32_t index : std::exchange(held_back_, {}))
         if (candidate < old) hold_back(index, candidate);
     for (const auto& [index, held] : earlier) held_back_.push_back(index);
+    if (!slots->empty()) earlier[kChangeIndex] = consumed;
     store_.set_index_horizons(std::move(earlier));
     candidate = std::max(candidate, old);
     horizon_.store(candidate.value);
@@ -177,6 +186,9 @@ std::vector<TransactionInfo> TransactionManager::transactions() {
 std::vector<LockInfo> TransactionManager::locks() {
     std::vector<LockInfo> result;
     for (const LockManager::Listed& lock : locks_.list()) {
+        if (lock.tag == LockTag{LockClass::kRelation, 0, kUnrecordedChangesLock} ||
+            (lock.tag.lock_class == LockClass::kAdvisory && lock.tag.high == kSlotLocks))
+            continue;
         result.push_back({lock.tag.lock_class, lock.tag.high, lock.tag.low, lock.mode, lock.granted,
                           lock.fast_path, lock.process_id, lock.transaction_id});
     }

@@ -12,6 +12,7 @@
 #include "ddl/objects/tablespace.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/storage_clauses.h"
+#include "txn/cleanup/slot_holds.h"
 #include "txn/node/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/transaction_manager.h"
@@ -215,6 +216,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
         TRY(inside.erase(ObjectClass::kSchema, schema_oid));
     }
     TRY(remove_role_settings(oid, context));
+    TRY(erase_slots_of(oid, context.transaction(), context.storage().store()));
     TRY(context.store().release_name(ObjectClass::kDatabase, kInvalidOid, statement.name));
     TRY(context.store().erase(ObjectClass::kDatabase, oid));
     TRY(context.catalog_changed());

@@ -8,6 +8,7 @@
 #include "ddl/tables/parents.h"
 #include "ddl/tables/referencing.h"
 #include "executor/counts/transaction_counts.h"
+#include "executor/rows/change_capture.h"
 #include "executor/triggers/row_triggers.h"
 
 namespace aerolith {
@@ -106,6 +107,10 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
     const auto& statement = syntax.as<ast::TruncateStatement>();
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
     TRY(fire_triggers(tables, &Triggers::before_statement, context));
+    TRY(capture_truncate(tables,
+                         (statement.behavior == ast::DropBehavior::kCascade ? kTruncateCascades : 0) |
+                             (statement.restart_identity ? kTruncateRestartsIdentity : 0),
+                         context.transaction()));
     for (const RelationPtr& locked : tables) {
         // A trigger can have renamed the table or changed its privileges.
         const RelationPtr table = context.catalog().relation(locked->oid);

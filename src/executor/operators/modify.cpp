@@ -41,7 +41,7 @@ void ModifyBase::begin_statement() {
     command_ = context_.snapshot.visible_before;
     writer_.emplace(modify_.table, context_);
     writer_->count_in(context_.session.changes);
-    writer_->expect(unread_);
+    writer_->begin_dml(unread_);
     if (!modify_.system.empty()) writer_->record(written_);
 }
 

@@ -18,6 +18,7 @@ class OverflowWriter {
     /// Declares the columns in which updated and erased rows hold references to out-of-line values instead of the
     /// values. `unread` must outlive the writer.
     void expect(const UnreadValues& unread) { unread_ = &unread; }
+    const UnreadValues* unread() const { return unread_; }
 
     /// Like TableFormat::encode_row(), but stores large values out of line. `before` is the stored
     /// row that `after` replaces, or null.

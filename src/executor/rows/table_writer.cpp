@@ -2,6 +2,7 @@
 
 #include "executor/counts/transaction_counts.h"
 #include "executor/foreign_keys/foreign_keys.h"
+#include "executor/rows/change_capture.h"
 #include "executor/rows/current_layout.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/ordered_writer.h"
@@ -382,6 +383,14 @@ Status TableWriter::note_change(std::string_view row_key) {
     return context_.transaction.put(noted_, change, PutKind::kReplace);
 }
 
+Status TableWriter::capture(const IndexedRow* before, const IndexedRow* after) {
+    const RelationDescriptor& table = format_->table();
+    const UnreadValues* unread = overflow_.unread();  // set by begin_dml()
+    if (!unread || !is_streamed(table) || !TRY(context_.transaction.records_changes(table.oid)))
+        return {};
+    return capture_row(*format_, before, after, *unread, context_.transaction);
+}
+
 void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
     const RelationDescriptor& table = format_->table();
     const TriggerBatch* batch =
@@ -422,6 +431,7 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.is_duplicate_row(keys[row]))) return duplicate_row(after);
         TRY(check_composite_columns(*format_, after));
+        TRY(capture(nullptr, &after));
         {
             const TemporaryWrites allowed(context_.transaction, format_->table());
             TRY(overflow_.encode_row(nullptr, after, row_bytes_));
@@ -461,6 +471,7 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     bool moved = key_ != old_key;
     if (moved && TRY(claims_.is_duplicate_row(key_))) return duplicate_row(after);
     TRY(check_composite_columns(*format_, after));
+    TRY(capture(&before, &after));
     {
         const TemporaryWrites allowed(context_.transaction, format_->table());
         TRY(overflow_.encode_row(&before, after, row_bytes_));
@@ -477,6 +488,7 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
 Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t row,
                           std::string_view moved_to) {
     const IndexedRow before{rows, row, key};
+    TRY(capture(&before, nullptr));
     {
         const TemporaryWrites allowed(context_.transaction, format_->table());
         TRY(overflow_.erase(before));

@@ -26,9 +26,9 @@ class TableWriter {
     void record(std::vector<WrittenRow>& rows) { written_ = &rows; }
     /// Counts written rows in `counts`. Used for DML statements, not for table rewrites.
     void count_in(TransactionCounts* counts) { counts_ = counts; }
-    /// Declares the columns in which updated and erased rows hold references to out-of-line values instead of the
-    /// values. `unread` must outlive the writer.
-    void expect(const UnreadValues& unread) { overflow_.expect(unread); }
+    /// Declares that the writer executes DML, which belongs in the change stream, unlike a table rewrite. `unread` names
+    /// the columns in which updated and erased rows hold references to out-of-line values. It must outlive the writer.
+    void begin_dml(const UnreadValues& unread) { overflow_.expect(unread); }
 
     /// A uniqueness conflict: the violated index and the storage key of the existing row.
     struct Conflict {
@@ -67,6 +67,8 @@ class TableWriter {
     IndexedTable indexed() { return {*format_, index_keys_, context_}; }
     /// Records the change in the journal of an online table copy, if one is running.
     Status note_change(std::string_view row_key);
+    /// Records a change that is about to be made, if a replication slot needs it.
+    Status capture(const IndexedRow* before, const IndexedRow* after);
     /// Returns the storage keys of new rows, as views into key_bytes_.
     Result<std::vector<std::string_view>> new_keys(const Chunk& rows);
     Result<bool> all_new(const std::vector<std::string_view>& keys);

@@ -167,6 +167,8 @@ constexpr FunctionSpec kStatistics[] = {
                        strict_catalog_kernel<"pg_stat_reset_single_table_counters">)),
     volatile_(internal(3777, "pg_stat_reset_single_function_counters(oid) -> void",
                        strict_catalog_kernel<"pg_stat_reset_single_function_counters">)),
+    volatile_(on_null(internal(6170, "pg_stat_reset_replication_slot(text) -> void",
+                               catalog_kernel<"pg_stat_reset_replication_slot">))),
     volatile_(internal(6230, "pg_stat_have_stats(text, oid, oid) -> boolean",
                        strict_catalog_kernel<"pg_stat_have_stats">)),
     volatile_(internal(2137, "pg_stat_force_next_flush() -> void",

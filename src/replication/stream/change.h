@@ -11,7 +11,8 @@ namespace aerolith {
 
 /// A committed transaction in the change stream. It has no changes if it only ran DDL.
 struct StreamTransaction {
-    Timestamp commit;  ///< unique; see lsn.h for the positions, and wall_micros() for the commit time
+    Timestamp
+        commit;  ///< unique; see lsn.h for the positions, and wall_micros() for the commit time
     std::uint32_t xid = 0;
     ChangeOrigin origin;
     /// False if this is a single non-transactional message, which is sent without BEGIN and COMMIT.

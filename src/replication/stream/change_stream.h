@@ -8,10 +8,13 @@ namespace aerolith {
 /// The properties of a logical replication slot that are fixed at its creation.
 struct SlotDefinition {
     std::string name;
-    std::string plugin;  ///< not interpreted by the change stream
+    std::string plugin;
     Oid database = kInvalidOid;
     bool temporary = false;  ///< stays acquired by its session, and is dropped when that ends
 
+    /// Returns whether the server itself consumes the slot. It then includes unlogged tables, and does not count
+    /// towards max_replication_slots.
+    bool is_internal() const { return plugin == "aerolith"; }
     void fields(auto& archive) { archive(name, plugin, database, temporary); }
 };
 
@@ -55,9 +58,10 @@ class AcquiredSlot {
     /// Returns a reader that starts at `start` or at the confirmed position, whichever is later. It sees all commits
     /// acknowledged before this call, and must not outlive this object.
     virtual Result<std::unique_ptr<ChangeReader>> read(Lsn start = 0) = 0;
-    /// Durably releases the transactions before `position`, which is clamped to the end of the stream. Ignores a lower
-    /// position than the confirmed one. This is a commit, and so advances the stream's end: limit the rate of calls.
-    virtual Status confirm(Lsn position) = 0;
+    /// Durably releases the transactions before `position`, which is clamped to the end of the stream and to the
+    /// progress of an open reader. Ignores a position below the confirmed one. Each call commits, so limit their rate.
+    /// `cancel` replaces the user's token, for saving a position after the session has been cancelled.
+    virtual Status confirm(Lsn position, CancelToken* cancel = nullptr) = 0;
     /// Drops the slot. No other method may be called afterwards.
     virtual Status drop() = 0;
 };
@@ -92,6 +96,8 @@ class ChangeStream {
     virtual Status reset_statistics(std::string_view name, CancelToken& cancel) = 0;
     /// Returns the end of the stream: this node has applied every commit at or before it.
     virtual Timestamp resolved() const = 0;
+    /// Like slots(), but contacts no other node: omits the active processes, and the sizes may be a second old.
+    virtual Result<std::vector<SlotStatus>> local_slots() = 0;
 };
 
 }  // namespace aerolith

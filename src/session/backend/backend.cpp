@@ -11,6 +11,7 @@
 #include "session/cancel_timer.h"
 #include "session/catalog_functions/signals.h"
 #include "session/names.h"
+#include "session/replication/stream_access.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/measured_plan.h"
 #include "session/run/script.h"
@@ -72,6 +73,7 @@ Backend::~Backend() {
         else
             transaction_.rollback();
     }
+    change_stream(*this).drop_temporary_slots(process_.id);
     log_.disconnected();
     std::lock_guard lock(process_.node.sessions_mutex);
     process_.node.sessions.erase(process_.id);

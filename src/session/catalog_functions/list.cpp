@@ -15,6 +15,7 @@ const CallByName& calls() {
         for (auto family : {definition_functions(),
                             routine_definition_functions(),
                             cron_calls(),
+                            change_stream_calls(),
                             cursor_calls(),
                             xml_mapping_calls(),
                             system_information_calls(),

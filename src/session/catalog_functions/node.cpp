@@ -14,8 +14,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::int64_t kBlockBytes = 8192;
-constexpr Oid kPgLsn = 3220;
-
 /// Rounds up to whole blocks, like the size of a PostgreSQL file.
 std::int64_t stored_bytes(CatalogView& session, IndexId index) {
     std::uint64_t bytes =
@@ -262,12 +260,6 @@ Result<Value> export_snapshot(Backend& session, const std::vector<Value>&) {
     return Value::text(TRY(export_snapshot(session)));
 }
 
-/// Returns the newest visible commit timestamp as an LSN, so that it advances with every commit.
-Result<Value> log_position(CatalogView& session, const std::vector<Value>&) {
-    return Value::of<std::int64_t>(
-        {kPgLsn}, static_cast<std::int64_t>(session.storage().transactions().visible().value));
-}
-
 Result<Value> extension_config_dump(Backend& session, const std::vector<Value>& arguments) {
     TRY(mark_configuration_table(oid_at(arguments, 0), arguments[1].as<std::string_view>(),
                                  session));
@@ -292,7 +284,6 @@ Result<Value> reset_config(Backend& session, const std::vector<Value>& arguments
 constexpr CatalogFunction kNodeFunctions[] = {
     {"pg_extension_config_dump", extension_config_dump},
     {"pg_export_snapshot", export_snapshot},
-    {"pg_current_wal_lsn", log_position},
     {"pg_relation_size", relation_fork_size},
     {"pg_table_size", relation_size<true, false>},
     {"pg_total_relation_size", relation_size<true, true>},

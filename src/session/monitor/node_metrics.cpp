@@ -6,6 +6,7 @@
 #include "common/fast_paths.h"
 #include "common/process_memory.h"
 #include "jobs/job_table.h"
+#include "replication/stream/change_stream.h"
 #include "runtime/io_counts.h"
 #include "runtime/jobs.h"
 #include "runtime/trace.h"
@@ -137,6 +138,20 @@ void add_backups(Instance::Parts& parts, MetricList& list) {
                  "Time since the archive last had all commits. Only the leader reports it.");
 }
 
+void add_replication_slots(ChangeStream& stream, MetricList& list) {
+    const Result<std::vector<SlotStatus>> slots = stream.local_slots();
+    if (!slots.ok()) return;
+    for (const SlotStatus& slot : *slots) {
+        const std::string label = "slot " + slot.state.definition.name;
+        list.add("slot_retained_bytes", static_cast<std::uint64_t>(slot.retained_bytes), "B",
+                 "Size of the changes that a replication slot retains.", label);
+        list.add("slot_lag", static_cast<std::uint64_t>(slot.lag_micros), "us",
+                 "Age of the oldest transaction that a replication slot retains.", label);
+        list.add("slot_invalidated", slot.state.invalidated, "",
+                 "1 if a replication slot has exceeded max_slot_wal_keep_size.", label);
+    }
+}
+
 void add_members(ClusterNode& cluster, MetricList& list) {
     const RaftStatus status = cluster.replica().status();
     std::uint64_t voters = 0, reached = 0;
@@ -260,6 +275,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
              "1 if aerolith.backup_to is set, so that this node takes scheduled backups while it "
              "is the leader.");
     add_backups(parts, list);
+    add_replication_slots(*parts.changes, list);
     if (ClusterNode* cluster = parts.storage->cluster()) {
         list.add("removed", !parts.check_member().ok(), "",
                  "1 if this node has been removed from its cluster.");

@@ -184,7 +184,9 @@ class Revival {
                 "cannot restore table \"{}\": its columns were changed while it was being created",
                 table->name);
         const std::unique_ptr<ExecContext> context = session_.make_exec_context();
+        const UnreadValues none;
         TableWriter writer(table, *context);
+        writer.begin_dml(none);
         writer.count_in(context->session.changes);
         writer.begin_load();
         TRY(contents_.scan(old, [&](const Chunk& rows, const std::string_view*) {

@@ -5,6 +5,7 @@
 #include "common/assert.h"
 #include "common/fast_paths.h"
 #include "storage/cache/row_cache.h"
+#include "storage/mvcc/change_keys.h"
 #include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/deleted_ranges.h"
 #include "storage/mvcc/garbage_collector.h"
@@ -59,6 +60,8 @@ MvccStore::~MvccStore() = default;
 
 bool MvccStore::is_garbage(Family family, std::string_view key, std::string_view value) {
     const Result<VersionHead> head = read_version_head(value);
+    if (head.ok() && family == Family::kRows && key.starts_with(kChangeIndexPrefix))
+        return head->timestamp <= horizon_of(kChangeIndex);
     if (!head.ok() || !(family == Family::kHistory || (family == Family::kRows && head->deleted)) ||
         head->timestamp > horizon_of(key))
         return false;
@@ -222,6 +225,12 @@ Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
 
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
+    if (key.starts_with(kChangeIndexPrefix)) {
+        // Neither the caches nor the commit archive have rows of the change stream.
+        put(Family::kRows, key == kUnstampedHeadKey ? change_head_key(commit) : std::string(key),
+            {{commit}, row});
+        return {};
+    }
     store_.watch_->note_row(key, commit);
     store_.newest_writes_->note(key, commit);
     if (effect != WriteEffect::kInsertNew) {

@@ -169,6 +169,10 @@ class MvccStore {
     void run_ahead_of_log(Timestamp shown) { ahead_above_.store(shown.value); }
     /// Waits until the log is durable if run_ahead_of_log() is in effect, and ends that mode.
     void await_log();
+    /// Blocks until the log records of all applied writes are durable.
+    void sync_log() {
+        if (sync_log_) sync_log_();
+    }
 
     Result<bool> get_state(std::string_view name, std::string& value) {
         return engine_->get(Family::kState, name, value);

@@ -2,6 +2,7 @@
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shards/shard_map.h"
 #include "storage/encoding/fields.h"
+#include "storage/mvcc/change_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/read_spans.h"
 #include "txn/locks/lock_manager.h"
@@ -36,6 +37,7 @@ Result<std::string> Transaction::effects_to_prepare(PreparedHold& hold) {
             .hint("Commit it in one phase, or start the server with a larger --write-memory.");
     const std::vector<LockName> held = TRY(held_locks());
     hold.locks.insert(hold.locks.end(), held.begin(), held.end());
+    TRY(seal_changes(false));  // COMMIT PREPARED may be asynchronous
     return effects(true);
 }
 
@@ -70,6 +72,8 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     table_locks(basis_ ? basis_->tables() : std::vector<TableLockCondition>());
     entry.insert(0, ByteWriter().put(std::string_view(table_locks.take())).take());
     dropped_indexes_.clear();  // they are dropped by COMMIT PREPARED
+    change_log_.reset();
+    change_head_.clear();
     write_set_ = std::make_unique<WriteSet>();
     for (std::size_t at = 0; at < entry.size(); at += PreparedTransaction::kPieceBytes) {
         write_set_->add(prepared.piece_key(prepared.pieces++),
@@ -137,7 +141,9 @@ Status Transaction::replay_writes(std::string_view entry) {
         drop_index_on_commit(load_little<std::uint32_t>(written.dropped_indexes.data() + at));
     for (ByteReader writes(written.writes); !writes.at_end();) {
         const auto [effect, replaces, key, row, bytes] = TRY(read_write(writes));
-        if (effect == WriteEffect::kDelete || effect == WriteEffect::kMove) {
+        if (key == kUnstampedHeadKey) {
+            change_head_ = row;
+        } else if (effect == WriteEffect::kDelete || effect == WriteEffect::kMove) {
             write_set_->add(key, row, WriteKind::kErase, command_);
         } else {
             write_set_->add(key, row,

@@ -1,0 +1,37 @@
+#pragma once
+
+#include "executor/overflow/unread_values.h"
+#include "executor/rows/index_writer.h"
+
+// Appends records to a transaction's ChangeLog. On-disk format, little endian; do not change:
+//
+//   record = kind (u8) number (u32) string*         string = length (u32) bytes
+namespace aerolith {
+
+/// The kind of a record. Rows have the stored format, with all values inline.
+enum class ChangeRecord : char {
+    kInsert = 'I',      ///< table OID; the new row
+    kUpdate = 'U',      ///< table OID; the old row, the new row
+    kDelete = 'D',      ///< table OID; the old row
+    kTruncate = 'T',    ///< kTruncate* flags; the table OIDs (u32 each)
+    kMessage = 'M',     ///< 0; the prefix, the content
+    kDefinition = 'R',  ///< table OID; the descriptor that applies to the following records
+};
+inline constexpr std::uint32_t kTruncateCascades = 1, kTruncateRestartsIdentity = 2;
+
+/// Returns whether the changes of a relation belong in the change stream.
+inline bool is_streamed(const RelationDescriptor& table) {
+    return table.kind == RelationKind::kTable && !table.temporary;
+}
+
+/// Records the change of a row; `before` is null for an insert, `after` for a delete.
+/// REQUIRES: Transaction::records_changes() returned true, and the stored row has not been changed yet.
+Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,
+                   const UnreadValues& unread, Transaction& transaction);
+/// Records a TRUNCATE of the locked `tables` if the database has a slot.
+Status capture_truncate(const std::vector<RelationPtr>& tables, std::uint32_t flags,
+                        Transaction& transaction);
+/// Records a logical message if the database has a slot.
+Status capture_message(std::string_view prefix, std::string_view content, Transaction& transaction);
+
+}  // namespace aerolith

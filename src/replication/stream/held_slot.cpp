@@ -1,0 +1,104 @@
+#include "replication/stream/held_slot.h"
+
+#include "executor/rows/change_capture.h"
+#include "replication/stream/head_scan.h"
+#include "replication/stream/slot_rows.h"
+
+namespace aerolith {
+
+// A writer looks for slots after it has locked its table. It has therefore either seen this slot, or holds its lock now.
+Status HeldSlot::await_unrecorded_writers() {
+    TransactionManager& transactions = host_.transactions;
+    const Oid database = state_.definition.database;
+    for (const SlotState& other : TRY(read_slots(transactions.store())))
+        if (other.definition.database == database && other.consistent != Timestamp() &&
+            !other.invalidated)
+            return {};
+    SessionSlot& session = lock_->session();
+    // The deadlock detector does not know that the caller's transaction waits for this one.
+    std::set<std::uint64_t> own;
+    for (const LockManager::Listed& lock : transactions.lock_manager().list())
+        if (lock.process_id == session.process_id() && lock.process_id != 0 &&
+            lock.tag.lock_class == LockClass::kRelation &&
+            relation_locks_conflict(RelationLockMode{lock.mode}, RelationLockMode::kShare))
+            own.insert(lock.tag.low);
+    const auto outwait = [&](Oid relation) -> Status {
+        if (own.contains(relation))
+            return Error(
+                SqlState::kActiveSqlTransaction,
+                "cannot create logical replication slot in transaction that has performed writes");
+        TRY(transactions.begin(session)->lock_relation(relation, RelationLockMode::kShare,
+                                                       WaitPolicy::kOutwait));
+        return {};
+    };
+    TRY(outwait(kUnrecordedChangesLock));
+    TRY(transactions.catch_up(session.cancel()));
+    const CatalogPtr catalog = TRY(host_.catalog(database));
+    for (const auto& [oid, table] : catalog->relations())
+        if (is_streamed(*table)) TRY(outwait(oid));
+    return {};
+}
+
+Status HeldSlot::find_consistent_point() {
+    TRY(await_unrecorded_writers());
+    snapshot_session_ = host_.transactions.attach_session(0, &lock_->session().cancel());
+    snapshot_ = host_.transactions.begin(*snapshot_session_, {.read_only = true});
+    const Timestamp consistent = TRY(snapshot_->begin_statement()).timestamp;
+    return update(lock_->session(), [&](SlotState& slot) {
+        slot.consistent = consistent;
+        slot.confirmed = end_lsn(consistent);
+    });
+}
+
+Status HeldSlot::update(SessionSlot& session, const std::function<void(SlotState&)>& change) {
+    const std::string name = state_.definition.name;
+    const auto checked = [&](std::optional<SlotState>& slot, Transaction&) -> Status {
+        if (!slot || slot->consistent != state_.consistent) return no_such_slot(name);
+        TRY(check_slot_valid(*slot));
+        change(*slot);
+        return {};
+    };
+    state_ = *TRY(update_slot(host_.transactions, session, name, checked));
+    return {};
+}
+
+Result<std::unique_ptr<ChangeReader>> HeldSlot::read(Lsn start) {
+    snapshot_.reset();
+    CancelToken& cancel = lock_->session().cancel();
+    TRY(check_slot_valid(state_));
+    TRY(host_.transactions.catch_up(cancel));
+    // A start in the future must not skip the transactions until then.
+    progress_->resolved =
+        std::max(timestamp_before(state_.confirmed),
+                 std::min(timestamp_before(start), stream_end(host_.transactions)));
+    return open_slot_reader(host_.transactions, state_, progress_, cancel);
+}
+
+Status HeldSlot::confirm(Lsn position, CancelToken* cancel) {
+    TRY(check_slot_valid(state_));
+    const bool has_reader = progress_.use_count() > 1;
+    position = std::min(position,
+                        end_lsn(has_reader ? progress_->resolved : stream_end(host_.transactions)));
+    if (position <= state_.confirmed) return {};
+    const auto separate = cancel ? host_.transactions.attach_session(0, cancel) : nullptr;
+    TRY(update(separate ? *separate : lock_->session(), [&](SlotState& slot) {
+        slot.confirmed = std::max(slot.confirmed, position);
+        slot.total_transactions += progress_->transactions;
+        slot.total_bytes += progress_->bytes;
+    }));
+    progress_->transactions = progress_->bytes = 0;
+    return {};
+}
+
+Status HeldSlot::drop() {
+    dropped_();
+    const std::shared_ptr<SlotLock> lock = std::move(lock_);
+    TRY(update_slot(host_.transactions, lock->session(), state_.definition.name,
+                    [](auto& slot, Transaction&) {
+                        slot.reset();
+                        return Status();
+                    }));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,84 @@
+#include "replication/stream/slot_maintenance.h"
+
+#include "replication/stream/slot_lock.h"
+#include "replication/stream/slot_rows.h"
+#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/mvcc_store.h"
+
+namespace aerolith {
+
+SlotMaintenance::SlotMaintenance(const ChangeStreamHost& host, ChangeBacklog& backlog)
+    : host_(host), backlog_(backlog) {
+    service_ = thread_scheduler().start_service({"slots", {}, std::chrono::seconds(1)}, [this] {
+        (void)run();  // the next run retries
+        return false;
+    });
+}
+
+SlotMaintenance::~SlotMaintenance() {
+    const std::lock_guard lock(mutex_);
+    stopping_ = true;
+    if (cancel_) cancel_->cancel(CancelReason::kShutdown);
+}
+
+Status SlotMaintenance::run() {
+    {
+        const std::lock_guard lock(mutex_);
+        if (stopping_) return {};
+        cancel_ = std::make_unique<CancelToken>();
+    }
+    TRY(backlog_.refresh(*cancel_));
+    std::int64_t retained = 0;
+    for (const SlotState& slot : TRY(read_slots(host_.transactions.store()))) {
+        const SlotStatus status = TRY(backlog_.measure(slot));
+        retained = std::max(retained, status.retained_bytes);
+        if (!host_.leads()) continue;
+        if (needs_holder(slot)) TRY(drop_if_abandoned(slot.definition.name));
+        TRY(enforce_limit(status));
+    }
+    return reclaim(retained);
+}
+
+Status SlotMaintenance::drop_if_abandoned(std::string_view name) {
+    SlotLock lock(host_.transactions, name, {0, kInvalidOid, *cancel_});
+    if (!TRY(lock.acquire(false))) return {};
+    TRY(update_slot(host_.transactions, lock.session(), name, [](auto& slot, Transaction&) {
+        if (slot && needs_holder(*slot)) slot.reset();
+        return Status();
+    }));
+    return {};
+}
+
+Status SlotMaintenance::enforce_limit(const SlotStatus& status) {
+    const std::int64_t megabytes = host_.setting("max_slot_wal_keep_size");
+    if (megabytes < 0 || status.retained_bytes <= megabytes << 20) return {};
+    const std::string& name = status.state.definition.name;
+    const auto session = host_.transactions.attach_session(0, cancel_.get());
+    const auto invalidate = [&](std::optional<SlotState>& slot, Transaction&) -> Status {
+        if (slot && TRY(backlog_.measure(*slot)).retained_bytes > megabytes << 20)
+            slot->invalidated = true;
+        return {};
+    };
+    const auto slot = TRY(update_slot(host_.transactions, *session, name, invalidate));
+    if (slot && slot->invalidated)
+        host_.report(Severity::kWarning,
+                     fmt::format("invalidating slot \"{}\" because its restart_lsn {} exceeds "
+                                 "max_slot_wal_keep_size",
+                                 name, lsn_text(slot->confirmed)));
+    return {};
+}
+
+// The keys ascend, so RocksDB may move their files between levels without ever filtering them.
+Status SlotMaintenance::reclaim(std::int64_t retained_bytes) {
+    constexpr std::int64_t kMinGarbageBytes = 256 << 20;
+    MvccStore& store = host_.transactions.store();
+    garbage_bytes_ += backlog_.discard(store.horizon_of(kChangeIndex));
+    // The compaction also rewrites the retained changes.
+    if (garbage_bytes_ < std::max(kMinGarbageBytes, retained_bytes / 2)) return {};
+    TRY(store.engine().compact(Family::kRows, kChangeIndexPrefix, prefix_end(kChangeIndexPrefix),
+                               &stopping_));
+    garbage_bytes_ = 0;
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,338 @@
+#include "replication/stream/slot_reader.h"
+
+#include "catalog/descriptor_codec.h"
+#include "executor/rows/change_capture.h"
+#include "replication/stream/catalog_history.h"
+#include "replication/stream/head_scan.h"
+#include "replication/stream/row_decoder.h"
+#include "replication/stream/slot_rows.h"
+#include "runtime/blocking.h"
+#include "storage/mvcc/change_keys.h"
+#include "storage/spill/spill_space.h"
+
+namespace aerolith {
+namespace {
+
+class SlotReader final : public ChangeReader {
+  public:
+    SlotReader(TransactionManager& transactions, SlotState slot,
+               std::shared_ptr<ReadProgress> progress, CancelToken& cancel)
+        : transactions_(transactions),
+          store_(transactions.store()),
+          slot_(std::move(slot)),
+          progress_(std::move(progress)),
+          cancel_(cancel),
+          catalogs_(transactions, slot_.definition.database),
+          fetched_(progress_->resolved) {}
+
+    /// Makes catalog() the catalog as of `moment`.
+    Status use_catalog(Timestamp moment);
+
+    Result<const StreamTransaction*> next_transaction(Timestamp limit) override;
+    Result<const StreamChange*> next_change() override;
+    const CatalogPtr& catalog() const override {
+        return uses_older_catalog_ ? catalog_before_ : catalogs_.current();
+    }
+    Timestamp resolved() const override { return progress_->resolved; }
+    Status wait(std::chrono::milliseconds timeout) override;
+
+  private:
+    Status check_retained();
+    Status begin(const StoredHead& stored);
+    Status finish();
+    Status next_chunk();
+    /// Returns the next bytes of the transaction, valid until the next call.
+    Result<std::string_view> take(std::size_t size);
+    Result<std::string_view> take_string();
+    /// Reads one record, and returns whether it has filled change_.
+    Result<bool> read_record();
+    Result<bool> read_rows(StreamChange::Kind kind, Oid table);
+    Result<bool> read_truncate(std::uint32_t flags);
+    Status read_definition(Oid table);
+    /// Returns nullptr for a table that the transaction both created and dropped.
+    Result<const ChangeRowDecoder*> decoder_of(Oid table);
+    bool is_hidden(const RelationDescriptor& table) const {
+        return table.unlogged && !slot_.definition.is_internal();
+    }
+    Error corrupt() const {
+        return error(SqlState::kDataCorrupted, "changes of the transaction at {} are corrupt",
+                     lsn_text(commit_lsn(transaction_.commit)));
+    }
+
+    TransactionManager& transactions_;
+    MvccStore& store_;
+    const std::uint64_t replacements_ = store_.replacements();
+    const SlotState slot_;
+    const std::shared_ptr<ReadProgress> progress_;
+    CancelToken& cancel_;
+    const Pause pause_ = yielding_pause(&cancel_);
+    CatalogHistory catalogs_;
+    std::map<Oid, ChangeRowDecoder> decoders_;  // of tables in committed catalogs
+
+    KeyValueBatch heads_;
+    std::size_t next_head_ = 0;
+    Timestamp fetched_;  // heads_ is complete up to this timestamp
+    Timestamp synced_;   // the log is durable up to this timestamp
+    std::chrono::milliseconds poll_{1};
+
+    // The current transaction
+    bool is_open_ = false, uses_older_catalog_ = false;
+    StreamTransaction transaction_;
+    ChangeHead head_;
+    CatalogPtr catalog_before_;
+    std::map<Oid, std::optional<ChangeRowDecoder>> defined_;
+    std::uint32_t next_chunk_ = 0;  // the tail counts as the last chunk
+    std::string chunk_, joined_;
+    std::string_view rest_;
+    StreamChange change_;
+};
+
+// Called after each read from the store. Garbage collection follows the slot's row, so the read was complete if that
+// row still retains the position.
+Status SlotReader::check_retained() {
+    if (store_.replacements() != replacements_)
+        return Error(SqlState::kSerializationFailure,
+                     "cannot continue the change stream: this node's data was replaced by a "
+                     "snapshot from another node");
+    const SlotState now = TRY(read_slot(store_, slot_.definition.name));
+    TRY(check_slot_valid(now));
+    if (now.consistent == slot_.consistent && timestamp_before(now.confirmed) <= resolved())
+        return {};
+    return error(SqlState::kObjectInUse, "replication slot \"{}\" was advanced by another process",
+                 slot_.definition.name);
+}
+
+Status SlotReader::use_catalog(Timestamp moment) {
+    Result<bool> changed = catalogs_.advance_to(moment);
+    if (changed.ok() && !*changed) return {};
+    TRY(check_retained());
+    TRY(std::move(changed));
+    std::erase_if(decoders_, [&](const auto& entry) {
+        return catalogs_.current()->relation(entry.first) != entry.second.table();
+    });
+    return {};
+}
+
+Result<const StreamTransaction*> SlotReader::next_transaction(Timestamp limit) {
+    constexpr const StreamTransaction* kNone = nullptr;
+    TRY(finish());
+    for (;;) {
+        if (next_head_ == heads_.size()) {
+            progress_->resolved = std::max(resolved(), std::min(fetched_, limit));
+            const Timestamp until = std::min(limit, stream_end(transactions_));
+            if (until <= fetched_) return kNone;
+            TRY(pause_());
+            fetched_ = TRY(read_heads(store_, fetched_, until, heads_));
+            next_head_ = 0;
+            TRY(catalogs_.search_through(fetched_));
+            TRY(check_retained());
+            if (heads_.empty()) limit = until;
+            continue;
+        }
+        const StoredHead stored =
+            TRY(decode_head(heads_.key(next_head_), heads_.value(next_head_)));
+        progress_->resolved =
+            std::max(resolved(), std::min(Timestamp{stored.commit.value - 1}, limit));
+        if (stored.commit > limit) return kNone;
+        ++next_head_;
+        if (stored.head.database != slot_.definition.database) continue;
+        TRY(begin(stored));
+        return &std::as_const(transaction_);
+    }
+}
+
+Status SlotReader::begin(const StoredHead& stored) {
+    head_ = stored.head;
+    // A consumer must not receive a transaction that a crash could still undo.
+    if ((head_.flags & ChangeHead::kAsynchronous) && stored.commit > synced_) {
+        synced_ = stream_end(transactions_);
+        run_blocking(nullptr, [&](std::atomic<bool>&) { store_.sync_log(); });
+    }
+    transaction_ = {stored.commit, head_.xid, head_.origin.value_or(ChangeOrigin()),
+                    (head_.flags & ChangeHead::kNotTransactional) == 0,
+                    (head_.flags & ChangeHead::kChangedCatalog) != 0};
+    is_open_ = true;
+    next_chunk_ = 0;
+    rest_ = {};
+    poll_ = std::chrono::milliseconds(1);
+    ++progress_->transactions;
+    progress_->bytes += stored.bytes;
+    // The transaction's table locks have kept the definitions unchanged since its writes.
+    return use_catalog({stored.commit.value - 1});
+}
+
+Status SlotReader::finish() {
+    if (!std::exchange(is_open_, false)) return {};
+    defined_.clear();
+    catalog_before_.reset();
+    uses_older_catalog_ = false;
+    TRY(use_catalog(transaction_.commit));
+    progress_->resolved = transaction_.commit;
+    return {};
+}
+
+Status SlotReader::next_chunk() {
+    const std::uint32_t number = next_chunk_++;
+    if (number > head_.chunks) return corrupt();
+    rest_ = head_.tail;
+    if (number == head_.chunks) return {};
+    TRY(pause_());
+    if (!TRY(store_.engine().get(Family::kRows, change_chunk_key(head_.id, number), chunk_)) ||
+        chunk_.size() != VersionHead::kBytes + ChangeLog::kChunkBytes) {
+        TRY(check_retained());
+        return corrupt();
+    }
+    rest_ = std::string_view(chunk_).substr(VersionHead::kBytes);
+    return {};
+}
+
+Result<std::string_view> SlotReader::take(std::size_t size) {
+    joined_.clear();
+    while (rest_.size() < size) {
+        joined_ += rest_;
+        size -= rest_.size();
+        TRY(next_chunk());
+    }
+    const std::string_view last = rest_.substr(0, size);
+    rest_.remove_prefix(size);
+    return joined_.empty() ? last : std::string_view(joined_ += last);
+}
+
+Result<std::string_view> SlotReader::take_string() {
+    return take(load_little<std::uint32_t>(TRY(take(sizeof(std::uint32_t))).data()));
+}
+
+Result<const StreamChange*> SlotReader::next_change() {
+    while (is_open_) {
+        if (rest_.empty())
+            TRY(next_chunk_ > head_.chunks ? finish() : next_chunk());
+        else if (TRY(read_record()))
+            return &std::as_const(change_);
+    }
+    return static_cast<const StreamChange*>(nullptr);
+}
+
+Result<bool> SlotReader::read_record() {
+    const std::string_view start = TRY(take(1 + sizeof(std::uint32_t)));
+    const auto number = load_little<std::uint32_t>(start.data() + 1);
+    uses_older_catalog_ = false;
+    switch (static_cast<ChangeRecord>(start[0])) {
+        case ChangeRecord::kInsert:
+            return read_rows(StreamChange::Kind::kInsert, number);
+        case ChangeRecord::kUpdate:
+            return read_rows(StreamChange::Kind::kUpdate, number);
+        case ChangeRecord::kDelete:
+            return read_rows(StreamChange::Kind::kDelete, number);
+        case ChangeRecord::kTruncate:
+            return read_truncate(number);
+        case ChangeRecord::kMessage:
+            change_.kind = StreamChange::Kind::kMessage;
+            change_.prefix = TRY(take_string());
+            change_.content = TRY(take_string());
+            return true;
+        case ChangeRecord::kDefinition:
+            TRY(read_definition(number));
+            return false;
+    }
+    return corrupt();
+}
+
+Result<bool> SlotReader::read_rows(StreamChange::Kind kind, Oid table) {
+    const ChangeRowDecoder* decoder = TRY(decoder_of(table));
+    if (decoder && is_hidden(*decoder->table())) decoder = nullptr;
+    const auto read = [&](ChangeRow& row) -> Status {
+        const std::string_view bytes = TRY(take_string());
+        return decoder ? decoder->decode(bytes, row) : Status();
+    };
+    if (kind != StreamChange::Kind::kInsert) TRY(read(change_.old_row));
+    if (kind != StreamChange::Kind::kDelete) TRY(read(change_.new_row));
+    change_.kind = kind;
+    if (decoder) change_.table = decoder->table();
+    return decoder != nullptr;
+}
+
+Result<bool> SlotReader::read_truncate(std::uint32_t flags) {
+    change_.kind = StreamChange::Kind::kTruncate;
+    change_.cascade = (flags & kTruncateCascades) != 0;
+    change_.restart_identity = (flags & kTruncateRestartsIdentity) != 0;
+    change_.truncated.clear();
+    ByteReader oids(TRY(take_string()));
+    while (!oids.at_end()) {
+        const Oid table = TRY(oids.get<Oid>());
+        if (const ChangeRowDecoder* decoder = TRY(decoder_of(table));
+            decoder && !is_hidden(*decoder->table()))
+            change_.truncated.push_back(decoder->table());
+    }
+    // One catalog must describe them all. If none does, omit the tables that the transaction drops anyway.
+    const auto is_unknown = [&](const RelationPtr& table) {
+        return !catalog()->relation(table->oid) || !catalog()->schema(table->schema);
+    };
+    if (std::ranges::any_of(change_.truncated, is_unknown)) uses_older_catalog_ = false;
+    std::erase_if(change_.truncated, is_unknown);
+    return !change_.truncated.empty();
+}
+
+Status SlotReader::read_definition(Oid table) {
+    const std::string_view bytes = TRY(take_string());
+    if (!catalog_before_) catalog_before_ = catalogs_.current();
+    TRY(use_catalog(transaction_.commit));
+    const Catalog& catalog =
+        catalogs_.current()->relation(table) ? *catalogs_.current() : *catalog_before_;
+    RelationPtr known = catalog.relation(table);
+    defined_[table].reset();
+    if (!known) return {};
+    if (encode_descriptor(*known) != bytes) {
+        RelationDescriptor recorded = TRY(decode_relation(bytes));
+        if (!catalog.schema(recorded.schema)) recorded.schema = known->schema;
+        if (!std::ranges::all_of(recorded.parents,
+                                 [&](Oid parent) { return catalog.relation(parent) != nullptr; })) {
+            recorded.parents = known->parents;
+            recorded.partition_bound = known->partition_bound;
+        }
+        known = std::make_shared<RelationDescriptor>(std::move(recorded));
+    }
+    defined_[table] = TRY(ChangeRowDecoder::of(std::move(known)));
+    return {};
+}
+
+Result<const ChangeRowDecoder*> SlotReader::decoder_of(Oid table) {
+    if (const auto defined = defined_.find(table); defined != defined_.end()) {
+        const std::optional<ChangeRowDecoder>& decoder = defined->second;
+        if (decoder && !catalogs_.current()->relation(table)) uses_older_catalog_ = true;
+        return decoder ? &*decoder : nullptr;
+    }
+    auto found = decoders_.find(table);
+    if (found == decoders_.end()) {
+        RelationPtr known = catalogs_.current()->relation(table);
+        if (!known) return corrupt();
+        found = decoders_.emplace(table, TRY(ChangeRowDecoder::of(std::move(known)))).first;
+    }
+    return &std::as_const(found->second);
+}
+
+// Polling keeps wake-ups off the commit path, and lets a busy stream be read in batches.
+Status SlotReader::wait(std::chrono::milliseconds timeout) {
+    constexpr std::chrono::milliseconds kMaxPoll{16};
+    const Deadline deadline = Deadline::after(timeout);
+    while (next_head_ == heads_.size() && stream_end(transactions_) <= fetched_ &&
+           !deadline.passed() && !cancel_.is_cancelled()) {
+        Event never;
+        (void)aerolith::wait(never, earlier(deadline, Deadline::after(poll_)), &cancel_);
+        poll_ = std::min(2 * poll_, kMaxPoll);
+    }
+    return cancel_.check();
+}
+
+}  // namespace
+
+Result<std::unique_ptr<ChangeReader>> open_slot_reader(TransactionManager& transactions,
+                                                       const SlotState& slot,
+                                                       std::shared_ptr<ReadProgress> progress,
+                                                       CancelToken& cancel) {
+    const Timestamp start = progress->resolved;
+    auto reader = std::make_unique<SlotReader>(transactions, slot, std::move(progress), cancel);
+    TRY(reader->use_catalog(start));
+    return std::unique_ptr<ChangeReader>(std::move(reader));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,27 @@
+#pragma once
+
+#include "replication/stream/change_stream.h"
+#include "txn/transaction_manager.h"
+
+// Reads and writes the rows of slots; see txn/cleanup/slot_holds.h.
+namespace aerolith {
+
+/// Returns error 42704.
+Error no_such_slot(std::string_view name);
+/// Fails with 55000 if the slot has been invalidated.
+Status check_slot_valid(const SlotState& slot);
+
+/// Returns all slots in the local store, in name order.
+Result<std::vector<SlotState>> read_slots(MvccStore& store);
+/// Returns a slot from the local store. Fails with 42704 if it does not exist.
+Result<SlotState> read_slot(MvccStore& store, std::string_view name);
+/// Locks the row of a slot until the transaction ends, and returns its latest version.
+Result<std::optional<SlotState>> lock_slot_row(Transaction& transaction, std::string_view name);
+
+/// Modifies a slot in place; nullopt stands for a slot that does not exist. May be called more than once.
+using SlotUpdate = std::function<Status(std::optional<SlotState>& slot, Transaction& transaction)>;
+/// Applies `update` in a new transaction of `session`, and returns the committed state.
+Result<std::optional<SlotState>> update_slot(TransactionManager& transactions, SessionSlot& session,
+                                             std::string_view name, const SlotUpdate& update);
+
+}  // namespace aerolith

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <vector>
+
+#include "txn/transaction.h"
+
+// Replication slots are system rows, replicated to every node and excluded from backups. On-disk format:
+//
+//   index 21: name 00 -> the fields of a SlotHold
+namespace aerolith {
+
+class MvccStore;
+
+inline constexpr std::string_view kSlotIndexPrefix{"\0\0\0\x15", 4};
+/// LockTag::high of the session-level locks on slots. No advisory lock of a user has this value.
+inline constexpr std::uint32_t kSlotLocks = 3;
+
+/// A stored replication slot, as far as transactions and garbage collection depend on it.
+struct SlotHold {
+    std::string name;
+    Oid database = kInvalidOid;
+    /// Changes and catalog versions after this timestamp are kept. nullopt if the slot is invalidated.
+    std::optional<Timestamp> after;
+    std::string state;  ///< interpreted by the replication layer
+
+    void fields(auto& archive) { archive(name, database, after, state); }
+};
+
+/// Returns the key of a slot's row.
+std::string slot_key(std::string_view name);
+/// Decodes a slot's row. Fails with XX001 if it is malformed.
+Result<SlotHold> decode_slot_hold(std::string_view row);
+/// Returns the latest committed slots in the local store, in name order.
+Result<std::vector<SlotHold>> read_slot_holds(MvccStore& store);
+/// Deletes the slots of a database that `transaction` drops.
+Status erase_slots_of(Oid database, Transaction& transaction, MvccStore& store);
+
+}  // namespace aerolith

@@ -1,0 +1,73 @@
+#pragma once
+
+#include <map>
+#include <memory>
+
+#include "common/oid.h"
+#include "common/result.h"
+#include "txn/writes/change_origin.h"
+
+namespace aerolith {
+
+class Transaction;
+
+/// A relation OID that no table has. A transaction locks it before it omits changes that no lock on a committed table
+/// covers, so that the creation of a slot can wait for that transaction.
+inline constexpr Oid kUnrecordedChangesLock = UINT32_MAX;
+
+/// The row that represents a transaction in the change stream. Its views point into the stored row.
+struct ChangeHead {
+    static constexpr std::uint8_t kChangedCatalog = 1, kNotTransactional = 2, kAsynchronous = 4;
+
+    Oid database = kInvalidOid;
+    std::uint32_t xid = 0;
+    std::uint8_t flags = 0;
+    std::optional<ChangeOrigin> origin;
+    std::uint32_t chunks = 0;
+    std::string_view id;    ///< part of the chunks' keys
+    std::string_view tail;  ///< the bytes after the last chunk
+
+    void fields(auto& archive) { archive(database, xid, flags, origin, chunks, id, tail); }
+};
+
+/// The logical changes of one transaction, as a byte sequence in execution order. Full chunks become ordinary writes of
+/// the transaction, so they spill, roll back and replicate like rows.
+class ChangeLog {
+  public:
+    /// Below the size from which RocksDB stores values in blob files.
+    static constexpr std::size_t kChunkBytes = 32u << 10;
+
+    /// The end of the log at a savepoint.
+    struct Mark {
+        std::shared_ptr<std::string> tail;
+        std::size_t size = 0;
+        std::uint32_t chunks = 0;
+    };
+
+    explicit ChangeLog(Transaction& transaction) : transaction_(transaction) {}
+
+    Status append(std::string_view bytes);
+    bool empty() const { return chunks_ == 0 && (!tail_ || tail_->empty()); }
+    Mark mark() const { return {tail_, tail_ ? tail_->size() : 0, chunks_}; }
+    /// Returns to `mark`. The caller undoes the transaction's writes since then.
+    void undo_after(const Mark& mark);
+    /// Returns true if the definition of `table` must be appended before its next change, because the transaction has
+    /// changed the catalog since the previous call for that table.
+    bool needs_definition(Oid table);
+    /// Returns the encoded ChangeHead.
+    std::string head() const;
+
+    std::optional<ChangeOrigin> origin;
+    std::uint8_t flags = 0;  ///< of the head
+    std::string scratch;     ///< a reusable buffer for encoding rows
+
+  private:
+    std::string id() const;
+
+    Transaction& transaction_;
+    std::shared_ptr<std::string> tail_;
+    std::uint32_t chunks_ = 0;
+    std::map<Oid, std::uint64_t> defined_at_;  // values of Transaction::catalog_write_bytes()
+};
+
+}  // namespace aerolith
