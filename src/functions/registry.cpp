@@ -41,10 +41,10 @@ std::uint64_t pair_of(Oid left, Oid right) {
 }
 
 template <class T>
-using ByName = std::map<std::string_view, std::vector<const T*>>;
+using FunctionsByName = std::map<std::string_view, std::vector<const T*>>;
 
 template <class T>
-std::span<const T* const> named(const ByName<T>& map, std::string_view name) {
+std::span<const T* const> named(const FunctionsByName<T>& map, std::string_view name) {
     auto found = map.find(name);
     if (found == map.end()) return {};
     return found->second;
@@ -61,11 +61,11 @@ struct Registry::Tables {
     std::vector<OperatorSpec> operators;
     std::vector<CastSpec> casts;
 
-    ByName<ScalarFunction> scalars_by_name;
-    ByName<AggregateFunction> aggregates_by_name;
-    ByName<SetFunction> sets_by_name;
-    ByName<WindowFunction> windows_by_name;
-    ByName<OperatorSpec> operators_by_name;
+    FunctionsByName<ScalarFunction> scalars_by_name;
+    FunctionsByName<AggregateFunction> aggregates_by_name;
+    FunctionsByName<SetFunction> sets_by_name;
+    FunctionsByName<WindowFunction> windows_by_name;
+    FunctionsByName<OperatorSpec> operators_by_name;
     std::unordered_map<Oid, const ScalarFunction*> scalars_by_oid;
     std::unordered_map<Oid, const AggregateFunction*> aggregates_by_oid;
     std::unordered_map<Oid, const OperatorSpec*> operators_by_oid;

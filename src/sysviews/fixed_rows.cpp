@@ -102,7 +102,7 @@ Status produce_fixed(SystemViewContext&, const VirtualTable::Emit& emit) {
 }
 
 template <std::size_t... tables>
-constexpr std::array<RowProducer, kTables> producers(std::index_sequence<tables...>) {
+constexpr std::array<ViewProducer, kTables> producers(std::index_sequence<tables...>) {
     return {produce_fixed<tables>...};
 }
 
@@ -148,7 +148,7 @@ Oid operator_class_named(Oid method, std::string_view name) {
     return found;
 }
 
-RowProducer fixed_rows_of(std::string_view schema, std::string_view table) {
+ViewProducer fixed_rows_of(std::string_view schema, std::string_view table) {
     static constexpr auto kProducers = producers(std::make_index_sequence<kTables>());
     for (std::size_t i = 0; i < kTables; ++i) {
         const FixedLine& head = kFixedLines[kStarts[i]];

@@ -5,10 +5,10 @@
 namespace aerolith {
 
 /// A function that emits the rows of a system table.
-using RowProducer = Status (*)(SystemViewContext& context, const VirtualTable::Emit& emit);
+using ViewProducer = Status (*)(SystemViewContext& context, const VirtualTable::Emit& emit);
 /// Returns the producer of a table whose rows are the same in every database (see cmake/postgresql), or nullptr for any
 /// other table.
-RowProducer fixed_rows_of(std::string_view schema, std::string_view table);
+ViewProducer fixed_rows_of(std::string_view schema, std::string_view table);
 
 /// Returns PostgreSQL's OID for the named access method, or kInvalidOid if it is unknown.
 Oid access_method(std::string_view name);

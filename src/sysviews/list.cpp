@@ -77,7 +77,7 @@ Status produce_nothing(SystemViewContext&, const VirtualTable::Emit&) {
 }
 
 void attach_source(VirtualTable& table) {
-    const RowProducer fixed = fixed_rows_of(table.schema, table.name);
+    const ViewProducer fixed = fixed_rows_of(table.schema, table.name);
     table.produce = fixed ? fixed : produce_nothing;
     for (const TableSource& source : kTableSources) {
         if (source.table == table.name && source.schema == table.schema)
