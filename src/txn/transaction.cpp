@@ -305,6 +305,28 @@ Result<LatestVersion> Transaction::own_or_committed(std::string_view key, RowBuf
     return version;
 }
 
+Result<LatestVersion> Transaction::follow(const Snapshot& snapshot, std::string_view key,
+                                          RowBuffer& out) {
+    using enum LatestVersion::Source;
+    if (write_set_ && TRY(write_set_->find(key, snapshot.visible_before, out)))
+        return latest(key, out);
+    MvccStore::Version committed;
+    // The cache has no key that was reused after the transaction's snapshot.
+    if (const auto* locked =
+            locked_rows_ ? locked_rows_->find(key, LockedRowCache::kForever) : nullptr;
+        locked && snapshot.timestamp >= snapshot_.timestamp) {
+        committed = {locked->found, locked->deleted, locked->commit};
+        out.assign(locked->row);
+    } else {
+        committed = TRY(manager_.rows_.follow(key, snapshot.timestamp, out, session_.cancel_));
+    }
+    if (write_set_ && !committed.deleted) {
+        if (const auto own = TRY(write_set_->find(key, UINT32_MAX, out)))
+            return LatestVersion{kOwn, own->deleted, {}, own->command};
+    }
+    return LatestVersion{committed.found ? kCommitted : kNone, committed.deleted, committed.commit};
+}
+
 Result<Snapshot> Transaction::snapshot_with(const LatestVersion& version) {
     const Timestamp moment = std::max(snapshot_.timestamp, version.commit);
     // A large commit is applied in several steps, so wait until it is complete.

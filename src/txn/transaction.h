@@ -58,6 +58,10 @@ struct CommitOptions {
 /// then needs no read.
 enum class PutKind : std::uint8_t { kInsertNew, kReplace };
 
+/// The `moved_to` of Transaction::erase() for a deleted table row, as opposed to an index entry. If the transaction then
+/// reuses the key, the new row commits with a key reuse note. No real key is this short.
+inline constexpr std::string_view kTableRowDeleted = "d";
+
 /// The newest version of a key, regardless of any snapshot: either committed or written by this transaction.
 struct LatestVersion {
     enum class Source : std::uint8_t { kNone, kCommitted, kOwn };
@@ -179,6 +183,9 @@ class Transaction {
     /// Like latest(), but ignores the commits since prefetch_latest() for the keys in `prefetched`.
     Result<LatestVersion> latest(std::string_view key, RowBuffer& out,
                                  const PrefetchedVersions& prefetched);
+    /// Like latest(), but for the table row that had `key` in the snapshot. If another transaction has since deleted that
+    /// row or changed its key, returns that deletion, even if another row has the key now.
+    Result<LatestVersion> follow(const Snapshot& snapshot, std::string_view key, RowBuffer& out);
     /// Returns a snapshot that includes a version found by latest(), and all other writes of the same commit.
     Result<Snapshot> snapshot_with(const LatestVersion& version);
     /// Returns the timestamp of the newest commit that is visible on this node.
@@ -218,7 +225,7 @@ class Transaction {
     /// !has_written_in(span).
     Status put_run(KeySpan span, std::unique_ptr<SortedRun> rows);
     /// Deletes a row. If an update changed the row's key, `moved_to` is the new key, so that transactions waiting for
-    /// the row can follow it.
+    /// the row can follow it. It is kTableRowDeleted for any other deletion of a table row.
     Status erase(std::string_view key, std::string_view moved_to = {});
     /// Schedules the removal of all rows of the index. They are removed after the commit, once no snapshot can see
     /// them.

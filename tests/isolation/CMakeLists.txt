@@ -11,7 +11,7 @@ aerolith_suite(cluster.isolation isolation_runner --server cluster
 file(GLOB oracle_specs CONFIGURE_DEPENDS *.spec lone_node/*.spec)  # without newer/
 aerolith_suite(oracle.isolation isolation_runner --server postgres ${oracle_specs} COST 50)
 # In byzantine mode the replicas must reject no commit that an honest leader has ordered.
-set(byzantine_specs lost_update new_indexes own_new_index unique_key_reuse upserts waited_ddl write_skew)
+set(byzantine_specs lost_update new_indexes own_new_index shifted_keys unique_key_reuse upserts waited_ddl write_skew)
 list(TRANSFORM byzantine_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")
 aerolith_suite(cluster.isolation.byzantine isolation_runner --server byzantine --binary ${server} ${byzantine_specs}
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)

@@ -182,7 +182,6 @@ a_commit: COMMIT
 b_delete: ERROR 40001 could not serialize access due to concurrent delete
 b_rows: ERROR 25P02 current transaction is aborted, commands ignored until end of transaction block
 
-# Ours takes a row that is put there anew, under the same key, for the one that was deleted, as UPDATE does.
 permutation a_delete a_reinsert b_delete a_commit b_rows
 ---- read committed
 a_delete: DELETE 1
@@ -191,26 +190,12 @@ b_delete: waits
 a_commit: COMMIT
 b_delete: MERGE 1
 b_rows: (1, 0, again) (2, 250, second) (101, 0, not matched)
----- read committed aerolith
-a_delete: DELETE 1
-a_reinsert: INSERT 0 1
-b_delete: waits
-a_commit: COMMIT
-b_delete: MERGE 1
-b_rows: (2, 250, second)
 ---- repeatable read
 a_delete: DELETE 1
 a_reinsert: INSERT 0 1
 b_delete: waits
 a_commit: COMMIT
 b_delete: ERROR 40001 could not serialize access due to concurrent delete
-b_rows: ERROR 25P02 current transaction is aborted, commands ignored until end of transaction block
----- repeatable read aerolith
-a_delete: DELETE 1
-a_reinsert: INSERT 0 1
-b_delete: waits
-a_commit: COMMIT
-b_delete: ERROR 40001 could not serialize access due to concurrent update
 b_rows: ERROR 25P02 current transaction is aborted, commands ignored until end of transaction block
 
 permutation a_key a_twice b_merge a_commit b_rows

@@ -1,7 +1,5 @@
 #include "executor/rows/row_locker.h"
 
-#include <map>
-
 #include "executor/operators/modifying_cte.h"
 #include "executor/overflow/overflow_reader.h"
 
@@ -29,8 +27,8 @@ Error merged_twice() {
 
 /// Locks a row, following it to its new key if the key was updated.
 Result<RowLocker::Fate> RowLocker::lock_one(std::string& key, RowLockStrength strength) {
-    for (;;) {
-        Fate fate = TRY(lock_key(key, strength));
+    for (std::optional<Timestamp> arrival;; arrival = changed_to_.commit) {
+        Fate fate = TRY(lock_key(key, strength, arrival));
         if (fate != Fate::kMoved) return fate;
         key = buffer_.view();
         TRY(context_.eval.check_interrupts());
@@ -46,7 +44,8 @@ Result<bool> RowLocker::written_by_cte(std::string_view key) {
            latest.command >= context_.snapshot.visible_before;
 }
 
-Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrength strength) {
+Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrength strength,
+                                            std::optional<Timestamp> arrival) {
     Transaction& transaction = context_.transaction;
     LockOutcome outcome =
         TRY(transaction.lock_row(key, lock_mode(strength), wait_policy(mark_.wait)));
@@ -55,40 +54,47 @@ Result<RowLocker::Fate> RowLocker::lock_key(std::string_view key, RowLockStrengt
         return error(SqlState::kLockNotAvailable, "could not obtain lock on row in relation \"{}\"",
                      mark_.table->name);
     }
-    if (TRY(written_by_cte(key))) {
-        if (purpose_ == For::kMerge) return merged_twice();
-        return Fate::kGone;
-    }
     // Internal updates see rows committed after the transaction began, but above READ COMMITTED must not modify them.
-    bool strict = transaction.isolation() != IsolationLevel::kReadCommitted;
+    const bool strict = transaction.isolation() != IsolationLevel::kReadCommitted;
     const Snapshot& seen =
         strict && purpose_ != For::kSelect ? transaction.snapshot() : context_.snapshot;
-    if (!TRY(transaction.changed_since(seen, key))) return Fate::kSame;
-    if (strength == RowLockStrength::kKeyShare &&
-        TRY(transaction.keys_kept_since(context_.snapshot, key)))
-        return Fate::kSame;
-    LatestVersion latest = TRY(transaction.latest(key, buffer_));
-    // This transaction has reinserted the key of a row that another one deleted.
-    if (strict && latest.source == LatestVersion::Source::kOwn) return Fate::kSame;
-    bool moved = latest.deleted && !buffer_.view().empty();
+    if (!arrival && (!TRY(transaction.changed_since(seen, key)) ||
+                     (strength == RowLockStrength::kKeyShare &&
+                      TRY(transaction.keys_kept_since(context_.snapshot, key)))))
+        return unless_written_by_cte(key, Fate::kSame);
+    changed_to_ =
+        TRY(transaction.follow(arrival ? Snapshot{*arrival} : context_.snapshot, key, buffer_));
+    return fate_of_changed(key, strict);
+}
+
+Result<RowLocker::Fate> RowLocker::unless_written_by_cte(std::string_view key, Fate fate) {
+    if (!TRY(written_by_cte(key))) return fate;
+    if (purpose_ == For::kMerge) return merged_twice();
+    return Fate::kGone;
+}
+
+Result<RowLocker::Fate> RowLocker::fate_of_changed(std::string_view key, bool strict) {
+    if (changed_to_.source == LatestVersion::Source::kOwn) {
+        // This transaction has reinserted the key of a row that another one deleted.
+        if (strict) return unless_written_by_cte(key, Fate::kSame);
+        if (changed_to_.deleted || changed_to_.command >= context_.snapshot.visible_before)
+            return unless_written_by_cte(key, Fate::kGone);
+        return Fate::kChanged;
+    }
+    const bool moved = changed_to_.deleted && !buffer_.view().empty();
     if (strict) {
         // For row-locking clauses, PostgreSQL's message says "update" in either case.
         std::string_view what =
-            latest.exists() || moved || purpose_ == For::kSelect ? "update" : "delete";
+            changed_to_.exists() || moved || purpose_ == For::kSelect ? "update" : "delete";
         return error(SqlState::kSerializationFailure,
                      "could not serialize access due to concurrent {}", what);
     }
-    // Another transaction deleted the row, and this statement has inserted a new one with its key.
-    if (latest.source == LatestVersion::Source::kOwn &&
-        latest.command >= context_.snapshot.visible_before)
-        return Fate::kGone;
     if (moved && buffer_.view() == kToOtherPartition)
         return Error(
             SqlState::kSerializationFailure,
             "tuple to be locked was already moved to another partition due to concurrent update");
     if (moved) return Fate::kMoved;
-    changed_to_ = latest;
-    return latest.exists() ? Fate::kChanged : Fate::kGone;
+    return changed_to_.exists() ? Fate::kChanged : Fate::kGone;
 }
 
 std::size_t RowLocker::lock_ahead(const VectorView& keys, std::size_t row, std::size_t rows,
@@ -148,15 +154,6 @@ Status RowLocker::lock(Chunk& chunk, bool once, Strengths strengths) {
 /// Puts the newest values of changed rows into the chunk and tests the conditions on them.
 Status RowLocker::refresh(Chunk& chunk, const std::vector<Fresh>& changed,
                           std::vector<Fate>& fates) {
-    // If a row has taken over the key of another, both lead to that key, and the other row cannot be followed.
-    const VectorView scanned_keys = chunk.columns[mark_.row_key_slot].view();
-    std::map<std::string_view, std::string_view> origins;
-    for (const Fresh& fresh : changed) {
-        const auto origin = scanned_keys.get<std::string_view>(fresh.row);
-        if (origins.emplace(fresh.key, origin).first->second != origin)
-            return Error(SqlState::kSerializationFailure,
-                         "could not serialize access due to concurrent update of primary keys");
-    }
     auto slots = mark_.slots;
     slots.emplace_back(mark_.row_key_slot, kRowKeyColumn);
     std::vector<std::int16_t> numbers;

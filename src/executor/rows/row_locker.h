@@ -55,7 +55,12 @@ class RowLocker {
     std::size_t lock_ahead(const VectorView& keys, std::size_t row, std::size_t rows,
                            Strengths strengths);
     Result<Fate> lock_one(std::string& key, RowLockStrength strength);
-    Result<Fate> lock_key(std::string_view key, RowLockStrength strength);
+    /// `arrival` is the commit that moved the row to `key`, or nullopt if the row has that key in the snapshot.
+    Result<Fate> lock_key(std::string_view key, RowLockStrength strength,
+                          std::optional<Timestamp> arrival);
+    /// Returns the fate of the row whose version is in changed_to_ and buffer_. `strict` is false in READ COMMITTED.
+    Result<Fate> fate_of_changed(std::string_view key, bool strict);
+    Result<Fate> unless_written_by_cte(std::string_view key, Fate fate);
     Status refresh(Chunk& chunk, const std::vector<Fresh>& changed, std::vector<Fate>& fates);
 
     static constexpr std::size_t kMaxAhead = 4096;

@@ -14,6 +14,7 @@
 #include "executor/rows/entry_value.h"
 #include "planner/logical/operators.h"
 #include "storage/encoding/crc32c.h"
+#include "storage/encoding/key_reuse.h"
 #include "storage/encoding/key_slot.h"
 #include "storage/segments/row_shape.h"
 #include "types/type_info.h"
@@ -307,8 +308,11 @@ void TableFormat::set_system_column(std::int16_t number, std::string_view key,
     std::int32_t value = 0;  // cmin and cmax
     // xmin is a checksum of the row, so that a client can use it to detect changes.
     constexpr std::uint32_t kFirstNormal = 3;
-    if (number == kXminColumn)
-        value = static_cast<std::int32_t>(std::max(crc32c(0, bytes), kFirstNormal));
+    if (number == kXminColumn) {
+        const std::uint32_t checksum =
+            key_reuse_note(bytes) ? crc32c(0, without_key_reuse_note(bytes)) : crc32c(0, bytes);
+        value = static_cast<std::int32_t>(std::max(checksum, kFirstNormal));
+    }
     if (number == kXmaxColumn) value = deleter;
     if (number == kTableOidColumn) value = static_cast<std::int32_t>(table_->oid);
     out.data<std::int32_t>()[row] = value;

@@ -492,7 +492,7 @@ Status TableWriter::erase(std::string_view key, const Chunk& rows, std::size_t r
     {
         const TemporaryWrites allowed(context_.transaction, format_->table());
         TRY(overflow_.erase(before));
-        TRY(context_.transaction.erase(key, moved_to));
+        TRY(context_.transaction.erase(key, moved_to.empty() ? kTableRowDeleted : moved_to));
     }
     TRY(note_change(key));
     if (counts_) counts_->wrote(format_->table().oid, Count::kDeleted, 1);

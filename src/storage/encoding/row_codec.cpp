@@ -2,6 +2,7 @@
 
 #include "common/bytes.h"
 #include "common/short_bytes.h"
+#include "storage/encoding/key_reuse.h"
 
 namespace aerolith {
 
@@ -105,7 +106,7 @@ bool RowLayout::has_ends(std::string_view row) const {
         if (end < before) return false;
         before = end;
     }
-    return row.size() - data_at == before;
+    return row.size() - data_at == before || before_key_reuse_note(row).size() == data_at + before;
 }
 
 template <class End>

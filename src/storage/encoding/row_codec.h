@@ -12,12 +12,13 @@ namespace aerolith {
 
 // Row format, little endian. This on-disk format must never change.
 //
-//   row      = version(u16) flags(u8) bitmap fixed ends bytes
+//   row      = version(u16) flags(u8) bitmap fixed ends bytes [note]
 //   version  = the table's layout version when the row was written; columns added later are absent
-//   flags    = bit 0: some column is NULL; bit 1: ends are u32 instead of u16 (rows over 64 kB)
+//   flags    = bit 0: some column is NULL; bit 1: ends are u32 instead of u16 (rows over 64 kB); bit 2: there is a note
 //   bitmap   = bit c (byte c / 8, bit c % 8) set: column c is NULL; one bit per column of the layout
 //   fixed    = the fixed-size columns in column order; a NULL is stored as zeros
 //   ends     = per variable-size column, in column order: its end offset from the start of `bytes`
+//   note     = key size(u32): the key to which the previous row of this key has moved; see key_reuse.h
 
 /// The storage class of a column in a row: a fixed number of bytes, or variable size.
 enum class PhysicalKind : std::uint8_t { kFixed1, kFixed2, kFixed4, kFixed8, kFixed16, kVariable };

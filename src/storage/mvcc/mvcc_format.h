@@ -46,4 +46,7 @@ inline void append_history_suffix(std::string& key, Timestamp timestamp) {
     append_big(key, ~timestamp.value);
 }
 
+/// Appended to the history key of a row version to form the key of its forwarding entry, which sorts right after it.
+inline constexpr char kForwardingSuffix = '\0';
+
 }  // namespace aerolith

@@ -5,6 +5,7 @@
 #include "common/assert.h"
 #include "common/fast_paths.h"
 #include "storage/cache/row_cache.h"
+#include "storage/encoding/key_reuse.h"
 #include "storage/mvcc/change_keys.h"
 #include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/deleted_ranges.h"
@@ -212,7 +213,10 @@ ApplyBatch::~ApplyBatch() = default;
 Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
     DEBUG_ASSERT(!several_);
     if (store_.sync_log_) store_.sync_log_();
-    for (const KeySpan& span : staged.spans) store_.newest_writes_->note(span.start, commit);
+    for (const KeySpan& span : staged.spans) {
+        store_.newest_writes_->note(span.start, commit);
+        store_.newest_writes_->note_removal(span.start, commit);
+    }
     TRY(store_.engine_->ingest(staged.id, commit.value));
     store_.feed_->advance(commit);
     for (const KeySpan& span : staged.spans) {
@@ -234,7 +238,11 @@ Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_v
     store_.watch_->note_row(key, commit);
     store_.newest_writes_->note(key, commit);
     if (effect != WriteEffect::kInsertNew) {
-        TRY(supersede(key, commit));
+        const bool moves = effect == WriteEffect::kMove;
+        if (moves || effect == WriteEffect::kDelete ||
+            (effect == WriteEffect::kReplace && key_reuse_note(row)))
+            store_.newest_writes_->note_removal(key, commit);
+        TRY(supersede(key, commit, moves ? row : std::string_view()));
         garbage_expiry_ = std::min(garbage_expiry_, commit);
     }
     VersionHead head{commit, effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
@@ -247,11 +255,11 @@ Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_v
     return {};
 }
 
-Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
+Status ApplyBatch::supersede(std::string_view key, Timestamp commit, std::string_view moved_to) {
     if (several_) {
         auto found = pending_.find(key);
         if (found != pending_.end()) {
-            if (!found->second.head.deleted) move_to_history(key, found->second, commit);
+            if (!found->second.head.deleted) move_to_history(key, found->second, commit, moved_to);
             return {};
         }
     }
@@ -261,19 +269,25 @@ Status ApplyBatch::supersede(std::string_view key, Timestamp commit) {
     if (head.timestamp == commit) return {};
     if (!head.deleted) {
         std::string_view row = std::string_view(old_value_).substr(VersionHead::kBytes);
-        move_to_history(key, {head, several_ ? arena_.copy(row) : row}, commit);
+        move_to_history(key, {head, several_ ? arena_.copy(row) : row}, commit, moved_to);
     }
     return {};
 }
 
-void ApplyBatch::move_to_history(std::string_view key, const Version& old, Timestamp superseded) {
+void ApplyBatch::move_to_history(std::string_view key, const Version& old, Timestamp superseded,
+                                 std::string_view moved_to) {
     history_key_.assign(key);
     append_history_suffix(history_key_, old.head.timestamp);
-    const Version version{{superseded, false, old.head.keeps_keys}, old.row};
-    if (several_)
-        superseded_.emplace_back(arena_.copy(history_key_), version);
-    else
-        put(Family::kHistory, history_key_, version);
+    const auto add = [&](const Version& version) {
+        if (several_)
+            superseded_.emplace_back(arena_.copy(history_key_), version);
+        else
+            put(Family::kHistory, history_key_, version);
+    };
+    add({{superseded, false, old.head.keeps_keys}, old.row});
+    if (moved_to.empty()) return;
+    history_key_ += kForwardingSuffix;
+    add({{superseded, true}, moved_to});
 }
 
 void ApplyBatch::put(Family family, std::string_view key, const Version& version) {

@@ -27,6 +27,8 @@ namespace aerolith {
 //                                 flags: 1 tombstone; 2 the same row as the previous version, with the same
 //                                 unique keys. In a tombstone, `row` is the key that the row moved to, or empty
 //   history  key ~ts (u64 BE)  -> timestamp of the next version (u64 LE) flags (u8, as in `rows`) row
+//            key ~ts 0x00      -> a forwarding entry: a copy of the tombstone that superseded this version, if the row
+//                                 moved. A later insert can overwrite the tombstone itself
 //   state    name              -> value
 // `rows` holds the newest version of every key, including tombstones; a superseded row moves to `history`. Tombstones
 // are not moved, because each history version records when it was superseded. Keys are prefix-free within an index, as
@@ -97,8 +99,10 @@ class ApplyBatch {
         std::string_view row;
     };
 
-    Status supersede(std::string_view key, Timestamp commit);
-    void move_to_history(std::string_view key, const Version& old, Timestamp superseded);
+    /// Moves the live version of `key` to the history. `moved_to` is empty unless the row moves to another key.
+    Status supersede(std::string_view key, Timestamp commit, std::string_view moved_to);
+    void move_to_history(std::string_view key, const Version& old, Timestamp superseded,
+                         std::string_view moved_to);
     void put(Family family, std::string_view key, const Version& version);
     void erase_span(const KeySpan& span);
     void put_gathered();
@@ -140,6 +144,9 @@ class MvccStore {
     /// Reads the newest version of `key` into `out`. For a tombstone, `out` holds the key that the row moved to, or is
     /// empty if the row was deleted.
     Result<Version> latest(std::string_view key, RowBuffer& out);
+    /// Like latest(), but for the table row that had `key` at `since`. If that row has left the key, returns the
+    /// tombstone of that commit, even if another row has the key now. REQUIRES: the GC horizon is not above `since`.
+    Result<Version> follow(std::string_view key, Timestamp since, RowBuffer& out);
     /// Returns a cursor over the rows in `span` that are visible at `at`.
     std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction);
     /// Receives a key and its row, or nullopt if the row is deleted. Returns false to stop the scan.

@@ -17,6 +17,11 @@ class NewestWrites {
         return known_since_.load() > snapshot.value ||
                newest_[slot_of(key)].load() > snapshot.value;
     }
+    /// Returns false only if no commit after `snapshot` has deleted a row of the key's index, or changed a row's key.
+    bool may_have_removed(std::string_view key, Timestamp snapshot) const {
+        return known_since_.load() > snapshot.value ||
+               newest_removal_[slot_of(key)].load() > snapshot.value;
+    }
 
     /// Records that `commit` writes `key`. The thread that applies the log must call this before the write reaches the
     /// store.
@@ -24,6 +29,11 @@ class NewestWrites {
         if (known_since_.load(std::memory_order_relaxed) == kUnknown)
             known_since_.store(commit.value);
         std::atomic<std::uint64_t>& newest = newest_[slot_of(key)];
+        if (newest.load(std::memory_order_relaxed) < commit.value) newest.store(commit.value);
+    }
+    /// Records, after note(), that the write may remove the row from `key`.
+    void note_removal(std::string_view key, Timestamp commit) {
+        std::atomic<std::uint64_t>& newest = newest_removal_[slot_of(key)];
         if (newest.load(std::memory_order_relaxed) < commit.value) newest.store(commit.value);
     }
     /// Must be called when rows are added other than by a commit. may_have_changed() then returns true for every
@@ -36,7 +46,7 @@ class NewestWrites {
     static std::size_t slot_of(std::string_view key) { return index_of_key(key) % kSlots; }
 
     std::atomic<std::uint64_t> known_since_{kUnknown};
-    std::array<std::atomic<std::uint64_t>, kSlots> newest_{};
+    std::array<std::atomic<std::uint64_t>, kSlots> newest_{}, newest_removal_{};
 };
 
 }  // namespace aerolith

@@ -17,7 +17,8 @@ Status StagedCommitWriter::add(WriteEffect effect, std::string_view key, std::st
         old_rows_.reset();
     }
     last_key_ = key;
-    if (effect != WriteEffect::kInsertNew) TRY(supersede(key));
+    if (effect != WriteEffect::kInsertNew)
+        TRY(supersede(key, effect == WriteEffect::kMove ? row : std::string_view()));
     char head[VersionHead::kBytes];
     VersionHead{{staging_.placeholder},
                 effect == WriteEffect::kDelete || effect == WriteEffect::kMove,
@@ -26,7 +27,7 @@ Status StagedCommitWriter::add(WriteEffect effect, std::string_view key, std::st
     return staging_.load->put(Family::kRows, key, {head, sizeof head}, row);
 }
 
-Status StagedCommitWriter::supersede(std::string_view key) {
+Status StagedCommitWriter::supersede(std::string_view key, std::string_view moved_to) {
     if (!old_rows_) {
         old_rows_ = engine_.iterate(Family::kRows, key, index_span_of(key).end, Caching::kNoFill);
         old_rows_->seek(key);
@@ -48,8 +49,13 @@ Status StagedCommitWriter::supersede(std::string_view key) {
     append_history_suffix(history_key_, head.timestamp);
     char superseded[VersionHead::kBytes];
     VersionHead{{staging_.placeholder}, false, head.keeps_keys}.store(superseded);
+    TRY(staging_.load->put(Family::kHistory, history_key_, {superseded, sizeof superseded},
+                           old.value.substr(VersionHead::kBytes)));
+    if (moved_to.empty()) return {};
+    history_key_ += kForwardingSuffix;
+    VersionHead{{staging_.placeholder}, true}.store(superseded);
     return staging_.load->put(Family::kHistory, history_key_, {superseded, sizeof superseded},
-                              old.value.substr(VersionHead::kBytes));
+                              moved_to);
 }
 
 Result<StagedCommit> StagedCommitWriter::finish() {

@@ -27,7 +27,7 @@ class StagedCommitWriter {
     Result<StagedCommit> finish();
 
   private:
-    Status supersede(std::string_view key);
+    Status supersede(std::string_view key, std::string_view moved_to);
 
     OrderedStore& engine_;
     const std::optional<Timestamp> commit_;

@@ -115,6 +115,18 @@ Result<MvccStore::Version> CommittedRows::latest(std::string_view key, Timestamp
     return MvccStore::Version{answer.found, answer.deleted, answer.commit};
 }
 
+Result<MvccStore::Version> CommittedRows::follow(std::string_view key, Timestamp since,
+                                                 RowBuffer& out, CancelToken& cancel) {
+    if (is_here(key, since)) {
+        Result<MvccStore::Version> version = store_.follow(key, since, out);
+        if (is_here(key, since)) return version;
+    }
+    const RowReadRequest question{RowReadKind::kFollow, since, {}, KeySpan::of_key(key)};
+    const RowReadResponse answer = TRY(ask(question, cancel));
+    out.assign(answer.row);
+    return MvccStore::Version{answer.found, answer.deleted, answer.commit};
+}
+
 Result<bool> CommittedRows::keys_kept_since(std::string_view key, Timestamp at,
                                             CancelToken& cancel) {
     const RowReadRequest question{RowReadKind::kKeysKept, at, {}, KeySpan::of_key(key)};

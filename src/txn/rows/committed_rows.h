@@ -47,8 +47,12 @@ class CommittedRows {
     Result<MvccStore::Version> latest(std::string_view key, Timestamp since, RowBuffer& out,
                                       CancelToken& cancel);
     /// Like latest(), but reads those of `keys` that are stored on other nodes, in batched requests. Best effort.
+    /// Omits the keys for which follow() has a different result.
     PrefetchedVersions prefetch_latest(std::span<const std::string_view> keys, Timestamp since,
                                        CancelToken& cancel);
+    /// Returns the fate of the table row that had `key` at `since`; see MvccStore::follow().
+    Result<MvccStore::Version> follow(std::string_view key, Timestamp since, RowBuffer& out,
+                                      CancelToken& cancel);
     /// Returns false only if no commit after `snapshot` has written the key. Performs no I/O.
     bool may_have_changed(std::string_view key, Timestamp snapshot) const {
         return !all_here() || store_.may_have_changed(key, snapshot);

@@ -35,7 +35,9 @@ Result<RowReadResponse> rows(MvccStore& store, const RowReadRequest& question) {
 
 Result<RowReadResponse> newest(MvccStore& store, const RowReadRequest& question) {
     RowBuffer row;
-    const MvccStore::Version version = TRY(store.latest(question.span.start, row));
+    const MvccStore::Version version = TRY(question.kind == RowReadKind::kFollow
+                                               ? store.follow(question.span.start, question.at, row)
+                                               : store.latest(question.span.start, row));
     RowReadResponse answer;
     answer.found = version.found;
     answer.deleted = version.deleted;
@@ -51,6 +53,13 @@ Result<RowReadResponse> newest_rows(MvccStore& store, const RowReadRequest& ques
         const std::string& key = question.keys[answer.size++];
         const MvccStore::Version version = TRY(store.latest(key, row));
         if (!version.found) continue;
+        if (version.commit > question.at) {
+            const MvccStore::Version followed = TRY(store.follow(key, question.at, row));
+            if (followed.commit != version.commit || followed.deleted != version.deleted) {
+                answer.lines.push_back({key, {}, {}});
+                continue;
+            }
+        }
         answer.lines.push_back(
             {key, std::string(1, version.deleted ? '\1' : '\0'), version.commit});
         answer.lines.back().row += row.view();
@@ -120,6 +129,7 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
         case RowReadKind::kRows:
             return rows(store, question);
         case RowReadKind::kNewest:
+        case RowReadKind::kFollow:
             return newest(store, question);
         case RowReadKind::kNewestRows:
             return newest_rows(store, question);

@@ -27,8 +27,10 @@ enum class RowReadKind : std::uint8_t {
     /// at which to continue.
     kChanges = 11,
     /// The keys' newest committed versions, as many as fit in one answer. Each row is prefixed with one byte, which is
-    /// 1 for a deletion.
+    /// 1 for a deletion. The row is empty if the answer to kFollow would differ.
     kNewestRows = 12,
+    kFollow =
+        13,  ///< the fate of the row that had the key in the snapshot; see MvccStore::follow()
 };
 
 inline constexpr std::uint8_t kRowsVersion = 2;
@@ -50,7 +52,7 @@ struct RowReadRequest {
     /// Returns the value of `seen` for a sender that has applied all commits up to `visible`.
     Timestamp must_have_applied(Timestamp visible) const {
         if (kind == RowReadKind::kChanges) return seen;
-        const bool reads_newest = kind == RowReadKind::kNewest ||
+        const bool reads_newest = kind == RowReadKind::kNewest || kind == RowReadKind::kFollow ||
                                   kind == RowReadKind::kNewestRows ||
                                   kind == RowReadKind::kKeysKept || kind == RowReadKind::kUntouched;
         return reads_newest ? visible : std::min(at, visible);

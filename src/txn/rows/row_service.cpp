@@ -13,7 +13,8 @@ constexpr std::chrono::seconds kCatchUp{2};
 bool reads_at_snapshot(RowReadKind kind) {
     return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
            kind == RowReadKind::kScan || kind == RowReadKind::kStored ||
-           kind == RowReadKind::kRows || kind == RowReadKind::kChanges;
+           kind == RowReadKind::kRows || kind == RowReadKind::kChanges ||
+           kind == RowReadKind::kFollow;
 }
 
 bool serves_request(const Placement& placement, const RowReadRequest& request) {

@@ -2,6 +2,7 @@
 
 #include "cluster/shards/shard_map.h"
 #include "common/assert.h"
+#include "storage/encoding/key_reuse.h"
 
 namespace aerolith {
 namespace {
@@ -34,7 +35,8 @@ std::optional<std::string_view> row_unless_erased(WriteKind kind, std::string_vi
 class NetEffects {
   public:
     /// `copies` must be true if the bytes of a write are valid only during the call of add().
-    NetEffects(const WriteSet::Final& each, bool copies) : each_(each), copies_(copies) {}
+    NetEffects(const WriteSet::Final& each, bool copies, RowMoves::Lookup removals)
+        : each_(each), copies_(copies), moves_(std::move(removals)) {}
 
     Status add(const WriteBuffer::Write& write) {
         if (!has_key_ || write.key != key_) {
@@ -43,6 +45,11 @@ class NetEffects {
             key_ = copies_ ? std::string_view(key_copy_.assign(write.key)) : write.key;
             row_ = copies_ ? std::string_view(row_copy_.assign(write.row)) : write.row;
             is_deleted_ = write.kind == WriteKind::kErase;
+            first_removal_.moved_to.clear();
+        }
+        if (write.kind == WriteKind::kErase) {
+            first_removal_.position = write.moment.position;
+            first_removal_.moved_to = write.row;
         }
         keeps_keys_ = keeps_keys_ && write.kind == WriteKind::kReplaceKeepingKeys;
         was_absent_ = write.kind == WriteKind::kInsertNew;
@@ -51,7 +58,8 @@ class NetEffects {
     Status finish() {
         if (!std::exchange(has_key_, false) || (is_deleted_ && was_absent_)) return {};
         using enum WriteEffect;
-        if (is_deleted_) return each_(row_.empty() ? kDelete : kMove, key_, row_);
+        if (!was_absent_ && !first_removal_.moved_to.empty()) return finish_removed_row();
+        if (is_deleted_) return each_(kDelete, key_, {});
         return each_(was_absent_   ? kInsertNew
                      : keeps_keys_ ? kReplaceKeepingKeys
                                    : kReplace,
@@ -59,8 +67,20 @@ class NetEffects {
     }
 
   private:
+    Status finish_removed_row() {
+        using enum WriteEffect;
+        const std::string moved_to = TRY(moves_.destination(first_removal_));
+        if (is_deleted_) return each_(moved_to.empty() ? kDelete : kMove, key_, moved_to);
+        if (moved_to == key_ || row_.size() <= kRowFlagsAt) return each_(kReplace, key_, row_);
+        if (!copies_) row_copy_ = row_;
+        add_key_reuse_note(row_copy_, moved_to);
+        return each_(kReplace, key_, row_copy_);
+    }
+
     const WriteSet::Final& each_;
     const bool copies_;
+    RowMoves moves_;
+    RowMoves::Removal first_removal_;  // of key_
     std::string_view key_, row_;
     std::string key_copy_, row_copy_;
     bool has_key_ = false, is_deleted_ = false, keeps_keys_ = false, was_absent_ = false;
@@ -255,8 +275,24 @@ std::vector<std::string> WriteSet::catalog_keys() const {
     return keys;
 }
 
+Result<std::vector<RowMoves::Removal>> WriteSet::removals_from(std::string_view key) const {
+    std::vector<RowMoves::Removal> removals;
+    for (const auto* version = rows_->find(key); version; version = version->older) {
+        if (version->kind() == WriteKind::kErase)
+            removals.push_back({version->position, std::string(version->row())});
+    }
+    if (!spilled_) return removals;
+    TRY(spilled_->find(key, spilled_below_, [&](const SpillEntry& entry) {
+        if (const WriteBuffer::Write write = spilled_write(entry); write.kind == WriteKind::kErase)
+            removals.push_back({write.moment.position, std::string(write.row)});
+        return true;
+    }));
+    return removals;
+}
+
 Status WriteSet::for_each_final(Part part, const Final& each) const {
-    NetEffects effects(each, spilled_ || rows_->has_runs());
+    NetEffects effects(each, spilled_ || rows_->has_runs(),
+                       [this](std::string_view key) { return removals_from(key); });
     const auto add = [&](const WriteBuffer::Write& write) { return effects.add(write); };
     if (catalog_ && part != Part::kRows) TRY(catalog_->for_each(add));
     if (part != Part::kCatalog && !spilled_) TRY(rows_->for_each(add));

@@ -5,6 +5,7 @@
 #include "storage/mvcc/mvcc_store.h"
 #include "storage/spill/spill_set.h"
 #include "txn/transaction.h"
+#include "txn/writes/row_moves.h"
 #include "txn/writes/write_buffer.h"
 
 namespace aerolith {
@@ -56,7 +57,8 @@ class WriteSet {
     std::vector<std::string> catalog_keys() const;
 
     using Final = std::function<Status(WriteEffect, std::string_view key, std::string_view row)>;
-    /// Visits the writes to commit, in key order: for each key, the net effect of all its versions.
+    /// Visits the writes to commit, in key order: for each key, the net effect of all its versions. A tombstone or a
+    /// key reuse note names the last key of the row that had the key before the transaction.
     /// REQUIRES: has_spilled() is false, or nothing was added since the last spill().
     Status for_each_final(Part part, const Final& each) const;
 
@@ -73,6 +75,7 @@ class WriteSet {
   private:
     /// Returns a position at or after every spilled write by a command before `visible_before`.
     std::uint64_t spilled_bound(CommandId visible_before) const;
+    Result<std::vector<RowMoves::Removal>> removals_from(std::string_view key) const;
     Result<bool> scan_rows(const KeySpan& span, Direction direction, CommandId visible_before,
                            const Visitor& visit) const;
 
