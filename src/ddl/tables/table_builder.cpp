@@ -34,8 +34,7 @@ void name_not_null(ColumnDescriptor& column, std::string_view name) {
     column.not_null_name = name;
     std::erase_if(column.options,
                   [&](const std::string& kept) { return kept.starts_with(kPrefix); });
-    // pg_dump prints column options without quoting them.
-    if (!name.empty()) column.options.push_back(std::string(kPrefix) + quoted_name(name));
+    if (!name.empty()) column.options.push_back(std::string(kPrefix).append(name));
 }
 
 std::vector<ScanColumn> table_columns(const RelationDescriptor& table) {

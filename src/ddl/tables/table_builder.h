@@ -127,8 +127,8 @@ class TableBuilder {
 /// Returns the table's live columns for binding expressions outside a plan. Each column's id is its column number.
 std::vector<ScanColumn> table_columns(const RelationDescriptor& table);
 /// Names the column's NOT NULL constraint, or with an empty `name` removes the name. Also sets the column option
-/// not_null_name, through which pg_dump keeps the name. PostgreSQL rejects that option, so syntax that is valid in
-/// PostgreSQL 15 must not lead here.
+/// not_null_name, through which pg_dump keeps the name. Syntax that is valid in PostgreSQL 15 must not lead here, so that
+/// its dump is the same as there.
 void name_not_null(ColumnDescriptor& column, std::string_view name);
 /// Makes an expression that was bound over table_columns() read from chunks with those columns.
 void resolve_table_slots(ExprPtr& bound, const RelationDescriptor& table);

@@ -18,10 +18,28 @@
 #include "parser/build/select.h"
 #include "parser/build/statements.h"
 #include "parser/build/types.h"
+#include "parser/option_comment.h"
 
 namespace aerolith::build {
 
 namespace {
+
+/// Reads the options of ALTER COLUMN ... SET, and those of an option comment before the closing parenthesis.
+ast::List<ast::Option> column_options_with_comment(BuildContext& b, Cursor& c) {
+    const std::uint32_t last = c.end_token() - 2;
+    const ast::List<ast::Option> plain = storage_options(b, c.enter());
+    const auto commented = read_option_comment(b.text().substr(b.token(last).end()));
+    if (commented.empty()) return plain;
+    std::vector<ast::Option> options(plain.begin(), plain.end());
+    if (options.back().name == kOptionCommentCarrier && b.raw(last) == "0") options.pop_back();
+    for (const auto& [name, value] : commented) {
+        ast::Option& option =
+            options.emplace_back(word_option(b.arena().copy(name), b.place(last)));
+        option.type = ast::Option::Type::kString;
+        option.text = b.arena().copy(value);
+    }
+    return b.list(options);
+}
 
 using Kind = ast::AlterTableKind;
 
@@ -98,7 +116,7 @@ void set_column(BuildContext& b, Cursor& c, ast::AlterTableCommand& command) {
         command.name2 = ident(b, c);
     } else if (is_set && c.is_rule(sql::RuleOptionList)) {
         command.kind = Kind::kSetColumnOptions;
-        command.options = storage_options(b, c.enter());
+        command.options = column_options_with_comment(b, c);
     } else {
         command.kind = Kind::kSetIdentity;
         std::vector<ast::Option> options;

@@ -5,6 +5,7 @@
 #include "catalog/system_columns.h"
 #include "catalog/tree_owners.h"
 #include "catalog/value_bytes.h"
+#include "parser/option_comment.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/facts.h"
@@ -16,6 +17,17 @@
 
 namespace aerolith {
 namespace {
+
+/// Moves the options that PostgreSQL lacks into a comment after the last of the others.
+std::vector<std::string> portable_column_options(const std::vector<std::string>& options) {
+    std::vector<std::string> portable, commented;
+    for (const std::string& option : options)
+        (option.starts_with("n_distinct") ? portable : commented).push_back(option);
+    if (commented.empty()) return portable;
+    if (portable.empty()) portable.push_back(fmt::format("{}=0", kOptionCommentCarrier));
+    portable.back() += ' ' + option_comment(commented);
+    return portable;
+}
 
 RowBuilder& attribute_part(RowBuilder& row, Oid relation, std::int64_t number,
                            std::string_view name, const Type& type) {
@@ -62,7 +74,7 @@ Status emit_column(RowBuilder& row, CatalogView& session, Oid relation,
         row.set("attcompression", column.compression);
     // pg_dump 15 would print a column with attgenerated 'v' as one with a default.
     if (is_virtual_column(column)) options.emplace_back("virtual=true");
-    if (!options.empty()) row.set("attoptions", array_text(options));
+    if (!options.empty()) row.set("attoptions", array_text(portable_column_options(options)));
     if (!column.foreign_options.empty())
         row.set("attfdwoptions", array_text(column.foreign_options));
     if (column.missing_value) {
