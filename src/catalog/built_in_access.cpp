@@ -95,6 +95,10 @@ BuiltInRule function_rule(Oid function) {
     return found == rules.end() ? BuiltInRule::kUndeclared : found->second;
 }
 
+bool is_postgresql_15_function(Oid function) {
+    return std::ranges::count(kDeclaredRules, function, &DeclaredRule::oid) > 0;
+}
+
 BuiltInRule relation_rule(const VirtualTable& table) {
     return rule_named(RuleSubject::kRelation, table.schema + "." + table.name);
 }

@@ -24,6 +24,8 @@ enum class BuiltInRule : std::uint8_t {
 
 /// Returns the access rule that tables/access.def declares for a built-in function, or kUndeclared if there is none.
 BuiltInRule function_rule(Oid function);
+/// Returns whether PostgreSQL 15 has the built-in function.
+bool is_postgresql_15_function(Oid function);
 /// Returns the access rule that tables/access.def declares for a system table, or kUndeclared if there is none.
 BuiltInRule relation_rule(const VirtualTable& table);
 /// Returns the access rule that tables/access.def declares for a setting, or kUndeclared if there is none.

@@ -77,7 +77,8 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
     if (!is_schema_object(statement.object_type))
         return not_supported("changing the owner of this kind of object");
     Result<SchemaObject> found = get_object(statement.object_type, statement.object, context);
-    if (!found.ok() && found.error().state() == SqlState::kUndefinedFunction) {
+    if (!found.ok() && (found.error().state() == SqlState::kUndefinedFunction ||
+                        found.error().state() == SqlState::kFeatureNotSupported)) {
         if (const auto function =
                 TRY(find_built_in(statement.object_type, statement.object, context))) {
             TRY(change_built_in_owner(*function, *statement.owner, context));

@@ -1,7 +1,7 @@
+#include "ddl/access/built_in_objects.h"
 #include "ddl/objects/base_type.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
-#include "functions/registry.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/resolve.h"
 #include "types/type_info.h"
@@ -61,8 +61,18 @@ FoundObject find_routine_object(const ObjectLookup& lookup) {
     return std::optional(object_of(function, context));
 }
 
+std::optional<BuiltInObject> built_in_routine(const ObjectLookup& lookup) {
+    const auto found =
+        find_built_in(lookup.kind.type == ast::ObjectType::kAggregate ? ast::ObjectType::kFunction
+                                                                      : lookup.kind.type,
+                      lookup.reference, lookup.context);
+    return found.ok() ? *found : std::nullopt;
+}
+
 Error missing_routine(const ObjectLookup& lookup) {
     const auto& [kind, reference, context] = lookup;
+    if (const auto built_in = built_in_routine(lookup))
+        return not_supported(fmt::format("changing the built-in function {}", built_in->name));
     const std::string name = written_name(reference.name);
     if (!reference.arguments_given)
         return error(SqlState::kUndefinedFunction, "could not find a {} named \"{}\"", kind.words,
@@ -74,17 +84,15 @@ Error missing_routine(const ObjectLookup& lookup) {
                  fmt::join(*types, ", "));
 }
 
-bool is_built_in_routine(const ast::ObjectReference& reference) {
-    if (reference.name.qualified() && reference.name.parts[0] != "pg_catalog") return false;
-    const Registry& registry = Registry::instance();
-    std::string_view name = reference.name.base();
-    return !registry.scalars(name).empty() || !registry.aggregates(name).empty() ||
-           !registry.sets(name).empty() || !registry.windows(name).empty();
-}
-
 Status drop_missing_routine(const ObjectLookup& lookup, bool if_exists) {
     const auto& [kind, reference, context] = lookup;
-    if (is_built_in_routine(reference)) return not_supported("dropping a built-in function");
+    // A script for PostgreSQL 15 may drop its own version of a function that only later versions have built in.
+    if (const auto built_in = built_in_routine(lookup);
+        built_in && (!if_exists || is_postgresql_15_function(built_in->oid)))
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop function {}({}) because it is required by the database system",
+                     built_in->name,
+                     fmt::join(TRY(display_argument_types(reference, context)), ","));
     if (!reference.arguments_given && !if_exists) {
         return error(SqlState::kUndefinedFunction, "could not find a {} named \"{}\"", kind.words,
                      written_name(reference.name));

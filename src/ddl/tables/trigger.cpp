@@ -17,8 +17,10 @@ namespace {
 
 Result<Oid> trigger_function(const ast::ObjectName& name, StatementContext& context) {
     const Result<const ScalarFunction*> known = exact_function(QualifiedName(name), {}, context);
-    if (known.ok() && !(*known)->routine && (*known)->signature.result == kTriggerType) {
-        return (*known)->spec->oid;
+    if (known.ok() && !(*known)->routine) {
+        if ((*known)->signature.result == kTriggerType) return (*known)->spec->oid;
+        return error(SqlState::kInvalidObjectDefinition, "function {} must return type trigger",
+                     name.base());
     }
     ast::ObjectReference reference;
     reference.name = name;
