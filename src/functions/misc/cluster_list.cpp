@@ -68,6 +68,9 @@ constexpr FunctionSpec kClusterFunctions[] = {
         internal(15126, "aerolith.expire_rows(regclass) -> bigint",
                  strict_catalog_kernel<"aerolith.expire_rows">,
                  "Runs the row expiry job of a table now; returns the number of rows deleted.")),
+    on_null(in_turn(internal(15127, "aerolith.update_catalog(text, oid, anyelement) -> boolean",
+                             catalog_kernel<"aerolith.update_catalog">,
+                             "Implements UPDATE of a column of a system catalog."))),
     volatile_(internal(15130, "aerolith.fail(text) -> bigint",
                        strict_catalog_kernel<"aerolith.fail">,
                        "For tests only: injects a failure of the given kind (assertion, exception, "

@@ -1,5 +1,6 @@
 #include "planner/bind/statement.h"
 
+#include "planner/bind/catalog_update.h"
 #include "planner/bind/change/change.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
@@ -10,6 +11,7 @@ namespace aerolith {
 
 Result<BoundStatement> bind_top_level(BindContext& context, const ast::Statement& statement) {
     if (auto query = TRY(bind_settings_update(context, statement))) return std::move(*query);
+    if (auto update = TRY(bind_catalog_update(context, statement))) return std::move(*update);
     const auto deferred = context.uses.defer_checks();
     BoundStatement bound;
     if (const auto* select = statement.try_as<ast::SelectStatement>()) {

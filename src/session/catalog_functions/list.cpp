@@ -14,6 +14,7 @@ const CallByName& calls() {
         CallByName all;
         for (auto family : {definition_functions(),
                             routine_definition_functions(),
+                            catalog_update_calls(),
                             cron_calls(),
                             change_stream_calls(),
                             cursor_calls(),

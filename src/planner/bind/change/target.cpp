@@ -1,5 +1,6 @@
 #include "planner/bind/change/target.h"
 
+#include "catalog/authority.h"
 #include "catalog/foreign_tables.h"
 #include "catalog/publications.h"
 #include "planner/bind/change/arbiters.h"
@@ -10,6 +11,19 @@
 #include "planner/bind/views/view_change.h"
 
 namespace aerolith {
+namespace {
+
+Error system_table_not_writable(const ast::RelationName& name, const BindEnvironment& environment) {
+    if (!AccessChecker(environment.catalog, environment.database_oid)
+             .is_superuser(environment.role))
+        return error(SqlState::kInsufficientPrivilege, "permission denied for table {}", name.name)
+            .at(name.location);
+    return not_supported(fmt::format("this change of the system table {}", name.name),
+                         name.location)
+        .hint("Use the CREATE, ALTER or DROP statement for the object.");
+}
+
+}  // namespace
 
 Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& name,
                                 std::uint8_t event) {
@@ -18,11 +32,8 @@ Result<RelationPtr> find_target(BindContext& context, const ast::RelationName& n
     if (!table && (schema.empty() || VirtualTables::find(schema, name.name))) {
         for (std::string_view system : {"pg_catalog", "information_schema", "aerolith"}) {
             if ((schema.empty() && system == "pg_catalog") || schema == system) {
-                if (VirtualTables::find(system, name.name)) {
-                    return error(SqlState::kInsufficientPrivilege, "permission denied for table {}",
-                                 name.name)
-                        .at(name.location);
-                }
+                if (VirtualTables::find(system, name.name))
+                    return system_table_not_writable(name, context.environment);
             }
         }
     }
