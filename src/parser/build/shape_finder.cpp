@@ -1,5 +1,6 @@
 #include "parser/build/shape_finder.h"
 
+#include <cctype>
 #include <charconv>
 
 #include "sql_symbols.h"
@@ -26,6 +27,20 @@ bool is_number_token(std::uint32_t type) {
 
 bool is_value_word(std::uint32_t type) {
     return type == sql::K_TRUE || type == sql::K_FALSE || type == sql::K_NULL;
+}
+
+/// Returns the length of the code at the start of a DO block's string that cannot contain a literal. That part tells the
+/// blocks apart; the rest is treated as one constant, because it may hold a password.
+std::size_t code_before_literals(std::string_view quoted) {
+    if (!quoted.starts_with('$')) return 0;
+    const std::size_t tag = quoted.find('$', 1) + 1;
+    for (std::size_t at = tag; at + tag < quoted.size(); ++at) {
+        const auto c = static_cast<unsigned char>(quoted[at]),
+                   before = static_cast<unsigned char>(quoted[at - 1]);
+        if (c == '\'' || c == '$' || (std::isdigit(c) && !std::isalnum(before) && before != '_'))
+            return at;
+    }
+    return quoted.size();
 }
 
 }  // namespace
@@ -58,10 +73,16 @@ StatementShape ShapeFinder::find(std::string_view text, std::uint32_t statement,
             if (keeps_numbers(node)) kept_to = std::max(kept_to, nodes_[node].end);
             continue;
         }
-        const std::uint32_t begin = tokens_[nodes_[node].token].begin - origin;
+        std::uint32_t begin = tokens_[nodes_[node].token].begin - origin;
         if (node >= kept_to && is_sign(node)) node += 2;
         const SqlToken& token = tokens_[nodes_[node].token];
         const std::string_view word = text.substr(token.begin, token.length);
+        if (token.type == sql::STRING && type_at(statement) == sql::K_DO) {
+            const std::size_t code = code_before_literals(word);
+            fingerprint.add_token(token.type, word.substr(0, code));
+            if (code == word.size()) continue;
+            begin += static_cast<std::uint32_t>(code);
+        }
         const bool is_constant = token.type == sql::STRING || token.type == sql::BIT_STRING ||
                                  (node >= kept_to && is_rule(node - 1, sql::RulePrimary) &&
                                   (is_number_token(token.type) || is_value_word(token.type)));

@@ -148,6 +148,14 @@ bool has_immutable_routine(const BoundStatement& bound) {
     });
 }
 
+/// Makes pg_stat_statements number the constants of a function's statement after the variables that it reads.
+void reserve_variable_numbers(const LogicalOp& plan, StatementShape& shape) {
+    if (deeper_than(plan, kMaxPlanDepth)) return;
+    replace_parameters(*plan.clone(), [&](const ExprPtr& parameter) {
+        shape.parameters = std::max(shape.parameters, parameter->get<ParameterRef>().index + 1);
+    });
+}
+
 /// Records in pg_stat_statements that the planning which started at `begin` has succeeded.
 void count_planning(const Prepared& prepared, std::int64_t begin, Backend& backend) {
     if (!prepared.raw || prepared.text.empty() || prepared.denial ||
@@ -228,6 +236,8 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     PartitionChoice partitions;
     environment.partitions = &partitions;
     BoundStatement bound = TRY(bind_pruned(prepared, environment, backend));
+    if (prepared.variables && prepared.raw && backend.settings().hot().counts_nested_statements)
+        reserve_variable_numbers(*bound.plan, prepared.raw->shape);
     // A partition key that is a parameter would keep every partition in the plan.
     const bool is_reusable =
         literals && !has_immutable_routine(bound) &&
