@@ -89,7 +89,7 @@ class SessionNames final : public ObjectNames {
                     own ? &own->spec : Registry::instance().find_operator(object);
                 if (!spec || (type != type_oid::kRegoper && type != kRegoperator)) return {};
                 return type == kRegoperator ? shown_names(session_).operator_signature(*spec)
-                                            : shown_names(session_).operator_name(*spec);
+                                            : regoper_name(*spec);
             }
         }
     }
@@ -154,6 +154,17 @@ class SessionNames final : public ObjectNames {
             types.push_back(equals_ignoring_case(type, "none") ? kInvalidOid
                                                                : TRY(find_type_named(type)));
         return types;
+    }
+
+    /// Qualifies the name unless it identifies the operator without its argument types.
+    std::string regoper_name(const OperatorSpec& spec) {
+        const Catalog& catalog = session_.catalog();
+        if (RoutineScope{catalog, session_.search_path()}.operators("", spec.name).size() <= 1)
+            return shown_names(session_).operator_name(spec);
+        const auto own = catalog.operators().find(spec.oid);
+        const SchemaDescriptor* schema =
+            catalog.schema(own ? own->descriptor.schema : kPgCatalogSchema);
+        return fmt::format("{}.{}", schema ? quoted_name(schema->name) : "", spec.name);
     }
 
     Result<Oid> find_operator(std::string_view text, bool has_types) {

@@ -14,6 +14,20 @@ namespace {
 
 constexpr std::string_view kNoTargets = "({QUERY :targetList <>})";
 
+/// Lists the relations and user-defined functions of a view as nodes, in which schema tools search for dependencies.
+std::string used_object_nodes(const BoundTree& query, const Catalog& catalog) {
+    std::vector<std::string> nodes;
+    Oid previous = kInvalidOid;
+    for (const ObjectUse& use : query.uses) {
+        if (std::exchange(previous, use.object) == use.object) continue;
+        if (catalog.relation(use.object))
+            nodes.push_back(fmt::format("{{RANGETBLENTRY :relid {}}}", use.object));
+        else if (catalog.routines().find(use.object))
+            nodes.push_back(fmt::format("{{FUNCEXPR :funcid {}}}", use.object));
+    }
+    return nodes.empty() ? "<>" : fmt::format("({})", fmt::join(nodes, " "));
+}
+
 /// Builds the subset of PostgreSQL's node tree that tools read to follow keys through views: the origin of each column.
 std::string target_tree(const RelationDescriptor& view, CatalogView& session) {
     BindEnvironment binding = session.bind_environment();
@@ -26,7 +40,8 @@ std::string target_tree(const RelationDescriptor& view, CatalogView& session) {
         entries.push_back(
             fmt::format("{{TARGETENTRY :resno {} :resorigtbl {} :resorigcol {} :resjunk false}}",
                         entries.size() + 1, field.table, field.attribute));
-    return fmt::format("({{QUERY :targetList ({})}})", fmt::join(entries, " "));
+    return fmt::format("({{QUERY :rtable {} :targetList ({})}})",
+                       used_object_nodes(*view.query, session.catalog()), fmt::join(entries, " "));
 }
 
 Status emit_rule(RowBuilder& row, Oid view, std::string_view query) {
