@@ -439,8 +439,7 @@ struct RelationDescriptor : ObjectHead {
     /// True if the transaction's snapshot predates DETACH PARTITION ... CONCURRENTLY, so that this table still counts
     /// as a partition for it. Not persisted.
     bool attached_for_snapshot = false;
-    /// pg_class.relreplident (f full, n nothing, i index); 0 for the default. Without logical replication, it is only
-    /// shown and dumped.
+    /// pg_class.relreplident (f full, n nothing, i index); 0 for the default.
     char replica_identity = 0;
     Oid identity_index = kInvalidOid;  // of REPLICA IDENTITY USING INDEX; may have been dropped
     Oid of_type = kInvalidOid;         // the composite type of a typed table

@@ -5,7 +5,7 @@
 #include "catalog/descriptors.h"
 #include "catalog/stored_field.h"
 
-// Publications and their members. They are definitions only: there is no logical replication that would read them.
+// Publications and their members.
 namespace aerolith {
 
 /// Returns the name under which the catalog indexes a table or schema of a publication.

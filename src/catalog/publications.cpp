@@ -10,29 +10,6 @@ bool includes_directly(const PublicationDescriptor& publication, const RelationD
                kInvalidOid, publication_member_name(publication.oid, table.schema));
 }
 
-/// Returns the topmost of the table and its partitioned ancestors that the publication includes, or null.
-const RelationDescriptor* topmost_included(const PublicationDescriptor& publication,
-                                           const RelationDescriptor& table,
-                                           const Catalog& catalog) {
-    const RelationDescriptor* found = nullptr;
-    for (const RelationDescriptor* each = &table; each;
-         each = each->partition_bound ? catalog.relation(each->parents[0]).get() : nullptr)
-        if (includes_directly(publication, *each, catalog)) found = each;
-    return found;
-}
-
-/// Returns the names of the columns of the replica identity index, or none if there is no such index.
-std::set<std::string> identity_columns(const RelationDescriptor& table) {
-    const IndexDescriptor* index = table.replica_identity == 'i'
-                                       ? table.find_index(table.identity_index)
-                                   : table.replica_identity ? nullptr
-                                                            : table.primary_key();
-    std::set<std::string> names;
-    if (index && index->unique)
-        for (const IndexColumn& key : index->columns) names.insert(table.column(key.number).name);
-    return names;
-}
-
 /// Returns why the entry's row filter or column list does not fit the replica identity of `table`, or an empty string.
 std::string_view identity_conflict(const PublicationTableDescriptor& entry,
                                    const RelationDescriptor& table, const Catalog& catalog) {
@@ -58,6 +35,43 @@ std::shared_ptr<const PublicationTableDescriptor> find_publication_table(Oid pub
                                                                          const Catalog& catalog) {
     return catalog.objects<PublicationTableDescriptor>().find(
         kInvalidOid, publication_member_name(publication, table));
+}
+
+const RelationDescriptor* topmost_included(const PublicationDescriptor& publication,
+                                           const RelationDescriptor& table,
+                                           const Catalog& catalog) {
+    const RelationDescriptor* found = nullptr;
+    for (const RelationDescriptor* each = &table; each;
+         each = each->partition_bound ? catalog.relation(each->parents[0]).get() : nullptr)
+        if (includes_directly(publication, *each, catalog)) found = each;
+    return found;
+}
+
+std::set<std::string> identity_columns(const RelationDescriptor& table) {
+    const IndexDescriptor* index = table.replica_identity == 'i'
+                                       ? table.find_index(table.identity_index)
+                                   : table.replica_identity ? nullptr
+                                                            : table.primary_key();
+    std::set<std::string> names;
+    if (index && index->unique)
+        for (const IndexColumn& key : index->columns) names.insert(table.column(key.number).name);
+    return names;
+}
+
+Result<const PublicationDescriptor*> get_publication(std::string_view name,
+                                                     const Catalog& catalog) {
+    if (const auto publication = catalog.objects<PublicationDescriptor>().find(kInvalidOid, name))
+        return publication.get();
+    return error(SqlState::kUndefinedObject, "publication \"{}\" does not exist", name);
+}
+
+std::shared_ptr<const PublicationTableDescriptor> restricting_entry(Oid publication,
+                                                                    const RelationDescriptor& table,
+                                                                    const Catalog& catalog) {
+    if (catalog.objects<PublicationSchemaDescriptor>().find(
+            kInvalidOid, publication_member_name(publication, table.schema)))
+        return nullptr;
+    return find_publication_table(publication, table.oid, catalog);
 }
 
 std::vector<RelationPtr> published_tables(const PublicationDescriptor& publication,

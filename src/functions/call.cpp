@@ -40,6 +40,11 @@ Status EvalContext::call_routine(const Routine&, std::span<const Vector>, std::s
                  "user-defined functions cannot be called in this context");
 }
 
+Result<std::unique_ptr<SetSource>> EvalContext::open_catalog_rows(std::string_view name,
+                                                                  std::span<const Value>) {
+    return error(SqlState::kFeatureNotSupported, "{} cannot be called in this context", name);
+}
+
 Result<std::unique_ptr<SetSource>> EvalContext::open_routine(const Routine&,
                                                              std::span<const Value>) {
     return Error(SqlState::kFeatureNotSupported,

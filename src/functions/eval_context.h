@@ -107,6 +107,10 @@ class EvalContext {
     /// Sends a notice or warning to the client.
     virtual void notice(Diagnostic diagnostic) = 0;
 
+    /// Like catalog_function(), for a function that returns rows.
+    virtual Result<std::unique_ptr<SetSource>> open_catalog_rows(std::string_view name,
+                                                                 std::span<const Value> arguments);
+
   protected:
     const FormatSettings* format_ = nullptr;
     std::int64_t statement_time_ = 0;

@@ -14,6 +14,7 @@
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"
 #include "session/notifications.h"
+#include "session/replication/sender/replication_commands.h"
 #include "session/tcp_settings.h"
 #include "types/text/encoding.h"
 
@@ -123,6 +124,12 @@ class Session {
     virtual void set_notification_listener(std::function<void()>) {}
     /// Returns the names and values for the ParameterStatus messages at startup.
     virtual std::vector<std::pair<std::string, std::string>> reported_settings() const = 0;
+    /// Returns the command handler of a replication connection. Fails with 42501 unless the role may replicate, and
+    /// with 53300 above max_wal_senders.
+    virtual Result<std::unique_ptr<ReplicationCommands>> open_replication(
+        std::unique_ptr<CopyBoth>) {
+        return not_supported("replication");
+    }
 };
 
 }  // namespace aerolith

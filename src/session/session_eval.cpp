@@ -16,6 +16,7 @@
 #include "session/catalog_functions/stored_text.h"
 #include "session/foreign/foreign_access.h"
 #include "session/names.h"
+#include "session/replication/sender/slot_functions.h"
 #include "session/routines/routine_calls.h"
 #include "txn/node/cluster_node.h"
 #include "types/datetime/epoch.h"
@@ -283,6 +284,11 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
 Result<Value> SessionEval::catalog_function(std::string_view name,
                                             const std::vector<Value>& arguments) {
     return call_catalog_function(session_, name, arguments);
+}
+
+Result<std::unique_ptr<SetSource>> SessionEval::open_catalog_rows(
+    std::string_view name, std::span<const Value> arguments) {
+    return open_slot_function(name, arguments, session_);
 }
 
 Status SessionEval::call_routine(const Routine& routine, std::span<const Vector> arguments,

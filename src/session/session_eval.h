@@ -60,6 +60,8 @@ class SessionEval final : public EvalContext {
     Result<Oid> relation_oid(std::string_view name) override;
     Result<Value> catalog_function(std::string_view name,
                                    const std::vector<Value>& arguments) override;
+    Result<std::unique_ptr<SetSource>> open_catalog_rows(std::string_view name,
+                                                         std::span<const Value> arguments) override;
     Status call_routine(const Routine& routine, std::span<const Vector> arguments,
                         std::size_t count, Vector& out) override;
     Result<std::unique_ptr<SetSource>> open_routine(const Routine& routine,

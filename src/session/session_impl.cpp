@@ -16,6 +16,11 @@ SessionImpl::SessionImpl(Instance& instance, SessionOptions options, Oid databas
     RAND_bytes(reinterpret_cast<unsigned char*>(&cancel_key_), sizeof(cancel_key_));
 }
 
+Result<std::unique_ptr<ReplicationCommands>> SessionImpl::open_replication(
+    std::unique_ptr<CopyBoth> link) {
+    return open_replication_commands(std::move(link), backend_);
+}
+
 CancelTimer SessionImpl::begin_message(std::string_view state, std::string_view query) {
     cancel_token().clear_statement();
     transaction_.begin_request();

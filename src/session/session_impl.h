@@ -18,6 +18,8 @@ class SessionImpl final : public Session {
                 FiberExecutor& executor, std::int32_t process_id);
     Backend& backend() { return backend_; }
 
+    Result<std::unique_ptr<ReplicationCommands>> open_replication(
+        std::unique_ptr<CopyBoth> link) override;
     Status simple_query(std::string_view sql, Client& client) override;
     Status parse(std::string_view statement, std::string_view sql,
                  std::span<const Oid> parameter_types) override;

@@ -16,6 +16,7 @@ class StatisticsPrivileges {
 
     /// Returns whether the session may see the statements of `role`.
     bool sees(Oid role) const { return sees_all_ || authority_.acts_as(role_, role); }
+    bool sees_all() const { return sees_all_; }
 
     static constexpr const char* kHidden = "<insufficient privilege>";
 

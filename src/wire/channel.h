@@ -42,6 +42,10 @@ class Channel {
 
     /// Moves the fiber back to the connection's I/O thread, after a statement that may have moved it to another thread.
     virtual void return_to_io_thread() = 0;
+
+    /// Like send(), but waits until the socket has accepted all output, and leaves the fiber on the I/O thread. Returns
+    /// false if `deadline` passes or the token is canceled first.
+    virtual Result<bool> flush(CancelToken* token, Deadline deadline) = 0;
 };
 
 }  // namespace aerolith

@@ -17,6 +17,9 @@ void Conversation::begin() {
 
 /// Converts exceptions to errors, so that a failure ends only this message.
 Status Conversation::call(const MessageKind& kind, MessageReader& body) {
+    if (replication_ && std::string_view("PBDECF").find(kind.type) != std::string_view::npos)
+        return error(SqlState::kProtocolViolation, "{} not supported in a replication connection",
+                     kind.type == 'F' ? "fastpath function calls" : "extended query protocol");
     // An earlier cancellation would otherwise abort this message at its first allocation.
     session_.cancel_token().clear_statement();
     const StatementMeter::Scope statement(session_.meter());

@@ -14,8 +14,12 @@ namespace aerolith {
 /// to the next Sync after an error in the extended query protocol.
 class Conversation {
   public:
-    Conversation(Session& session, Channel& channel)
-        : session_(session), channel_(channel), client_(session, channel) {}
+    Conversation(Session& session, Channel& channel,
+                 std::unique_ptr<ReplicationCommands> replication = nullptr)
+        : session_(session),
+          channel_(channel),
+          client_(session, channel),
+          replication_(std::move(replication)) {}
 
     /// Sends the initial ParameterStatus, BackendKeyData and ReadyForQuery messages.
     void begin();
@@ -33,6 +37,8 @@ class Conversation {
     ConnectionClient& client() { return client_; }
     std::string& output() { return channel_.output(); }
     Channel& channel() { return channel_; }
+    /// Returns nullptr unless this is a replication connection.
+    ReplicationCommands* replication() { return replication_.get(); }
     /// Sets the SQL text to which error positions of the current message refer.
     void set_statement_text(std::string_view text) { statement_text_ = text; }
     /// Returns whether messages are being skipped until the next Sync.
@@ -53,6 +59,7 @@ class Conversation {
     std::string_view statement_text_;
     bool skipping_ = false;
     bool ended_ = false;
+    std::unique_ptr<ReplicationCommands> replication_;
 };
 
 }  // namespace aerolith

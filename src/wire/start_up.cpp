@@ -3,6 +3,7 @@
 #include "common/bytes.h"
 #include "security/tls.h"
 #include "wire/auth/authenticator.h"
+#include "wire/channel_copy_both.h"
 #include "wire/protocol/diagnostics.h"
 #include "wire/protocol/message_writer.h"
 #include "wire/start_up_packet.h"
@@ -24,15 +25,15 @@ class StartUp {
   public:
     StartUp(Peer& peer, WireShared& shared) : peer_(peer), shared_(shared) {}
 
-    /// Returns nullptr if the connection ends without an error.
-    Result<std::unique_ptr<Session>> run() {
+    /// Returns no session if the connection ends without an error.
+    Result<StartedSession> run() {
         for (;;) {
             auto frame = TRY(peer_.channel().wait_frame(nullptr));
-            if (!frame) return std::unique_ptr<Session>();
+            if (!frame) return StartedSession();
             auto code = load_big<std::uint32_t>(frame->body.data());
             if (code == kCancelRequest) {
                 forward_cancel(frame->body);
-                return std::unique_ptr<Session>();
+                return StartedSession();
             }
             if (code == kSslRequest && !asked_tls_ && !peer_.tls()) {
                 TRY(answer_tls_request());
@@ -74,7 +75,7 @@ class StartUp {
                                load_big<std::int32_t>(body.data() + 8));
     }
 
-    Result<std::unique_ptr<Session>> open_session(StartUpPacket packet) {
+    Result<StartedSession> open_session(StartUpPacket packet) {
         if (shared_.sessions.load() >= shared_.options.max_connections) return too_many_clients();
         if (packet.minor_version > 0 || !packet.unknown_options.empty()) negotiate(packet);
         peer_.set_stage(FrameStage::kAuthentication);
@@ -86,11 +87,15 @@ class StartUp {
         packet.session.server_port = peer_.address().server_port;
         if (const TlsSession* tls = peer_.tls())
             packet.session.encryption = {tls->version(), tls->cipher(), tls->bits()};
-        auto session =
+        StartedSession started;
+        started.session =
             TRY(shared_.backend.start_session(std::move(packet.session), peer_.executor()));
+        if (packet.is_replication)
+            started.replication =
+                TRY(started.session->open_replication(make_copy_both(peer_.channel())));
         peer_.channel().return_to_io_thread();
         peer_.set_stage(FrameStage::kSession);
-        return session;
+        return started;
     }
 
     void negotiate(const StartUpPacket& packet) {
@@ -107,7 +112,7 @@ class StartUp {
 
 }  // namespace
 
-std::unique_ptr<Session> start_up(Peer& peer, WireShared& shared) {
+StartedSession start_up(Peer& peer, WireShared& shared) {
     auto session = StartUp(peer, shared).run();
     if (session.ok()) return std::move(session).value();
     Error error = session.take_error();
@@ -118,7 +123,7 @@ std::unique_ptr<Session> start_up(Peer& peer, WireShared& shared) {
         append_diagnostic(peer.channel().output(), error.diagnostic(), *find_encoding("UTF8"));
     shared.log(Severity::kFatal,
                fmt::format("{} (client {})", error.message(), peer.address().text));
-    return nullptr;
+    return {};
 }
 
 }  // namespace aerolith

@@ -8,9 +8,15 @@
 
 namespace aerolith {
 
+/// The outcome of a successful startup.
+struct StartedSession {
+    std::unique_ptr<Session> session;
+    std::unique_ptr<ReplicationCommands> replication;  ///< only with replication=database
+};
+
 /// Runs the startup phase on the connection's fiber: SSL and GSS requests, cancel requests, the startup packet and
-/// authentication. Returns the new session, or nullptr if the connection must be closed. Any error for the client has
+/// authentication. Returns the new session, or no session if the connection must be closed. Any error for the client has
 /// then been appended to the output.
-std::unique_ptr<Session> start_up(Peer& peer, WireShared& shared);
+StartedSession start_up(Peer& peer, WireShared& shared);
 
 }  // namespace aerolith

@@ -1,6 +1,7 @@
 #include "wire/start_up_packet.h"
 
 #include "common/bytes.h"
+#include "types/boolean/boolean.h"
 
 namespace aerolith {
 
@@ -29,6 +30,18 @@ std::vector<std::string> split_words(std::string_view text) {
     return words;
 }
 
+Result<bool> requests_logical_replication(std::string_view value) {
+    if (value == "database") return true;
+    const std::optional<bool> is_physical = parse_boolean_word(value);
+    if (!is_physical)
+        return error(SqlState::kInvalidParameterValue,
+                     "invalid value for parameter \"replication\": \"{}\"", value)
+            .hint(R"(Valid values are: "false", 0, "true", 1, "database".)");
+    if (!*is_physical) return false;
+    return Error(SqlState::kFeatureNotSupported, "physical replication is not supported")
+        .hint("Connect with replication=database for logical replication.");
+}
+
 Status accept_parameter(StartUpPacket& packet, std::string_view name, std::string_view value) {
     if (name == "user") {
         packet.session.user = value.substr(0, kMaxNameBytes);
@@ -40,10 +53,7 @@ Status accept_parameter(StartUpPacket& packet, std::string_view name, std::strin
         packet.session.settings.insert(packet.session.settings.begin(), settings.begin(),
                                        settings.end());
     } else if (name == "replication") {
-        if (value != "false" && value != "off" && value != "no" && value != "0") {
-            return Error(SqlState::kFeatureNotSupported,
-                         "replication connections are not supported yet");
-        }
+        packet.is_replication = TRY(requests_logical_replication(value));
     } else if (name.starts_with("_pq_.")) {
         packet.unknown_options.emplace_back(name);
     } else {

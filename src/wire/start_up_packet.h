@@ -16,6 +16,7 @@ struct StartUpPacket {
     SessionOptions session;
     /// The requested protocol extensions ("_pq_." options), none of which is supported.
     std::vector<std::string> unknown_options;
+    bool is_replication = false;  ///< replication=database
 };
 
 /// Parses a StartupMessage. `body` begins with the protocol version. Fails with the same errors as PostgreSQL.

@@ -38,6 +38,7 @@ class MemoryChannel final : public Channel {
     }
     void keep_frame(bool) override {}
     void return_to_io_thread() override {}
+    Result<bool> flush(CancelToken* token, Deadline) override { return send(token).ok(); }
 
   private:
     std::string_view input_;

@@ -126,12 +126,6 @@ Result<std::string> execute_create_publication(const ast::Statement& syntax,
     if (!publication.all_tables)
         TRY(change_publication_members(publication, ast::AlterPublicationStatement::Action::kAdd,
                                        statement.objects, context));
-    context.notice(
-        Error(SqlState::kObjectNotInPrerequisiteState,
-              "wal_level is insufficient to publish logical changes")
-            .hint("AerolithDB stores publications, but does not support logical replication.")
-            .severity(Severity::kWarning)
-            .diagnostic());
     return std::string("CREATE PUBLICATION");
 }
 

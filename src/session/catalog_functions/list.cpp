@@ -29,6 +29,7 @@ const CallByName& calls() {
                             transaction_id_calls(),
                             signal_functions(),
                             server_file_calls(),
+                            replication_slot_calls(),
                             advisory_lock_calls(),
                             lookup_functions(),
                             index_property_functions(),

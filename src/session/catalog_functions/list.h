@@ -61,6 +61,7 @@ std::span<const CatalogFunction> node_functions();
 std::span<const CatalogFunction> transaction_id_calls();
 std::span<const CatalogFunction> signal_functions();
 std::span<const CatalogFunction> server_file_calls();
+std::span<const CatalogFunction> replication_slot_calls();
 std::span<const CatalogFunction> advisory_lock_calls();
 std::span<const CatalogFunction> sequence_functions();
 std::span<const CatalogFunction> lookup_functions();

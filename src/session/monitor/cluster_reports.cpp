@@ -150,6 +150,14 @@ ClusterSessions::FromNodes<StatementRecord> ClusterSessions::all_statements(Canc
     return collect_from_all_nodes(SessionRequest::kStatements, parts_.statements.read(), cancel);
 }
 
+std::map<std::int32_t, SenderRecord> ClusterSessions::all_senders(CancelToken& cancel) {
+    std::map<std::int32_t, SenderRecord> senders;
+    for (const auto& [node, records] :
+         collect_from_all_nodes(SessionRequest::kSenders, SenderStatus::list(), cancel))
+        for (const SenderRecord& record : records) senders.emplace(record.process_id, record);
+    return senders;
+}
+
 CountsByObject ClusterSessions::summed_counts(CancelToken& cancel) {
     CountsByObject sums;
     for (const auto& [node, records] :
@@ -249,6 +257,9 @@ Result<std::string> ClusterSessions::serve_report_request(SessionRequest what,
         }
         case SessionRequest::kProgress:
             answer(CommandProgress::list());
+            break;
+        case SessionRequest::kSenders:
+            answer(SenderStatus::list());
             break;
         case SessionRequest::kEncrypted:
             answer(own_encrypted());

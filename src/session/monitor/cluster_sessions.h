@@ -11,6 +11,7 @@
 #include "session/instance.h"
 #include "session/monitor/activity.h"
 #include "session/monitor/node_metrics.h"
+#include "session/replication/sender/sender_status.h"
 #include "txn/node/session_requests.h"
 #include "txn/transaction_manager.h"
 
@@ -44,7 +45,8 @@ enum class SessionRequest : std::uint8_t {
     kTransactions = 15,
     kHasExported = 16,
     kProgress = 17,
-    kEndPrepared = 18
+    kEndPrepared = 18,
+    kSenders = 19
 };
 
 struct TransactionRecord : TransactionInfo {
@@ -91,6 +93,8 @@ class ClusterSessions final : public SessionRequests {
     FromNodes<SessionSample> all_samples(CancelToken& cancel);
     FromNodes<SessionSample> all_history(CancelToken& cancel);
     FromNodes<StatementRecord> all_statements(CancelToken& cancel);
+    /// Returns the replication connections of all nodes by process id.
+    std::map<std::int32_t, SenderRecord> all_senders(CancelToken& cancel);
     /// Returns the statistics counters summed over all nodes. The entry of a database includes the row counters
     /// (kRowCounts) of its relations.
     CountsByObject summed_counts(CancelToken& cancel);

@@ -54,12 +54,7 @@ Status produce_pg_publication_tables(SystemViewContext& context, const VirtualTa
     const Catalog& catalog = context.session.catalog();
     for (const auto& [oid, publication] : catalog.objects<PublicationDescriptor>()) {
         for (const RelationPtr& table : published_tables(*publication, catalog)) {
-            // A table of a published schema is published whole, even if it is also listed.
-            const bool is_whole =
-                catalog.objects<PublicationSchemaDescriptor>().find(
-                    kInvalidOid, publication_member_name(oid, table->schema)) != nullptr;
-            const auto entry =
-                is_whole ? nullptr : find_publication_table(oid, table->oid, catalog);
+            const auto entry = restricting_entry(oid, *table, catalog);
             std::vector<std::string> names;
             for (const ColumnDescriptor& column : table->columns)
                 if (!column.dropped && (!entry || entry->columns.empty() ||

@@ -51,8 +51,11 @@ Status produce_pg_stat_activity(SystemViewContext& context, const VirtualTable::
     std::map<std::int32_t, SessionSample> active;
     for (const auto& [node, samples] : sessions.all_samples(session.cancel_token()))
         for (const SessionSample& sample : samples) active[sample.process_id] = sample;
+    const auto senders = sessions.all_senders(session.cancel_token());
     for (const ActivityRecord& record : sessions.list(session.cancel_token())) {
         set_session(row, record, rights.sees(record.role));
+        if (rights.sees(record.role) && senders.contains(record.process_id))
+            row.set("backend_type", "walsender");
         if (rights.sees(record.role) && record.state == "active")
             set_sample(row, active[record.process_id]);
         TRY(row.emit());

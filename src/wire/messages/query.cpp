@@ -12,7 +12,9 @@ Status handle_query(Conversation& conversation, MessageReader& body) {
     // A simple query destroys the unnamed statement and portal.
     conversation.session().close_statement("");
     conversation.session().close_portal("");
-    TRY(conversation.session().simple_query(sql, conversation.client()));
+    ReplicationCommands* replication = conversation.replication();
+    if (!replication || !TRY(replication->run(sql, conversation.client())))
+        TRY(conversation.session().simple_query(sql, conversation.client()));
     conversation.channel().return_to_io_thread();
     conversation.ready_for_query();
     return {};

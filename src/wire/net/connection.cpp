@@ -1,5 +1,6 @@
 #include "wire/net/connection.h"
 
+#include "common/statement_boundary.h"
 #include "runtime/clock.h"
 #include "runtime/fiber.h"
 #include "wire/start_up.h"
@@ -109,7 +110,8 @@ void Connection::run_fiber() {
 }
 
 bool Connection::open_session() {
-    session_ = start_up(*this, shared_);
+    StartedSession started = start_up(*this, shared_);
+    session_ = std::move(started.session);
     if (!session_) return false;
     shared_.sessions.fetch_add(1);
     disarm_timer();
@@ -123,7 +125,8 @@ bool Connection::open_session() {
             if (auto self = weak.lock()) self->on_notification();
         });
     });
-    conversation_ = std::make_unique<Conversation>(*session_, *this);
+    conversation_ =
+        std::make_unique<Conversation>(*session_, *this, std::move(started.replication));
     conversation_->begin();
     if (shared_.stopping.load()) session_->cancel_token().cancel(CancelReason::kShutdown);
     return true;
@@ -206,6 +209,16 @@ void Connection::arm_idle_timer() {
 void Connection::disarm_timer() {
     if (timer_) thread_.cancel_timer(timer_);
     timer_ = 0;
+}
+
+Result<bool> Connection::flush(CancelToken* token, Deadline deadline) {
+    return vital([&]() -> Result<bool> {
+        return_to_io_thread();
+        hand_over();
+        const bool is_sent = !closed_ && wait_until_sent(token, deadline);
+        if (closed_) return Error(SqlState::kConnectionFailure, "connection to client lost");
+        return is_sent;
+    });
 }
 
 void Connection::return_to_io_thread() {

@@ -44,6 +44,7 @@ class Connection final : public Channel,
     std::optional<char> next_type() override;
     void keep_frame(bool keep) override;
     void return_to_io_thread() override;
+    Result<bool> flush(CancelToken* token, Deadline deadline) override;
 
     // Implementation of Peer. Called on the connection's fiber.
     const PeerAddress& address() const override { return address_; }

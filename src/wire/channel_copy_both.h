@@ -1,0 +1,13 @@
+#pragma once
+
+#include <memory>
+
+#include "session/replication/sender/copy_both.h"
+#include "wire/channel.h"
+
+namespace aerolith {
+
+/// Returns the CopyBoth mode of a replication connection. `channel` must outlive the result.
+std::unique_ptr<CopyBoth> make_copy_both(Channel& channel);
+
+}  // namespace aerolith
