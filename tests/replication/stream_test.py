@@ -141,9 +141,9 @@ def test_slots_belong_to_a_database(node):
 
 
 def test_backups_omit_slots(node):
-    node.sql(CREATE, "CREATE TABLE saved AS SELECT 1 AS id", f"BACKUP TO 'file://{WORK}/backup'", DROP)
+    node.sql(CREATE, "CREATE TABLE saved AS SELECT 1 AS id", f"BACKUP CLUSTER TO 'file://{WORK}/backup'", DROP)
     restored = Node(start=False)
-    run(BINARY, "restore", "--from", f"file://{WORK}/backup", "--data-dir", restored.data)
+    run(BINARY, "restore", f"file://{WORK}/backup", "--data-dir", restored.data)
     restored.start()
     equal(restored.sql(f"SELECT id, ({SLOTS}) FROM saved"), [(1, 0)])
     restored.kill()
@@ -170,5 +170,5 @@ def test_cluster(_):
     equal(changes(one), [])
 
 
-SMALL = "--write-memory", "1"  # so that a transaction of a few megabytes spills and commits through files
+SMALL = "--write-memory", "1MB"  # so that a transaction of a few megabytes spills and commits through files
 run_tests(Node(*SMALL))
