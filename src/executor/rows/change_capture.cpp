@@ -6,7 +6,7 @@
 namespace aerolith {
 namespace {
 
-Status log_record(ChangeRecord kind, std::uint32_t number, ChangeLog& log) {
+Status log_record(ChangeRecordKind kind, std::uint32_t number, ChangeLog& log) {
     char head[1 + sizeof number] = {static_cast<char>(kind)};
     store_little(head + 1, number);
     return log.append({head, sizeof head});
@@ -23,7 +23,7 @@ Status log_string(std::string_view bytes, ChangeLog& log) {
 
 Status log_definition(const RelationDescriptor& table, ChangeLog& log) {
     if (!log.needs_definition(table.oid)) return {};
-    TRY(log_record(ChangeRecord::kDefinition, table.oid, log));
+    TRY(log_record(ChangeRecordKind::kDefinition, table.oid, log));
     return log_string(encode_descriptor(table), log);
 }
 
@@ -57,7 +57,7 @@ Status log_row(const TableFormat& format, const IndexedRow& row,
 
 Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,
                    const UnreadValues& unread, Transaction& transaction) {
-    using enum ChangeRecord;
+    using enum ChangeRecordKind;
     ChangeLog& log = transaction.change_log();
     TRY(log_definition(format.table(), log));
     TRY(log_record(!before ? kInsert : after ? kUpdate : kDelete, format.table().oid, log));
@@ -78,7 +78,7 @@ Status capture_truncate(const std::vector<RelationPtr>& tables, std::uint32_t fl
         append_little(oids, table->oid);
     }
     if (oids.empty()) return {};
-    TRY(log_record(ChangeRecord::kTruncate, flags, transaction.change_log()));
+    TRY(log_record(ChangeRecordKind::kTruncate, flags, transaction.change_log()));
     return log_string(oids, transaction.change_log());
 }
 
@@ -86,7 +86,7 @@ Status capture_message(std::string_view prefix, std::string_view content,
                        Transaction& transaction) {
     if (!TRY(transaction.records_changes(kUnrecordedChangesLock))) return {};
     ChangeLog& log = transaction.change_log();
-    TRY(log_record(ChangeRecord::kMessage, 0, log));
+    TRY(log_record(ChangeRecordKind::kMessage, 0, log));
     TRY(log_string(prefix, log));
     return log_string(content, log);
 }

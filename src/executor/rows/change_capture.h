@@ -9,7 +9,7 @@
 namespace aerolith {
 
 /// The kind of a record. Rows have the stored format, with all values inline.
-enum class ChangeRecord : char {
+enum class ChangeRecordKind : char {
     kInsert = 'I',      ///< table OID; the new row
     kUpdate = 'U',      ///< table OID; the old row, the new row
     kDelete = 'D',      ///< table OID; the old row

@@ -216,21 +216,21 @@ Result<bool> SlotReader::read_record() {
     const std::string_view start = TRY(take(1 + sizeof(std::uint32_t)));
     const auto number = load_little<std::uint32_t>(start.data() + 1);
     uses_older_catalog_ = false;
-    switch (static_cast<ChangeRecord>(start[0])) {
-        case ChangeRecord::kInsert:
+    switch (static_cast<ChangeRecordKind>(start[0])) {
+        case ChangeRecordKind::kInsert:
             return read_rows(StreamChange::Kind::kInsert, number);
-        case ChangeRecord::kUpdate:
+        case ChangeRecordKind::kUpdate:
             return read_rows(StreamChange::Kind::kUpdate, number);
-        case ChangeRecord::kDelete:
+        case ChangeRecordKind::kDelete:
             return read_rows(StreamChange::Kind::kDelete, number);
-        case ChangeRecord::kTruncate:
+        case ChangeRecordKind::kTruncate:
             return read_truncate(number);
-        case ChangeRecord::kMessage:
+        case ChangeRecordKind::kMessage:
             change_.kind = StreamChange::Kind::kMessage;
             change_.prefix = TRY(take_string());
             change_.content = TRY(take_string());
             return true;
-        case ChangeRecord::kDefinition:
+        case ChangeRecordKind::kDefinition:
             TRY(read_definition(number));
             return false;
     }
