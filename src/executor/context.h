@@ -83,6 +83,12 @@ struct ParallelScope {
     const PhysicalNode* source = nullptr;  // the scan or join that is divided among the workers
     std::map<const PhysicalNode*, HashJoinTable*> joins;
     PartitionSource* partitions = nullptr;  // set if `source` is a partitioned join
+    /// The sources of the right sides of colocated joins. They read the same hash slots as `source`.
+    std::vector<const PhysicalNode*> colocated;
+
+    bool is_divided(const PhysicalNode& node) const {
+        return source == &node || std::ranges::count(colocated, &node) > 0;
+    }
 };
 
 /// The rows and time that EXPLAIN ANALYZE reports for one plan node.

@@ -18,7 +18,7 @@ class ScanCounter {
 
     /// Counts one execution. A parallel scan counts once, however many key ranges it has.
     void begin_run() {
-        const bool is_part = context_.worker.scope && context_.worker.scope->source == &scan_;
+        const bool is_part = context_.worker.scope && context_.worker.scope->is_divided(scan_);
         runs_ += !is_part || context_.worker.partition == 0;
     }
     /// Counts rows read, before filtering.

@@ -3,6 +3,7 @@
 #include "executor/aggregate/partial_aggregate.h"
 #include "executor/distributed/rows_codec.h"
 #include "executor/joins/hash_join.h"
+#include "executor/parallel/morsels.h"
 #include "executor/parallel/restricted_eval.h"
 #include "planner/fragment/fragment.h"
 #include "planner/physical/parallel.h"
@@ -183,14 +184,12 @@ std::unique_ptr<ExecContext> FragmentRun::make_context(EvalContext& eval) {
 
 /// Memory is not limited here: the coordinator has already fit these rows into a hash table.
 Status FragmentRun::build_joins(const PhysicalNode& node, ExecContext& context) {
-    if (&node == scope_.source) return {};
-    if (node.kind == PlanKind::kHashJoin) {
-        const auto& join = static_cast<const PhysicalHashJoin&>(node);
-        context.settings.hash_mem_bytes = SIZE_MAX / 4;
-        builds_.push_back(TRY(build_hash_join(join, context)));
-        scope_.joins[&node] = &builds_.back()->table();
+    context.settings.hash_mem_bytes = SIZE_MAX / 4;
+    for (const PhysicalHashJoin* join : find_broadcast_joins(node, scope_)) {
+        builds_.push_back(TRY(build_hash_join(*join, context)));
+        scope_.joins[join] = &builds_.back()->table();
     }
-    return build_joins(node.child(), context);
+    return {};
 }
 
 OperatorPtr FragmentRun::make_tree(ExecContext& context) const {

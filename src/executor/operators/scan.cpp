@@ -5,6 +5,7 @@
 #include "executor/operators/reusable.h"
 #include "executor/operators/row_scan.h"
 #include "executor/operators/segment_scan.h"
+#include "executor/parallel/morsels.h"
 
 namespace aerolith {
 namespace {
@@ -30,8 +31,10 @@ class ScanOperator final : public ReusableOperator {
             return {};
         }
         if (!of_segments_) of_segments_ = segment_request(node_, context_);
-        if (context_.worker.scope && context_.worker.scope->source == &node_) {
-            TRY(run_span(*context_.worker.scan_range, target));
+        if (const ParallelScope* scope = context_.worker.scope; scope && scope->is_divided(node_)) {
+            const KeySpan& range = *context_.worker.scan_range;
+            TRY(run_span(scope->source == &node_ ? range : same_slots(range, *node_.table),
+                         target));
             return {};
         }
         std::vector<KeySpan> spans = TRY(key_spans(node_, context_));

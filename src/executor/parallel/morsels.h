@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/context.h"
+#include "planner/nodes/hash_join.h"
 #include "planner/nodes/scan.h"
 #include "storage/encoding/key_value.h"
 
@@ -9,5 +10,17 @@ namespace aerolith {
 /// Splits the key spans of a scan into about `parts` spans of roughly equal size in bytes, in scan order.
 Result<std::vector<KeySpan>> divide_scan(const PhysicalScan& scan, std::size_t parts,
                                          ExecContext& context);
+
+/// Moves the boundaries of `spans` back to the starts of their hash slots, and removes the spans that become empty.
+/// REQUIRES: the spans cover one hash-sharded table, in order.
+void align_to_slots(std::vector<KeySpan>& spans);
+
+/// Returns the keys of `table` in the hash slots of `span`, a result of align_to_slots() for another table.
+KeySpan same_slots(const KeySpan& span, const RelationDescriptor& table);
+
+/// Returns the hash joins of `pipeline` whose tables are built once for all work units, in pre-order, and adds the
+/// scans of its colocated joins to `scope`. REQUIRES: `scope.source` is set.
+std::vector<const PhysicalHashJoin*> find_broadcast_joins(const PhysicalNode& pipeline,
+                                                          ParallelScope& scope);
 
 }  // namespace aerolith

@@ -74,19 +74,23 @@ Result<bool> ParallelPipeline::prepare() {
     for (std::size_t i = 0; i < std::min(threads, spans_.size()); ++i)
         workers_.push_back(std::make_unique<Worker>(*this, nullptr));
     create_remote_fragments(nodes);
-    // Keep two requests in flight per remote thread to hide the round trip. Not for join partitions, because each needs
-    // a hash table.
-    const std::size_t asked_at_once = sides_ ? std::max<std::size_t>(threads, 2) : 2 * threads;
+    // Keep two requests in flight per remote thread to hide the round trip. Not if each request needs a hash table.
+    const std::size_t asked_at_once =
+        sides_ || !scope_.colocated.empty() ? std::max<std::size_t>(threads, 2) : 2 * threads;
     for (std::size_t i = 0; i < asked_at_once; ++i) {
         for (const std::unique_ptr<RemoteFragment>& remote : remotes_)
             workers_.push_back(std::make_unique<Worker>(*this, remote.get()));
     }
     for (const std::unique_ptr<Worker>& worker : workers_) idle_.push_back(worker.get());
+    for (std::size_t part = 0; part < parts_.size(); ++part) queued_.insert(part);
+    find_replicas();
     return true;
 }
 
 Result<bool> ParallelPipeline::divide(std::size_t wanted) {
     const bool joins = scope_.source->kind == PlanKind::kHashJoin;
+    const std::vector<const PhysicalHashJoin*> broadcast =
+        find_broadcast_joins(divided_.pipeline, scope_);
     if (!joins) {
         const auto& scan = static_cast<const PhysicalScan&>(*scope_.source);
         // In an index search each part costs seeks, however few of its rows match.
@@ -95,30 +99,21 @@ Result<bool> ParallelPipeline::divide(std::size_t wanted) {
             wanted = std::clamp(static_cast<std::size_t>(scan.scanned_rows / kSearchedRowsPerPart),
                                 wanted / 4, wanted);
         spans_ = TRY(divide_scan(scan, wanted, context_));
+        if (!scope_.colocated.empty()) align_to_slots(spans_);
         if (spans_.size() < 2) return false;
     }
-    bool fits = true;
-    TRY(build_joins(divided_.pipeline, fits));
-    if (!fits || !joins) return fits;
+    for (const PhysicalHashJoin* join : broadcast) {
+        builds_.push_back(TRY(build_hash_join(*join, context_)));
+        if (builds_.back()->resident() < Partitions::kCount) return false;
+        scope_.joins[join] = &builds_.back()->table();
+    }
+    if (!joins) return true;
     sides_ = std::make_unique<PartitionedSides>(
         static_cast<const PhysicalHashJoin&>(*scope_.source), divided_.division, context_);
     TRY(sides_->run());
     scope_.partitions = sides_.get();
     spans_.resize(Partitions::kCount);
     return true;
-}
-
-/// Builds the hash tables of the joins above the source.
-Status ParallelPipeline::build_joins(const PhysicalNode& node, bool& fits) {
-    if (&node == scope_.source) return {};
-    if (node.kind == PlanKind::kHashJoin) {
-        const auto& join = static_cast<const PhysicalHashJoin&>(node);
-        builds_.push_back(TRY(build_hash_join(join, context_)));
-        fits = builds_.back()->resident() == Partitions::kCount;
-        if (!fits) return {};
-        scope_.joins[&node] = &builds_.back()->table();
-    }
-    return build_joins(node.child(), fits);
 }
 
 void ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& nodes) {
@@ -137,31 +132,40 @@ void ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& node
         remotes_.push_back(std::make_unique<RemoteFragment>(order_, node, context_));
 }
 
-/// REQUIRES: the mutex is held.
-void ParallelPipeline::start_parts(std::size_t limit) {
-    while (!idle_.empty() && !stop_.load(std::memory_order_relaxed)) {
-        const bool repeats = !again_.empty();
-        if (!repeats && next_part_ >= std::min(limit, parts_.size())) return;
-        std::size_t part = repeats ? again_.back() : next_part_++;
-        if (repeats) again_.pop_back();
-        ++running_;
-        start_part(take_idle(part), part);
+void ParallelPipeline::find_replicas() {
+    if (remotes_.empty() || sides_) return;
+    const Placement& placement = context_.node.cluster->rows().placement();
+    for (std::size_t part = 0; part < parts_.size(); ++part) {
+        std::vector<const RemoteFragment*>& replicas = parts_[part].replicas;
+        if (placement.is_at(placement.self(), spans_[part])) replicas.push_back(nullptr);
+        for (const std::unique_ptr<RemoteFragment>& remote : remotes_)
+            if (placement.is_at(remote->node(), spans_[part])) replicas.push_back(remote.get());
     }
 }
 
 /// REQUIRES: the mutex is held.
-ParallelPipeline::Worker& ParallelPipeline::take_idle(std::size_t part) {
-    auto chosen = std::prev(idle_.end());
-    if (context_.node.cluster && !sides_) {
-        const Placement& placement = context_.node.cluster->rows().placement();
-        const auto near = std::ranges::find_if(idle_, [&](const Worker* worker) {
-            const RaftNode node = worker->remote ? worker->remote->node() : placement.self();
-            return placement.is_at(node, spans_[part]);
-        });
-        if (near != idle_.end() && !placement.is_everywhere()) chosen = near;
+void ParallelPipeline::start_parts(std::size_t limit) {
+    for (auto next = queued_.begin(); next != queued_.end() && *next < limit && !idle_.empty() &&
+                                      !stop_.load(std::memory_order_relaxed);) {
+        const std::size_t part = *next++;
+        Worker* worker = take_idle(part);
+        if (!worker) continue;
+        queued_.erase(part);
+        ++running_;
+        start_part(*worker, part);
     }
-    Worker& worker = **chosen;
-    idle_.erase(chosen);
+}
+
+/// A worker of a node that is not lost is idle or running, so a part never waits in vain. REQUIRES: the mutex is held.
+ParallelPipeline::Worker* ParallelPipeline::take_idle(std::size_t part) {
+    std::vector<const RemoteFragment*>& replicas = parts_[part].replicas;
+    std::erase_if(replicas, [](const RemoteFragment* remote) { return remote && remote->lost(); });
+    const auto chosen = std::find_if(idle_.rbegin(), idle_.rend(), [&](const Worker* worker) {
+        return replicas.empty() || std::ranges::count(replicas, worker->remote) > 0;
+    });
+    if (chosen == idle_.rend()) return nullptr;
+    Worker* worker = *chosen;
+    idle_.erase(std::prev(chosen.base()));
     return worker;
 }
 
@@ -179,7 +183,7 @@ void ParallelPipeline::run_part(Worker& worker, std::size_t part) {
     std::lock_guard lock(mutex_);
     const bool lost = !status.ok() && worker.remote && worker.remote->lost() && !worker.passes_rows;
     if (lost && !stop_.load(std::memory_order_relaxed)) {
-        again_.push_back(part);
+        queued_.insert(part);
         ++worker.counted.given_up;
     } else {
         if (!status.ok()) parts_[part].stopped = stop_.exchange(true, std::memory_order_relaxed);

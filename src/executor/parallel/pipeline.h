@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include <atomic>
 
 #include "executor/distributed/remote_fragment.h"
@@ -82,16 +84,19 @@ class ParallelPipeline {
         bool finished = false;
         bool stopped = false;  // failed after a stop was requested
         Status status;
+        /// The nodes that store the scan range; nullptr stands for this node.
+        std::vector<const RemoteFragment*> replicas;
     };
     std::vector<RaftNode> helper_nodes() const;
     /// Splits the input into about `wanted` work units. Returns false if it is too small to split or a hash table does
     /// not fit in memory.
     Result<bool> divide(std::size_t wanted);
-    Status build_joins(const PhysicalNode& node, bool& fits);
     void create_remote_fragments(const std::vector<RaftNode>& nodes);
+    void find_replicas();
     void start_parts(std::size_t limit);
-    /// Takes an idle worker, preferably one on a node that stores the rows of the scan range numbered `part`.
-    Worker& take_idle(std::size_t part);
+    /// Takes an idle worker on a node that stores the rows of `part`, or on any node if none of those takes part. Returns
+    /// nullptr if the part has to wait.
+    Worker* take_idle(std::size_t part);
     void start_part(Worker& worker, std::size_t part);
     void run_part(Worker& worker, std::size_t part);
     Status run_parts(std::size_t ahead, const std::function<Result<bool>(std::size_t part)>& done);
@@ -113,8 +118,7 @@ class ParallelPipeline {
 
     std::mutex mutex_;
     std::vector<Worker*> idle_;
-    std::size_t next_part_ = 0;
-    std::vector<std::size_t> again_;  // work units of failed nodes, to retry
+    std::set<std::size_t> queued_;  // work units that have not started, or whose node has failed
     std::size_t running_ = 0;
     Event* waiting_ = nullptr;
 };

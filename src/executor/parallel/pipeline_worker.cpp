@@ -22,14 +22,17 @@ class CountingTarget final : public PushTarget {
     std::uint64_t& rows_;
 };
 
-void each_below(const PhysicalNode& node, const std::function<void(const PhysicalNode&)>& visit) {
-    visit(node);
-    const bool joins = node.kind == PlanKind::kHashJoin;
-    if (node.children.empty() ||
-        (joins && static_cast<const PhysicalHashJoin&>(node).is_partitioned()))
-        return;
-    // Skip the right side of a join: it was run beforehand, not by the workers.
+/// Visits the nodes in the order of a remote node's copy of the plan. An input that is sent as rows counts as nullptr.
+void each_below(const PhysicalNode& node, const std::function<void(const PhysicalNode*)>& visit) {
+    visit(&node);
+    const auto* join =
+        node.kind == PlanKind::kHashJoin ? static_cast<const PhysicalHashJoin*>(&node) : nullptr;
+    if (node.children.empty() || (join && join->is_partitioned())) return;
     each_below(node.child(), visit);
+    if (join && join->is_colocated)
+        each_below(node.child(1), visit);
+    else if (join)
+        visit(nullptr);
 }
 
 }  // namespace
@@ -91,10 +94,11 @@ Status ParallelPipeline::Worker::run_there(std::size_t part, PushTarget& target)
 void ParallelPipeline::Worker::add(const std::vector<NodeMeasurement>& measurements) {
     std::size_t at = 0;
     const PhysicalNode& fragment = pipeline.divided_.fragment;
-    each_below(fragment, [&](const PhysicalNode& node) {
+    each_below(fragment, [&](const PhysicalNode* node) {
         if (at >= measurements.size()) return;
         const NodeMeasurement& of = measurements[at++];
-        PlanNodeStatistics& total = statistics[&node];
+        if (!node) return;
+        PlanNodeStatistics& total = statistics[node];
         total.rows += of.rows;
         total.loops += of.loops;
         total.nanoseconds += of.nanoseconds;

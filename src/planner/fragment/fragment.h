@@ -14,14 +14,14 @@ namespace aerolith {
 // Functions, operators and types are sent as OIDs, and tables as an OID and a digest of their descriptor. A scan's
 // range is not included, because the executing node receives its key ranges separately.
 
-inline constexpr std::uint8_t kPlanVersion = 1;
+inline constexpr std::uint8_t kPlanVersion = 2;
 
 /// Returns this node's descriptor of table `oid`, or an error unless it matches `digest`.
 using FindRelation = std::function<Result<RelationPtr>(Oid oid, std::uint64_t digest)>;
 /// Returns the FNV-1a hash of the encoded descriptor.
 std::uint64_t relation_digest(const RelationDescriptor& relation);
 
-/// Returns whether the plan can be serialized. The right sides of non-partitioned joins are not checked, because they
+/// Returns whether the plan can be serialized. The right sides of broadcast joins are not checked, because they
 /// are sent as rows.
 bool can_encode_plan(const PhysicalNode& root);
 /// Serializes a plan fragment for execution on another node. REQUIRES: can_encode_plan(root).

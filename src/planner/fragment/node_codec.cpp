@@ -3,6 +3,7 @@
 #include "functions/registry.h"
 #include "planner/fragment/archive.h"
 #include "planner/fragment/expr_kinds.h"
+#include "planner/physical/colocation.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -28,7 +29,7 @@ void serialize_join(Archive& archive, Join& join, const std::vector<Type>& left,
     auto over = [&]([[maybe_unused]] const std::vector<Type>& input) {
         if constexpr (Archive::kReads) archive.set_input(&input);
     };
-    archive(join.join, join.key_types);
+    archive(join.join, join.is_colocated, join.key_types);
     over(left);
     archive(join.left_keys);
     over(right);
@@ -96,11 +97,14 @@ bool is_valid_join(const PhysicalHashJoin& join) {
     if (!is_valid_key_list(join.left_keys, join.key_types) ||
         !is_valid_key_list(join.right_keys, join.key_types))
         return false;
+    if (join.is_colocated &&
+        !(is_divisible_by_slots(join.child(0)) && is_divisible_by_slots(join.child(1))))
+        return false;
     std::vector<Type> output = join.child(0).types;
     const std::vector<Type>& right = join.child(1).types;
     const bool keeps_right = join.join == JoinKind::kRight || join.join == JoinKind::kFull;
     if (join.join == JoinKind::kInner || join.join == JoinKind::kLeft ||
-        (keeps_right && join.is_partitioned()))
+        (keeps_right && (join.is_partitioned() || join.is_colocated)))
         output.insert(output.end(), right.begin(), right.end());
     else if (join.join != JoinKind::kSemi && join.join != JoinKind::kAnti)
         return false;
@@ -229,7 +233,9 @@ void PlanReader::read(RelationPtr& relation) {
 }
 
 void PlanWriter::write_node(const PhysicalNode& node) {
-    const bool joins = node.kind == PlanKind::kHashJoin;
+    // Both sides of a colocated join are sent as plans, like the children of other nodes.
+    const bool joins = node.kind == PlanKind::kHashJoin &&
+                       !static_cast<const PhysicalHashJoin&>(node).is_colocated;
     const bool partitioned = joins && static_cast<const PhysicalHashJoin&>(node).is_partitioned();
     PhysicalShippedRows shipped;
     if (joins) shipped.number = joins_++;
@@ -278,9 +284,10 @@ ShippedSize shipped_size(const PhysicalNode& root) {
     ShippedSize size = shipped_size(root.child());
     if (!joins) return size;
     const PhysicalNode& right = root.child(1);
-    size.rows += right.rows;
-    size.bytes += right.rows * row_bytes(right.types);
-    return size;
+    const ShippedSize more = static_cast<const PhysicalHashJoin&>(root).is_colocated
+                                 ? shipped_size(right)
+                                 : ShippedSize{right.rows, right.rows * row_bytes(right.types)};
+    return {size.rows + more.rows, size.bytes + more.bytes};
 }
 
 std::string encode_plan(const PhysicalNode& root) {
@@ -353,7 +360,8 @@ bool can_encode_plan(const PhysicalNode& node) {
             const auto& join = static_cast<const PhysicalHashJoin&>(node);
             return can_encode_all(join.left_keys) && can_encode_all(join.right_keys) &&
                    can_encode_all(join.conditions) && can_encode_plan(join.child()) &&
-                   (!join.is_partitioned() || can_encode_plan(join.child(1)));
+                   (!(join.is_partitioned() || join.is_colocated) ||
+                    can_encode_plan(join.child(1)));
         }
         case PlanKind::kExchange:
             return can_encode_all(static_cast<const PhysicalExchange&>(node).keys) &&

@@ -36,6 +36,7 @@ SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) c
     hash.measured = explainer.measured(child(1));
     name_node(hash, "Hash", {}, explainer.is_divided(*this));
     explainer.add_notes(*this, hash);
+    if (is_colocated) explainer.divide(child(1));
     const SlotNames right = explainer.add(child(1), hash);
     std::vector<std::string> keys;
     keys.reserve(left_keys.size());
@@ -44,13 +45,14 @@ SlotNames PhysicalHashJoin::describe(Explainer& explainer, ExplainedNode& out) c
                                    print_expr(*right_keys[i], right)));
     name_node(out, "Hash Join", {}, explainer.is_divided(*this));
     add_conditions(out, "Hash Cond", keys);
+    if (is_colocated) out.details.emplace_back("Colocated", JsonTree::boolean(true));
     return describe_join(std::move(left), right, explainer, out);
 }
 
 const PhysicalNode* PhysicalHashJoin::pipeline_source() const {
     if (left_first || !is_parallel_safe(*this)) return nullptr;
     if (is_partitioned()) return this;
-    return keeps_right(join) ? nullptr : child().pipeline_source();
+    return keeps_right(join) && !is_colocated ? nullptr : child().pipeline_source();
 }
 
 std::optional<ScanSlot> PhysicalHashJoin::filterable_source(std::uint32_t slot) const {

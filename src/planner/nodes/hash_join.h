@@ -14,6 +14,9 @@ struct PhysicalHashJoin : PhysicalJoin {
     /// If true, the left side runs first and is buffered, so that its keys can filter the right side. Never set for
     /// kRight or kFull, and such a join cannot be part of a parallel pipeline.
     bool left_first = false;
+    /// If true, matching rows have the same hash slot. Each work unit of a parallel pipeline then reads the same range
+    /// of slots on both sides and builds its own hash table, so that no input row is sent to another node.
+    bool is_colocated = false;
     // With `left_first`: the fraction of right rows that pass the filter on the left keys
     double right_fraction = 1;
 

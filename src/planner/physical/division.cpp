@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "planner/fragment/fragment.h"
+#include "planner/nodes/hash_join.h"
 
 namespace aerolith {
 namespace {
@@ -22,6 +23,22 @@ Input input_of(const PhysicalNode& source) {
         all.exchanged += input.exchanged + side->rows;
     }
     return all;
+}
+
+/// Returns the cost of fetching from other nodes the rows that a distributed `pipeline` would scan where they are stored.
+double fetch_cost(const PhysicalNode& pipeline, EvalContext& eval) {
+    if (pipeline.kind == PlanKind::kScan) {
+        const auto& scan = static_cast<const PhysicalScan&>(pipeline);
+        if (scan.table->replicas == 0) return 0;
+        const double local = scan.table->replicas / static_cast<double>(eval.other_nodes() + 1);
+        return scan.scanned_rows * std::max(1 - local, 0.0) *
+               number_setting(eval, "aerolith.distributed_tuple_cost");
+    }
+    const double left = fetch_cost(pipeline.child(), eval);
+    if (pipeline.kind != PlanKind::kHashJoin) return left;
+    const auto& join = static_cast<const PhysicalHashJoin&>(pipeline);
+    return left +
+           (join.is_colocated || join.is_partitioned() ? fetch_cost(join.child(1), eval) : 0);
 }
 
 /// Returns the storage parameter parallel_workers of the table that `source` scans, or nullopt if there is none.
@@ -125,7 +142,11 @@ Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragm
     };
     const int workers = worker_count(*source, bytes, settings);
     if (workers > 0) consider({workers, 0});
-    if (const int nodes = node_count(bytes, fragment, settings.eval)) consider({workers, nodes});
+    const double fetching = fetch_cost(exchange.pipeline, settings.eval);
+    least += fetching;
+    // The minimum size only saves the setup for rows that this node could read itself.
+    if (const int nodes = node_count(fetching > 0 ? HUGE_VAL : bytes, fragment, settings.eval))
+        consider({workers, nodes});
     return best;
 }
 

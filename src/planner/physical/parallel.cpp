@@ -22,10 +22,11 @@ bool can_divide(const PhysicalAggregate& node, bool by_groups) {
            });
 }
 
-/// Unless a join is partitioned, one thread builds its right side, which may itself contain a parallel plan.
+/// Unless a join is partitioned or colocated, one thread builds its right side, which may contain a parallel plan.
 void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (pipeline.kind == PlanKind::kHashJoin) {
-        if (static_cast<PhysicalHashJoin&>(pipeline).is_partitioned())
+        const auto& join = static_cast<const PhysicalHashJoin&>(pipeline);
+        if (join.is_partitioned() || join.is_colocated)
             enter_builds(*pipeline.children[1], settings);
         else
             add_parallelism(pipeline.children[1], settings);

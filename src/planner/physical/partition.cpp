@@ -1,6 +1,7 @@
 #include "planner/physical/partition.h"
 
 #include "planner/fragment/fragment.h"
+#include "planner/physical/colocation.h"
 #include "planner/physical/division.h"
 #include "planner/physical/parallel_safety.h"
 
@@ -40,18 +41,23 @@ void partition_joins(PhysicalNode& pipeline, EvalContext& eval) {
     if (join.left_first) return;
     PhysicalPtr& left = join.children[0];
     partition_joins(*left, eval);
-    if (!needs_partitions(join, eval)) return;
+    const bool needs_exchanges = needs_partitions(join, eval);
+    if (!needs_exchanges && !is_divisible_by_slots(*left)) return;
     PhysicalPtr& right = join.children[1];
     partition_joins(*right, eval);
-    if (!all_parallel_safe(join.left_keys) || !all_parallel_safe(join.right_keys) ||
-        !all_parallel_safe(join.conditions) || !left->pipeline_source() ||
-        !right->pipeline_source())
-        return;
+    const bool is_safe = all_parallel_safe(join.left_keys) && all_parallel_safe(join.right_keys) &&
+                         all_parallel_safe(join.conditions) && left->pipeline_source() &&
+                         right->pipeline_source();
+    join.is_colocated = is_safe && should_colocate(join);
+    if (join.is_colocated) return;
+    if (!is_safe || !needs_exchanges) return unpartition_joins(*right);
     left = exchange(std::move(left), join.left_keys, join.key_types);
     right = exchange(std::move(right), join.right_keys, join.key_types);
 }
 
 void unpartition_joins(PhysicalNode& pipeline) {
+    if (pipeline.kind == PlanKind::kHashJoin)
+        static_cast<PhysicalHashJoin&>(pipeline).is_colocated = false;
     for (PhysicalPtr& child : pipeline.children) {
         if (child->kind == PlanKind::kExchange) child = std::move(child->children[0]);
         unpartition_joins(*child);
