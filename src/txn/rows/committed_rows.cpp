@@ -42,6 +42,27 @@ class DroppedRows {
     const std::multimap<std::uint32_t, Timestamp> indexes_;
 };
 
+/// A range that one set of nodes stores, with the keys at which it can be cut into pieces of similar size.
+struct DividedRange {
+    KeySpan span;
+    std::uint64_t bytes = 0;
+    std::vector<std::string> starts;
+    std::size_t parts = 1;
+};
+
+/// Adds parts to the ranges whose parts are largest, until there are `total` or no range can be cut further.
+void apportion_parts(std::vector<DividedRange>& ranges, std::size_t total) {
+    const auto priority = [](const DividedRange& range) {
+        return range.parts < range.starts.size()
+                   ? static_cast<double>(range.bytes + 1) / static_cast<double>(range.parts)
+                   : 0;
+    };
+    for (std::size_t parts = ranges.size(); parts > 0 && parts < total; ++parts) {
+        DividedRange& largest = *std::ranges::max_element(ranges, {}, priority);
+        if (priority(largest) > 0) ++largest.parts;
+    }
+}
+
 }  // namespace
 
 /// The placement is checked again after the read, because rows that left this node meanwhile may have been missing from
@@ -170,19 +191,26 @@ Result<bool> CommittedRows::untouched(const KeySpan& span, CancelToken& cancel) 
 Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::size_t parts,
                                                    CancelToken& cancel) {
     if (all_here()) return store_.divide(span, parts);
-    std::vector<KeySpan> spans;
-    for (KeySpan rest = span; rest.start < rest.end;) {
-        const KeySpan piece = first_piece(rest);
-        RowReadRequest question{RowReadKind::kDivide, kNewest, {}, piece};
+    std::vector<DividedRange> ranges;
+    for (KeySpan rest = span; rest.start < rest.end; rest.start = ranges.back().span.end) {
+        RowReadRequest question{RowReadKind::kDivide, kNewest, {}, first_piece(rest)};
         question.count = static_cast<std::uint32_t>(parts);
-        const RowReadResponse answer = TRY(ask(question, cancel));
-        spans.push_back(piece);
-        for (const RowReadEntry& line : answer.lines) {
-            if (line.key <= spans.back().start || line.key >= piece.end) continue;
-            spans.back().end = line.key;
-            spans.push_back({line.key, piece.end});
-        }
-        rest.start = piece.end;
+        RowReadResponse answer = TRY(ask(question, cancel));
+        DividedRange range{question.span, answer.size, {question.span.start}};
+        for (RowReadEntry& line : answer.lines)
+            if (line.key > range.starts.back() && line.key < range.span.end)
+                range.starts.push_back(std::move(line.key));
+        ranges.push_back(std::move(range));
+    }
+    apportion_parts(ranges, parts);
+    std::vector<KeySpan> spans;
+    for (const DividedRange& range : ranges) {
+        const auto start_of = [&](std::size_t part) -> const std::string& {
+            return part == range.parts ? range.span.end
+                                       : range.starts[part * range.starts.size() / range.parts];
+        };
+        for (std::size_t part = 0; part < range.parts; ++part)
+            spans.push_back({start_of(part), start_of(part + 1)});
     }
     return spans;
 }

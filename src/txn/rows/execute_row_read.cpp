@@ -149,7 +149,7 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
         case RowReadKind::kDivide:
             for (KeySpan& part : TRY(store.divide(question.span, question.count)))
                 answer.lines.push_back({std::move(part.start), {}, {}});
-            return answer;
+            [[fallthrough]];
         case RowReadKind::kSize:
             answer.size = store.engine().approximate_bytes(Family::kRows, question.span.start,
                                                            question.span.end);

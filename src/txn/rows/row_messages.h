@@ -77,7 +77,7 @@ struct RowReadResponse {
     bool deleted = false;  ///< the newest version is a deletion; `row` is the key it moved to
     bool more = false;     ///< the span has more rows after those in `lines`
     Timestamp commit;
-    std::uint64_t size = 0;  ///< kSize: bytes; kRows, kNewestRows: number of keys covered
+    std::uint64_t size = 0;  ///< kSize, kDivide: bytes; kRows, kNewestRows: keys covered
     std::string row;
     std::vector<RowReadEntry> lines;
     void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines); }
