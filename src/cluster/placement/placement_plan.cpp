@@ -247,10 +247,28 @@ void PlacementPlan::even_out() {
     if (!all_settled) return;
     std::map<std::size_t, Ranges> colocations;
     for (PlacedRange& range : ranges_) colocations[costs_.colocation_of(range)].push_back(&range);
-    Move best;
+    const auto best_move = [this](const Ranges& colocated) {
+        Move best;
+        for (const RaftNode from : members_.take) find_move(colocated, from, best);
+        return best;
+    };
+    std::multimap<Cost, const Ranges*, std::greater<>> by_gain;
     for (const auto& [colocation, ranges] : colocations)
-        for (const RaftNode from : members_.take) find_move(ranges, from, best);
-    for (PlacedRange* range : best.ranges) start_move(*range, best.from, best.to);
+        if (const Move move = best_move(ranges); !move.ranges.empty())
+            by_gain.emplace(move.gain, &ranges);
+    // A round lasts as long as its slowest node, so each node gets one large replica or a few small ones.
+    constexpr std::uint64_t kBytesPerNode = 64u << 20, kMinBytesPerRange = 4u << 20;
+    std::map<RaftNode, std::uint64_t> incoming;
+    for (const auto& [gain, ranges] : by_gain) {
+        const Move move = best_move(*ranges);  // earlier moves have changed the costs
+        if (incoming[move.to] >= kBytesPerNode) continue;
+        for (PlacedRange* range : move.ranges) {
+            const auto size = members_.bytes.find(range->span.start);
+            incoming[move.to] +=
+                kMinBytesPerRange + (size == members_.bytes.end() ? 0 : size->second);
+            start_move(*range, move.from, move.to);
+        }
+    }
 }
 
 void PlacementPlan::find_move(const Ranges& colocated, RaftNode from, Move& best) {

@@ -47,8 +47,8 @@ class PlacementPlan {
     std::size_t move(const KeySpan& span, RaftNode from, RaftNode to);
     /// Splits the range that contains `key`, so that its halves can be placed on different nodes.
     void cut(std::string_view key);
-    /// Adds missing replicas and drops surplus ones. If nothing else has changed, moves one replica to improve the
-    /// balance, together with the colocated replicas.
+    /// Adds missing replicas and drops surplus ones. If nothing else has changed, starts a round of moves that improve
+    /// the balance. A round moves at most one replica of each range, together with the colocated replicas.
     void settle();
 
     /// Returns the ranges that differ from those passed to the constructor.

@@ -184,6 +184,22 @@ TEST_CASE("parts of a range that is cut spread over the nodes") {
     CHECK(load.size() == 3);
 }
 
+TEST_CASE("new nodes receive replicas at the same time, but only one large replica each") {
+    PlacementMembers nine = members({1, 2, 3, 4, 5, 6, 7, 8, 9});
+    PlacementPlan first({}, members({1, 2, 3}));
+    for (char start = 'a'; start <= 'z'; ++start) REQUIRE(first.place({{start}, {start, '~'}}, 3));
+    const PlacedRanges ranges = apply({}, first, 1);
+    const auto moves = [&] {
+        PlacementPlan plan(ranges, nine);
+        plan.settle();
+        for (const PlacedRange& range : plan.changes()) CHECK(range.holders.size() == 4);
+        return plan.changes().size();
+    };
+    CHECK(moves() == ranges.size());
+    for (const PlacedRange& range : ranges) nine.bytes[range.span.start] = 512u << 20;
+    CHECK(moves() == 6);
+}
+
 TEST_CASE("copies lie in different regions, then in different zones") {
     const PlacementMembers five = members({1, 2, 3, 4, 5}, kTwoRegions);
     PlacementPlan plan({}, five);

@@ -38,6 +38,7 @@ class NodeRowStatusTable {
     std::set<RaftNode> behind(const std::set<RaftNode>& nodes) const;
     /// Returns whether the node has been silent for five minutes, after which its rows are re-replicated elsewhere.
     bool is_missing(RaftNode node) const;
+    const ShardMap& shard_map() const { return map_; }
 
   private:
     static constexpr std::int64_t kLately = 10'000'000'000;

@@ -2,10 +2,6 @@
 
 namespace aerolith {
 
-namespace {
-constexpr std::chrono::milliseconds kMaintenanceInterval{100};
-}  // namespace
-
 void NodeRows::connect(MvccStore& store, PeerNetwork& network, Replica& replica) {
     sources_.emplace(RowSources{placement_, network, replica});
     service_ = std::make_unique<RowService>(store, placement_, replica, board_);
@@ -21,7 +17,7 @@ void NodeRows::start(Scheduler& scheduler, RowReplicatorHost host) {
         return std::exchange(to_write_off_, {});
     };
     maintenance_ = std::make_unique<RowReplicator>(std::move(host));
-    service_thread_ = scheduler.start_service({"rows", {}, kMaintenanceInterval},
+    service_thread_ = scheduler.start_service({"rows", {}, RowReplicator::kInterval},
                                               [this] { return maintenance_->step(); });
 }
 

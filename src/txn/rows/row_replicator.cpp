@@ -92,9 +92,9 @@ bool RowReplicator::begin_fill() {
     const std::vector<PlacedRange> ranges = host_.sources.placement.fills();
     if (ranges.empty()) return false;
     const PlacedRange& range = ranges.front();
-    const auto storage = load_big<std::uint32_t>(range.span.start.data());
+    const ShardId shard = host_.board.shard_map().shard_of(range.span.start).id;
     fill_.emplace(Fill{range, *range.find(host_.sources.placement.self()), range.span,
-                       jobs().begin("row copy", fmt::format("keys of storage {}", storage))});
+                       jobs().begin("row copy", fmt::format("shard {}", shard.value))});
     return true;
 }
 
@@ -122,10 +122,35 @@ bool RowReplicator::go_on() {
         return true;
     }
     Status done = fill_->rest.start < fill_->rest.end ? take_page() : finish();
-    if (done.ok()) return true;
+    if (done.ok()) return !fill_ || !should_pause();
     if (done.error().state() == SqlState::kSnapshotTooOld)
         (void)host_.order(order_of(PlacementChange::Kind::kRefill), stopping_);
     return false;  // retry at the next step
+}
+
+/// A move leaves half of the time to the clients. A copy that restores the replication factor does not pause.
+bool RowReplicator::should_pause() {
+    const std::int64_t now = host_.clock.monotonic_nanos();
+    if (fill_->busy_since == 0) fill_->busy_since = now;
+    if (std::chrono::nanoseconds(now - fill_->busy_since) < kInterval) return false;
+    fill_->busy_since = 0;
+    estimate_total();
+    const auto is_available = [this](const RowHolder& holder) {
+        return !holder.fills && host_.sources.network.connected(holder.node);
+    };
+    return std::cmp_greater_equal(std::ranges::count_if(fill_->range.holders, is_available),
+                                  fill_->range.replicas);
+}
+
+void RowReplicator::estimate_total() {
+    CommittedRows rows(host_.store, &host_.sources);
+    const auto copied =
+        static_cast<double>(rows.approximate_bytes({fill_->range.span.start, fill_->rest.start}));
+    if (copied == 0) return;
+    const auto left = static_cast<double>(rows.approximate_bytes(fill_->rest));
+    const std::uint64_t done = fill_->job.record().done;
+    fill_->job.progress(
+        done, done + static_cast<std::uint64_t>(static_cast<double>(done) * left / copied));
 }
 
 Status RowReplicator::take_page() {
@@ -152,6 +177,8 @@ Status RowReplicator::take_page() {
 Status RowReplicator::finish() {
     TRY(host_.store.engine().flush());
     TRY(host_.order(order_of(PlacementChange::Kind::kFilled), stopping_));
+    const std::uint64_t done = fill_->job.record().done;
+    fill_->job.progress(done, done);
     fill_->job.finish();
     fill_.reset();
     return {};

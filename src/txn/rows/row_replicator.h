@@ -41,6 +41,9 @@ struct RowReplicatorHost {
 /// (NodeRowStatus). Driven by a background service that may block.
 class RowReplicator {
   public:
+    /// The time between calls of step() that return false.
+    static constexpr std::chrono::milliseconds kInterval{100};
+
     explicit RowReplicator(RowReplicatorHost host) : host_(std::move(host)) {}
 
     /// Does one unit of work. Returns whether more work is ready immediately.
@@ -57,6 +60,7 @@ class RowReplicator {
         RowHolder own;
         KeySpan rest;
         Job job;
+        std::int64_t busy_since = 0;  // monotonic nanoseconds; 0 after a pause
     };
 
     void tell();
@@ -71,6 +75,9 @@ class RowReplicator {
     bool recover_lost();
     bool begin_fill();
     bool go_on();
+    bool should_pause();
+    /// Sets the total of the job from the sizes of the copied and the remaining keys.
+    void estimate_total();
     Status take_page();
     Status finish();
     bool is_current() const;
