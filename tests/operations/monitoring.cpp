@@ -212,6 +212,10 @@ void http_tells_the_truth(Cluster& cluster) {
 
     backups_stay_visible(cluster, port);
 
+    client.ask("CREATE TABLE mapped (id int PRIMARY KEY) WITH (replicas = 3)");
+    await_http(port, "/status.json", R"({"relation":"postgres.mapped","shard":)", kWatcher);
+    await_http(port, "/status.json", R"("2":"complete")", kWatcher);
+
     client.ask("ALTER NODE 1 DRAIN");
     await_http(port, "/ready", "503 node 1 is being drained");
     client.ask("ALTER NODE 1 RESUME");

@@ -24,6 +24,10 @@ struct RowHolder {
     Timestamp since;
     /// The node applies writes to the range from the system group's log entries after this index
     RaftIndex applies = 0;
+    /// Returns the state as shown to operators.
+    std::string_view state_name() const {
+        return fills ? "backfilling" : leaves ? "leaving" : "complete";
+    }
     bool operator==(const RowHolder&) const = default;
 };
 

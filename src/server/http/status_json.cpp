@@ -95,6 +95,7 @@ std::string status_json(Instance::Parts& node) {
     json.member("self", cluster ? cluster->configuration().node : 1);
     json.member("shards", node.storage->shard_map().shards()->size());
     write_nodes(node, never, json);
+    write_shard_map(node, json);
     write_jobs(node, never, json);
     write_statements(node, never, json);
     return json.close('}').take();

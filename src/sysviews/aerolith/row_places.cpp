@@ -6,15 +6,6 @@
 
 namespace aerolith {
 
-namespace {
-
-std::string_view state_of(const RowHolder& holder) {
-    if (holder.fills) return "backfilling";
-    return holder.leaves ? "leaving" : "complete";
-}
-
-}  // namespace
-
 /// Lists the key ranges that are not replicated to every node, with one row for each node that stores a range.
 Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
@@ -30,7 +21,7 @@ Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& 
             row.set("replicas", range.replicas)
                 .set("placement", to_string(range.labels))
                 .set("node", holder.node)
-                .set("state", state_of(holder));
+                .set("state", holder.state_name());
             TRY(row.emit());
         }
     }
