@@ -287,8 +287,9 @@ Error PeerLink::not_connected() const {
     return error(SqlState::kConnectionFailure, "node {} is not connected", peer_);
 }
 
-Result<std::string> PeerLink::call(PeerService service, std::string request, Deadline deadline,
-                                   CancelToken* cancel) {
+Result<std::shared_ptr<PeerLink::Call>> PeerLink::send_request(PeerService service,
+                                                               std::string request,
+                                                               Deadline deadline) {
     if (request.size() > kMaxPeerBodyBytes)
         return error(SqlState::kProgramLimitExceeded,
                      "a request of {} bytes to another node is too long", request.size());
@@ -303,8 +304,8 @@ Result<std::string> PeerLink::call(PeerService service, std::string request, Dea
     }
     auto call = std::make_shared<Call>();
     call->service = service;
-    std::uint64_t id = next_call_.fetch_add(1);
-    body.set_id(id);
+    call->id = next_call_.fetch_add(1);
+    body.set_id(call->id);
     std::string frame = encode_frame(envelope);
     bool is_first = false;
     {
@@ -313,23 +314,27 @@ Result<std::string> PeerLink::call(PeerService service, std::string request, Dea
         if (!has_room(frame))
             return error(SqlState::kInsufficientResources, "the send queue to node {} is full",
                          peer_);
-        calls_.emplace(id, call);
+        calls_.emplace(call->id, call);
         is_first = push(std::move(frame));
     }
     if (is_first) post_flush();
-    WaitResult waited = wait(call->answered, deadline, cancel);
+    return call;
+}
+
+Result<std::string> PeerLink::await_response(Call& call, Deadline deadline, CancelToken* cancel) {
+    WaitResult waited = wait(call.answered, deadline, cancel);
     if (waited == WaitResult::kCancelled) {
-        send_cancel(id, cancel->reason());
-        waited = wait(call->answered, deadline);
+        send_cancel(call.id, cancel->reason());
+        waited = wait(call.answered, deadline);
     }
     if (waited == WaitResult::kTimeout) {
-        if (discard(id)) {
-            send_cancel(id, CancelReason::kUserRequest);
+        if (discard(call.id)) {
+            send_cancel(call.id, CancelReason::kUserRequest);
             return error(SqlState::kConnectionFailure, "node {} did not answer in time", peer_);
         }
-        wait_uninterrupted(call->answered);
+        wait_uninterrupted(call.answered);
     }
-    return std::move(call->answer);
+    return std::move(call.answer);
 }
 
 void PeerLink::send_cancel(std::uint64_t id, CancelReason reason) {

@@ -24,22 +24,26 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     void start();
     void stop();
 
-    /// Returns whether the peer is connected. Thread-safe, like send(), call() and give_up(); see PeerNetwork for their
+    /// Returns whether the peer is connected. Thread-safe, like send() and give_up(); see PeerNetwork for their
     /// contracts.
     bool connected() const;
     /// Returns the newest cluster version that the connected peer's binary supports.
     std::uint32_t version() const { return version_.load(); }
     void send(PeerService service, std::string message);
-    Result<std::string> call(PeerService service, std::string request, Deadline deadline,
-                             CancelToken* cancel);
     void give_up(PeerService service);
 
-  private:
     struct Call {
         PeerService service;
+        std::uint64_t id = 0;
         Event answered;
         Result<std::string> answer = std::string();
     };
+    /// The two halves of PeerNetwork::call(). Thread-safe.
+    Result<std::shared_ptr<Call>> send_request(PeerService service, std::string request,
+                                               Deadline deadline);
+    Result<std::string> await_response(Call& call, Deadline deadline, CancelToken* cancel);
+
+  private:
     using Calls = std::unordered_map<std::uint64_t, std::shared_ptr<Call>>;
     using Tcp = boost::asio::ip::tcp;
 

@@ -13,15 +13,16 @@ namespace aerolith {
 
 /// Selects the handler of a message or request. Sent between nodes: never change or reuse a value.
 enum class PeerService : std::uint8_t {
-    kRaft = 1,  ///< Raft messages of all groups
-    kLeader = 2,  ///< requests to the leader: snapshots, locks, commits, sequences
-    kMembers = 3,  ///< membership changes and snapshot transfer
-    kSessions = 4,  ///< listing and cancelling sessions on other nodes
+    kRaft = 1,       ///< Raft messages of all groups
+    kLeader = 2,     ///< requests to the leader: snapshots, locks, commits, sequences
+    kMembers = 3,    ///< membership changes and snapshot transfer
+    kSessions = 4,   ///< listing and cancelling sessions on other nodes
     kFragments = 5,  ///< query plan fragments that run on other nodes
-    kParts = 6,  ///< transaction parts sent to the leaders of their groups
-    kDigests = 7,  ///< row digests sent to the leader
-    kRows = 8,  ///< access to rows that only some nodes store
-    kReadQuorum = 9  ///< byzantine mode: asks up to which index a node's log has a quorum certificate
+    kParts = 6,      ///< transaction parts sent to the leaders of their groups
+    kDigests = 7,    ///< row digests sent to the leader
+    kRows = 8,       ///< access to rows that only some nodes store
+    kReadQuorum =
+        9  ///< byzantine mode: asks up to which index a node's log has a quorum certificate
 };
 
 /// The reason why a node rejects a peer. Sent between nodes: never change or reuse a value.
@@ -57,6 +58,22 @@ class PeerNetwork {
     virtual void require_version(std::uint32_t /*version*/) {}
     /// Replaces the set of rejected peers, and closes their incoming connections.
     virtual void refuse(const PeerRefusals& /*nodes*/) {}
+
+    struct Request {
+        RaftNode to;
+        std::string body;
+    };
+    /// Like call() for each request, but may send all before it waits. Returns the responses in the same order.
+    virtual std::vector<Result<std::string>> call_all(PeerService service,
+                                                      std::vector<Request> requests,
+                                                      Deadline deadline, CancelToken* cancel) {
+        std::vector<Result<std::string>> responses;
+        responses.reserve(requests.size());
+        for (Request& request : requests)
+            responses.push_back(
+                call(request.to, service, std::move(request.body), deadline, cancel));
+        return responses;
+    }
 };
 
 /// Handles the incoming messages and requests of one PeerService.

@@ -145,14 +145,37 @@ void TlsPeerNetwork::send(RaftNode to, PeerService service, std::string message)
     if (auto way = link(to)) way->send(service, std::move(message));
 }
 
+static Error unknown_address(RaftNode node) {
+    return error(SqlState::kConnectionFailure,
+                 "could not contact node {}: its address is not known", node);
+}
+
 Result<std::string> TlsPeerNetwork::call(RaftNode to, PeerService service, std::string request,
                                          Deadline deadline, CancelToken* cancel) {
     const std::shared_ptr<PeerLink> way = link(to);
-    if (!way)
-        return error(SqlState::kConnectionFailure,
-                     "could not contact node {}: its address is not known", to);
+    if (!way) return unknown_address(to);
     shared_.options.before_send();
-    return way->call(service, std::move(request), deadline, cancel);
+    return way->await_response(*TRY(way->send_request(service, std::move(request), deadline)),
+                               deadline, cancel);
+}
+
+std::vector<Result<std::string>> TlsPeerNetwork::call_all(PeerService service,
+                                                          std::vector<Request> requests,
+                                                          Deadline deadline, CancelToken* cancel) {
+    using Sent = Result<std::shared_ptr<PeerLink::Call>>;
+    shared_.options.before_send();
+    std::vector<std::pair<std::shared_ptr<PeerLink>, Sent>> calls;
+    for (Request& request : requests) {
+        const std::shared_ptr<PeerLink> way = link(request.to);
+        calls.emplace_back(way, way ? way->send_request(service, std::move(request.body), deadline)
+                                    : Sent(unknown_address(request.to)));
+    }
+    std::vector<Result<std::string>> responses;
+    responses.reserve(calls.size());
+    for (auto& [way, sent] : calls)
+        responses.push_back(sent.ok() ? way->await_response(**sent, deadline, cancel)
+                                      : Result<std::string>(sent.take_error()));
+    return responses;
 }
 
 std::uint32_t TlsPeerNetwork::version_of(RaftNode peer) const {

@@ -47,6 +47,8 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     void send(RaftNode to, PeerService service, std::string message) override;
     Result<std::string> call(RaftNode to, PeerService service, std::string request,
                              Deadline deadline, CancelToken* cancel = nullptr) override;
+    std::vector<Result<std::string>> call_all(PeerService service, std::vector<Request> requests,
+                                              Deadline deadline, CancelToken* cancel) override;
     void give_up(RaftNode peer, PeerService service) override;
     bool connected(RaftNode peer) const override;
     AddressBook introduced() const override;

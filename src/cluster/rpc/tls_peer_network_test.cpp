@@ -21,6 +21,26 @@ TEST_SUITE("peer network") {
         CHECK(failed.error().diagnostic().hint == "h");
     }
 
+    TEST_CASE("calls to several nodes run at the same time and fail separately") {
+        PeerClusterForTest cluster(3);
+        PeerForTest one(cluster, 1), two(cluster, 2), three(cluster, 3);
+        REQUIRE(eventually([&] { return one.network.connected(2) && one.network.connected(3); }));
+        CancelToken cancel;
+        const std::jthread canceller([&] {
+            CHECK(
+                eventually([&] { return two.handler.waiting == 1 && three.handler.waiting == 1; }));
+            cancel.cancel(CancelReason::kUserRequest);
+        });
+        auto responses = one.network.call_all(PeerService::kLeader,
+                                              {{2, "wait"}, {7, "a"}, {3, "wait"}, {3, "b"}},
+                                              Deadline::never(), &cancel);
+        REQUIRE(responses.size() == 4);
+        CHECK(responses[0].value() == "cancelled");
+        CHECK(responses[1].error().state() == SqlState::kConnectionFailure);
+        CHECK(responses[2].value() == "cancelled");
+        CHECK(responses[3].value() == "1>b");
+    }
+
     TEST_CASE("a service nobody serves is refused, a node nobody knows is not there") {
         PeerClusterForTest cluster(2);
         PeerForTest one(cluster, 1), two(cluster, 2);

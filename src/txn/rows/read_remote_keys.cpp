@@ -31,20 +31,26 @@ class RemoteKeyReader {
     Status read(const RemoteKeyVisitor& visit, CancelToken& cancel) {
         while (!keys_by_node_.empty()) {
             TRY(cancel.check());
-            auto next = keys_by_node_.extract(keys_by_node_.begin());
-            std::vector<std::string>& keys = request_.keys = std::move(next.mapped());
-            const Result<RowReadResponse> reply = call(next.key(), cancel);
-            if (reply.ok() && reply->size > 0 && reply->size <= keys.size()) {
-                auto entry = reply->lines.begin();
-                for (const std::string& key : std::span(keys).first(reply->size)) {
-                    const bool has_entry = entry != reply->lines.end() && entry->key == key;
-                    if (!visit(key, has_entry ? &*entry++ : nullptr)) return {};
-                }
-                keys.erase(keys.begin(), keys.begin() + static_cast<std::ptrdiff_t>(reply->size));
-            } else {
-                failed_.insert(next.key());
+            auto batches = std::exchange(keys_by_node_, {});
+            std::vector<PeerNetwork::Request> requests;
+            for (auto& [node, keys] : batches) {
+                request_.keys = std::move(keys);
+                requests.push_back({node, encode_rows_message(request_)});
+                keys = std::move(request_.keys);
             }
-            assign(std::move(keys));
+            auto responses = sources_.network.call_all(PeerService::kRows, std::move(requests),
+                                                       Deadline::after(kRowReplyTimeout), &cancel);
+            std::vector<std::string> unread;
+            for (auto response = responses.begin(); auto& [node, keys] : batches) {
+                const Result<RowReadResponse> reply = decode(std::move(*response++));
+                const std::size_t read = reply.ok() && reply->size <= keys.size() ? reply->size : 0;
+                if (read == 0)
+                    failed_.insert(node);
+                else if (!visit_all(std::span(keys).first(read), *reply, visit))
+                    return {};
+                std::ranges::move(std::span(keys).subspan(read), std::back_inserter(unread));
+            }
+            assign(std::move(unread));
         }
         return cancel.check();
     }
@@ -61,11 +67,19 @@ class RemoteKeyReader {
         return 0;
     }
 
-    Result<RowReadResponse> call(RaftNode node, CancelToken& cancel) {
-        const std::string reply =
-            TRY(sources_.network.call(node, PeerService::kRows, encode_rows_message(request_),
-                                      Deadline::after(kRowReplyTimeout), &cancel));
-        return decode_rows_message<RowReadResponse>(reply);
+    static Result<RowReadResponse> decode(Result<std::string> response) {
+        return decode_rows_message<RowReadResponse>(TRY(std::move(response)));
+    }
+
+    /// Returns false if `visit` wants no more keys.
+    static bool visit_all(std::span<const std::string> keys, const RowReadResponse& reply,
+                          const RemoteKeyVisitor& visit) {
+        auto entry = reply.lines.begin();
+        for (const std::string& key : keys) {
+            const bool has_entry = entry != reply.lines.end() && entry->key == key;
+            if (!visit(key, has_entry ? &*entry++ : nullptr)) return false;
+        }
+        return true;
     }
 
     const RowSources& sources_;
