@@ -18,7 +18,8 @@ Result<std::vector<KeySpan>> divide_scan(const PhysicalScan& scan, std::size_t p
     return pieces;
 }
 
-void align_to_slots(std::vector<KeySpan>& spans) {
+/// Moves the boundaries back to the starts of their hash slots, and removes the spans that become empty.
+static void align_to_slots(std::vector<KeySpan>& spans) {
     constexpr std::size_t kSlotEnd = sizeof(IndexId) + sizeof(std::uint16_t);
     for (std::size_t i = 1; i < spans.size(); ++i) {
         std::string& start = spans[i].start;
@@ -28,6 +29,20 @@ void align_to_slots(std::vector<KeySpan>& spans) {
         spans[i - 1].end = start;
     }
     std::erase_if(spans, [](const KeySpan& span) { return span.start == span.end; });
+}
+
+Result<std::vector<KeySpan>> divide_by_slots(const ParallelScope& scope, std::size_t parts,
+                                             ExecContext& context) {
+    const auto* source = static_cast<const PhysicalScan*>(scope.source);
+    const PhysicalScan* largest = source;
+    for (const PhysicalNode* node : scope.colocated)
+        if (const auto* scan = static_cast<const PhysicalScan*>(node);
+            scan->scanned_bytes > largest->scanned_bytes)
+            largest = scan;
+    std::vector<KeySpan> spans = TRY(divide_scan(*largest, parts, context));
+    align_to_slots(spans);
+    for (KeySpan& span : spans) span = same_slots(span, *source->table);
+    return spans;
 }
 
 KeySpan same_slots(const KeySpan& span, const RelationDescriptor& table) {

@@ -11,11 +11,12 @@ namespace aerolith {
 Result<std::vector<KeySpan>> divide_scan(const PhysicalScan& scan, std::size_t parts,
                                          ExecContext& context);
 
-/// Moves the boundaries of `spans` back to the starts of their hash slots, and removes the spans that become empty.
-/// REQUIRES: the spans cover one hash-sharded table, in order.
-void align_to_slots(std::vector<KeySpan>& spans);
+/// Like divide_scan() for the source of a pipeline with colocated joins. The spans end between hash slots, and divide
+/// the largest of the joined tables evenly.
+Result<std::vector<KeySpan>> divide_by_slots(const ParallelScope& scope, std::size_t parts,
+                                             ExecContext& context);
 
-/// Returns the keys of `table` in the hash slots of `span`, a result of align_to_slots() for another table.
+/// Returns the keys of `table` in the hash slots of `span`, a result of divide_by_slots() for another table.
 KeySpan same_slots(const KeySpan& span, const RelationDescriptor& table);
 
 /// Returns the hash joins of `pipeline` whose tables are built once for all work units, in pre-order, and adds the

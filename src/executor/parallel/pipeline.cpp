@@ -98,8 +98,8 @@ Result<bool> ParallelPipeline::divide(std::size_t wanted) {
         if (scan.search)
             wanted = std::clamp(static_cast<std::size_t>(scan.scanned_rows / kSearchedRowsPerPart),
                                 wanted / 4, wanted);
-        spans_ = TRY(divide_scan(scan, wanted, context_));
-        if (!scope_.colocated.empty()) align_to_slots(spans_);
+        spans_ = TRY(scope_.colocated.empty() ? divide_scan(scan, wanted, context_)
+                                              : divide_by_slots(scope_, wanted, context_));
         if (spans_.size() < 2) return false;
     }
     for (const PhysicalHashJoin* join : broadcast) {

@@ -61,9 +61,11 @@ bool is_worth_colocating(const PhysicalScan& left, const PhysicalScan& right) {
     // A small table is cheap to send to all nodes, and suggests few distinct keys, which would divide the work badly.
     constexpr double kSmallRows = 1000, kSmallShare = 0.01;
     if (right.scanned_rows < std::min(kSmallRows, kSmallShare * left.scanned_rows)) return false;
-    return !may_be_remote(*right.table) || left.table->oid == right.table->oid ||
-           left.table->sharding.colocated_with != kInvalidOid ||
-           right.table->sharding.colocated_with != kInvalidOid;
+    if (!may_be_remote(*right.table) || left.table->oid == right.table->oid) return true;
+    // Colocation can be indirect, through tables that the plan does not contain.
+    const Sharding &one = left.table->sharding, &other = right.table->sharding;
+    return one.shards == other.shards &&
+           (one.colocated_with != kInvalidOid || other.colocated_with != kInvalidOid);
 }
 
 }  // namespace

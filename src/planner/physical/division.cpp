@@ -9,36 +9,27 @@
 namespace aerolith {
 namespace {
 
-/// The bytes that a pipeline scans, and the rows that it repartitions.
+/// The bytes that a pipeline scans, the rows that it repartitions, and the scanned rows that this node lacks.
 struct Input {
-    double bytes = 0, exchanged = 0;
+    double bytes = 0, exchanged = 0, remote = 0;
 };
-Input input_of(const PhysicalNode& source) {
-    if (source.kind == PlanKind::kScan)
-        return {static_cast<const PhysicalScan&>(source).scanned_bytes, 0};
-    Input all;
-    for (const PhysicalPtr& side : source.children) {
-        const Input input = input_of(*side->child().pipeline_source());
-        all.bytes += input.bytes;
-        all.exchanged += input.exchanged + side->rows;
-    }
-    return all;
-}
-
-/// Returns the cost of fetching from other nodes the rows that a distributed `pipeline` would scan where they are stored.
-double fetch_cost(const PhysicalNode& pipeline, EvalContext& eval) {
+Input input_of(const PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (pipeline.kind == PlanKind::kScan) {
         const auto& scan = static_cast<const PhysicalScan&>(pipeline);
-        if (scan.table->replicas == 0) return 0;
-        const double local = scan.table->replicas / static_cast<double>(eval.other_nodes() + 1);
-        return scan.scanned_rows * std::max(1 - local, 0.0) *
-               number_setting(eval, "aerolith.distributed_tuple_cost");
+        const double replicas = scan.table->replicas;
+        const double local =
+            replicas == 0
+                ? 1
+                : std::min(replicas / static_cast<double>(settings.eval.other_nodes() + 1), 1.0);
+        return {scan.scanned_bytes, 0, scan.scanned_rows * (1 - local)};
     }
-    const double left = fetch_cost(pipeline.child(), eval);
+    Input left = input_of(pipeline.child(), settings);
+    if (pipeline.kind == PlanKind::kExchange) left.exchanged += pipeline.rows;
     if (pipeline.kind != PlanKind::kHashJoin) return left;
     const auto& join = static_cast<const PhysicalHashJoin&>(pipeline);
-    return left +
-           (join.is_colocated || join.is_partitioned() ? fetch_cost(join.child(1), eval) : 0);
+    if (!join.is_colocated && !join.is_partitioned()) return left;
+    const Input right = input_of(join.child(1), settings);
+    return {left.bytes + right.bytes, left.exchanged + right.exchanged, left.remote + right.remote};
 }
 
 /// Returns the storage parameter parallel_workers of the table that `source` scans, or nullopt if there is none.
@@ -115,8 +106,8 @@ double parallel_cost(const Exchange& exchange, const Parallelism& division,
     if (division.nodes > 0) {
         const double back = exchange.rows_sent * division.nodes / (division.nodes + 1);
         const double there = shipped_size(exchange.pipeline).rows * division.nodes;
-        const double between = input_of(*exchange.pipeline.pipeline_source()).exchanged *
-                               division.nodes / (division.nodes + 1);
+        const double between =
+            input_of(exchange.pipeline, settings).exchanged * division.nodes / (division.nodes + 1);
         cost += (back + there + between) *
                 number_setting(settings.eval, "aerolith.distributed_tuple_cost");
     }
@@ -128,7 +119,7 @@ Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragm
     Parallelism best;
     const PhysicalNode* source = exchange.pipeline.pipeline_source();
     if (!source) return best;
-    const double bytes = input_of(*source).bytes;
+    const Input input = input_of(exchange.pipeline, settings);
     // The threads also share the work of the aggregation itself.
     const double own =
         fragment.kind == PlanKind::kAggregate ? fragment.cost - exchange.pipeline.cost : 0;
@@ -140,12 +131,13 @@ Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragm
         best = division;
         least = cost;
     };
-    const int workers = worker_count(*source, bytes, settings);
+    const int workers = worker_count(*source, input.bytes, settings);
     if (workers > 0) consider({workers, 0});
-    const double fetching = fetch_cost(exchange.pipeline, settings.eval);
-    least += fetching;
+    if (input.remote > 0)
+        least += input.remote * number_setting(settings.eval, "aerolith.distributed_tuple_cost");
     // The minimum size only saves the setup for rows that this node could read itself.
-    if (const int nodes = node_count(fetching > 0 ? HUGE_VAL : bytes, fragment, settings.eval))
+    if (const int nodes =
+            node_count(input.remote > 0 ? HUGE_VAL : input.bytes, fragment, settings.eval))
         consider({workers, nodes});
     return best;
 }

@@ -40,7 +40,7 @@ void add_lines(const ExplainedNode& node, const ExplainOutput& output, std::size
     lines.push_back(node.measured ? head + measurement(*node.measured, output.timing) : head);
     const std::string indent(margin + 2, ' ');
     for (const auto& [name, value] : node.details) {
-        std::string text = value.text;
+        std::string text = value.kind == JsonKind::kTrue ? "true" : value.text;
         for (const JsonTree& item : value.items) text += (text.empty() ? "" : ", ") + item.text;
         lines.push_back(fmt::format("{}{}: {}", indent, name, text));
     }
