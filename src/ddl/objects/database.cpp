@@ -16,7 +16,7 @@
 #include "txn/node/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/transaction_manager.h"
-#include "types/text/encoding.h"
+#include "types/text/utf8.h"
 
 namespace aerolith {
 namespace {
@@ -40,40 +40,6 @@ bool apply_database_option(const ast::Option& option, DatabaseDescriptor& databa
     else
         return false;
     return true;
-}
-
-Result<const Encoding*> requested_encoding(const ast::Option& option) {
-    constexpr std::int32_t kLastServerEncoding =
-        34;  // KOI8U; PostgreSQL allows the later ones only in clients
-    const bool is_code = option.type == ast::Option::Type::kInteger;
-    const Encoding* encoding = is_code ? find_encoding(static_cast<std::int32_t>(option.integer))
-                                       : find_encoding(option.text);
-    if (!encoding || encoding->number > kLastServerEncoding)
-        return error(SqlState::kUndefinedObject, "{} is not a valid encoding {}",
-                     option_text(option), is_code ? "code" : "name")
-            .at(option.location);
-    if (!encoding->is_convertible())
-        return not_supported(fmt::format("the encoding {}", encoding->name), option.location);
-    return encoding;
-}
-
-/// Every database is stored in UTF8. A client that names no encoding expects that of its database.
-void substitute_utf8(const Encoding& requested, DatabaseDescriptor& database,
-                     StatementContext& context) {
-    Diagnostic warning;
-    warning.severity = Severity::kWarning;
-    warning.state = SqlState::kWarning;
-    warning.message = fmt::format("database \"{}\" has the encoding UTF8 instead of {}",
-                                  database.name, requested.name);
-    warning.detail = "Text that is not valid UTF8 is rejected, and lengths count characters.";
-    if (!requested.is_utf8()) {
-        database.settings.push_back(fmt::format("client_encoding={}", requested.name));
-        warning.detail = fmt::format(
-            "Its default client_encoding is {}. Functions such as md5() and octet_length() see "
-            "UTF8 bytes.",
-            requested.name);
-    }
-    context.notice(std::move(warning));
 }
 
 /// Returns the template, if the current role may copy it.
@@ -142,7 +108,6 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
     database.name = statement.name;
     database.owner = context.current_role();
     std::string source = "template1";
-    const Encoding* encoding = find_encoding(Encoding::kUtf8);
     for (const ast::Option& option : statement.options) {
         if (option.type == ast::Option::Type::kNone || is_locale_option(option) ||
             apply_database_option(option, database))
@@ -160,7 +125,8 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
         } else if (option.name == "strategy") {
             TRY(check_strategy(option));
         } else if (option.name == "encoding") {
-            encoding = TRY(requested_encoding(option));
+            if (!is_utf8_name(option.text) && option.integer != 6)
+                return not_supported("an encoding other than UTF8", option.location);
         } else if (option.name == "tablespace") {
             database.tablespace = TRY(usable_tablespace(option_text(option), context));
         } else {
@@ -169,9 +135,8 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
         }
     }
     DatabasePtr model = TRY(find_template(source, context));
-    database.locale = TRY(choose_database_locale(statement.options, *model, *encoding));
+    database.locale = TRY(choose_database_locale(statement.options, *model));
     if (context.catalog().find_database(database.name)) return database_exists(database.name);
-    if (encoding->number != Encoding::kUtf8) substitute_utf8(*encoding, database, context);
     return NewDatabase{std::move(database), std::move(model)};
 }
 

@@ -21,19 +21,11 @@ std::string given_or(const GivenLocales& given, std::string_view name, std::stri
 }
 
 Result<std::string> libc_category(const GivenLocales& given, std::string_view name,
-                                  const std::string& inherited, const Encoding& encoding) {
+                                  const std::string& inherited) {
     std::string locale = given_or(given, name, inherited);
     if (locale.empty()) return inherited;
     if (locale == "POSIX") locale = "C";
     if (canonical_libc_locale(locale)) return locale;
-    if (const std::size_t dot = locale.rfind('.'); dot != locale.npos) {
-        const Encoding* own =
-            find_encoding(locale.substr(dot + 1, locale.find('@', dot) - dot - 1));
-        std::string utf8 = locale.substr(0, dot) + ".UTF-8";
-        if (own && (own->number == encoding.number || encoding.number == Encoding::kSqlAscii) &&
-            canonical_libc_locale(utf8))
-            return utf8;
-    }
     return error(SqlState::kWrongObjectType, "invalid locale name: \"{}\"", locale);
 }
 
@@ -116,8 +108,7 @@ bool is_locale_option(const ast::Option& option) {
 }
 
 Result<std::optional<DatabaseLocale>> choose_database_locale(ast::List<ast::Option> options,
-                                                             const DatabaseDescriptor& model,
-                                                             const Encoding& encoding) {
+                                                             const DatabaseDescriptor& model) {
     GivenLocales given;
     for (const ast::Option& option : options) {
         if (!is_locale_option(option) || option.type == ast::Option::Type::kNone) continue;
@@ -135,8 +126,8 @@ Result<std::optional<DatabaseLocale>> choose_database_locale(ast::List<ast::Opti
                          given.at("locale_provider"));
         locale.provider = *provider;
     }
-    locale.lc_collate = TRY(libc_category(given, "lc_collate", inherited.lc_collate, encoding));
-    locale.lc_ctype = TRY(libc_category(given, "lc_ctype", inherited.lc_ctype, encoding));
+    locale.lc_collate = TRY(libc_category(given, "lc_collate", inherited.lc_collate));
+    locale.lc_ctype = TRY(libc_category(given, "lc_ctype", inherited.lc_ctype));
     TRY(check_options_fit_provider(given, locale.provider));
     locale.locale.clear();
     if (locale.provider != 'c')

@@ -2,7 +2,6 @@
 
 #include "ddl/statement_context.h"
 #include "parser/ast/option.h"
-#include "types/text/encoding.h"
 
 // The locale options of databases and collations.
 namespace aerolith {
@@ -19,9 +18,8 @@ bool is_locale_option(const ast::Option& option);
 
 /// Returns the locale of a new database. Options that are omitted come from the template `model`. Fails with 42809 for
 /// an unknown locale, and with 22023 if the locale differs from that of a template other than template0, whose indexes
-/// would be in the wrong order. A locale for the requested `encoding` is replaced by its UTF-8 variant.
+/// would be in the wrong order.
 Result<std::optional<DatabaseLocale>> choose_database_locale(ast::List<ast::Option> options,
-                                                             const DatabaseDescriptor& model,
-                                                             const Encoding& encoding);
+                                                             const DatabaseDescriptor& model);
 
 }  // namespace aerolith
