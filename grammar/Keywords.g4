@@ -50,7 +50,7 @@ kwUnreserved
     // Other keywords of PostgreSQL 17 and 18.
     | K_ENFORCED | K_PERIOD | K_SOURCE | K_TARGET | K_VIRTUAL
     // AerolithDB's keywords for jobs.
-    | K_CANCEL | K_JOB | K_PAUSE | K_RESUME
+    | K_CANCEL | K_CHANGEFEED | K_JOB | K_PAUSE | K_RESUME
     ;
 
 // Allowed as any name, but as a label only after AS, because most of them can follow an expression or a type.

@@ -62,6 +62,7 @@ K_CASE : 'case' ;
 K_CAST : 'cast' ;
 K_CATALOG : 'catalog' ;
 K_CHAIN : 'chain' ;
+K_CHANGEFEED : 'changefeed' ;
 K_CHAR : 'char' ;
 K_CHARACTER : 'character' ;
 K_CHARACTERISTICS : 'characteristics' ;

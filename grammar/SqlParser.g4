@@ -6,7 +6,7 @@ options { tokenVocab = SqlLexer; superClass = ParserBase; }
 
 import Keywords, Names, Types, Expressions, SqlJson, SqlXml, Options, Select, Dml, Merge, Database, Schema, CreateTable, CreateIndex, CreateView,
        Sequence, Routine, Definition, Trigger, Policy, Rule, Type, AlterTable, Administration, Drop, Role, Grant, Comment, Copy, Explain, Maintenance, Setting, Transaction,
-       Prepare, Cursor, Notify, Call, Foreign, Tablespace, Publication, OperatorClass, Conversion,
+       Prepare, Cursor, Notify, Call, Foreign, Tablespace, Publication, Subscription, OperatorClass, Conversion,
        TextSearch, Backup, Job, Collation, Statistics, Unsupported;
 
 @parser::postinclude {
@@ -65,7 +65,7 @@ statement
 
 createStatement
     : K_CREATE ( createUserMapping | createTablespace | createPublication | createOperatorClass | createOperatorFamily
-               | createConversion | createLanguage
+               | createConversion | createLanguage | createSubscription | createChangefeed
                | createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
@@ -74,7 +74,7 @@ createStatement
     ;
 
 alterStatement
-    : K_ALTER ( alterUserMapping | alterTablespace | alterPublication | alterOperatorClass | alterConversion
+    : K_ALTER ( alterUserMapping | alterTablespace | alterPublication | alterOperatorClass | alterConversion | alterSubscription
               | alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
@@ -83,5 +83,5 @@ alterStatement
 
 dropStatement
     : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | dropOperators | dropCast
-             | dropUserMapping | dropOperatorClass | unsupportedDrop )
+             | dropUserMapping | dropOperatorClass | dropSubscription | unsupportedDrop )
     ;

@@ -12,3 +12,6 @@ publicationObject
     | K_CURRENT_SCHEMA
     | K_TABLE? relation columnList? (K_WHERE LP expr RP)?
     ;
+
+// PostgreSQL does not have changefeeds.
+createChangefeed : K_CHANGEFEED colId? K_FOR publicationObjects (K_INTO STRING)? withOptions? ;

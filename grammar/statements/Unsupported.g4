@@ -5,8 +5,8 @@ unsupportedCreate
     : (K_OR K_REPLACE)? (unsupportedObject | K_TRANSFORM | K_ACCESS K_METHOD) anyTokens
     ;
 unsupportedAlter : unsupportedObject anyTokens ;
-unsupportedDrop : (K_TRANSFORM | K_SUBSCRIPTION) anyTokens ;
-unsupportedObject : K_SUBSCRIPTION | K_TEXT K_SEARCH (K_PARSER | K_TEMPLATE) ;
+unsupportedDrop : K_TRANSFORM anyTokens ;
+unsupportedObject : K_TEXT K_SEARCH (K_PARSER | K_TEMPLATE) ;
 
 // Matches up to the end of the statement. A semicolon inside parentheses or BEGIN ATOMIC ... END does not end it.
 anyTokens : (~(LP | RP | SEMI | K_ATOMIC | BAD) | LP anyTokens (SEMI anyTokens)* RP | K_ATOMIC atomicBody)* ;

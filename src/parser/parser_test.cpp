@@ -218,8 +218,7 @@ TEST_CASE("what is not built yet is known by name") {
     Parser parser;
     constexpr std::pair<std::string_view, std::string_view> kCases[] = {
         {"create text search parser p (start = s)", "CREATE TEXT SEARCH PARSER"},
-        {"create subscription s connection 'c' publication p", "CREATE SUBSCRIPTION"},
-        {"drop subscription a", "DROP SUBSCRIPTION"},
+        {"drop transform for int language sql", "DROP TRANSFORM"},
     };
     for (auto [sql, name] : kCases) {
         CAPTURE(sql);

@@ -1,3 +1,4 @@
+#include "parser/ast/changefeed.h"
 #include "parser/ast/publication.h"
 #include "parser/ast/table_ref.h"
 #include "parser/build/definitions.h"
@@ -5,6 +6,7 @@
 #include "parser/build/names.h"
 #include "parser/build/objects.h"
 #include "parser/build/operators.h"
+#include "parser/build/options.h"
 #include "parser/build/routines.h"
 #include "parser/build/statements.h"
 
@@ -92,6 +94,24 @@ const ast::Statement* alter_publication(BuildContext& b, Cursor c) {
         alter->objects = publication_objects(b, c.enter());
     }
     return alter;
+}
+
+const ast::Statement* create_changefeed(BuildContext& b, Cursor c) {
+    auto* create = b.make<ast::CreateChangefeedStatement>(b.verb_place(c));
+    c.accept(sql::K_CHANGEFEED);
+    if (c.is_rule()) create->name = ident(b, c);
+    c.accept(sql::K_FOR);
+    const ast::PublicationObjects objects = publication_objects(b, c.enter());
+    if (!objects.schemas.empty())
+        refuse(Error(SqlState::kFeatureNotSupported, "a changefeed for a schema is not supported")
+                   .at(objects.schemas[0].location));
+    create->tables = objects.tables;
+    if (c.accept(sql::K_INTO)) {
+        create->sink = string_value(b, c.token());
+        c.skip();
+    }
+    create->options = with_options(b, c);
+    return create;
 }
 
 }  // namespace aerolith::build
