@@ -13,6 +13,7 @@ inline constexpr Oid kMonitorRole = 3373, kReadAllSettingsRole = 3374, kReadAllS
                      kReadServerFilesRole = 4569, kWriteServerFilesRole = 4570,
                      kExecuteServerProgramRole = 4571, kDatabaseOwnerRole = 6171,
                      kReadAllDataRole = 6181, kWriteAllDataRole = 6182, kReadHistoryRole = 15000;
+inline constexpr Oid kCreateSubscriptionRole = 6304;  // from PostgreSQL 16
 
 inline constexpr std::pair<Oid, std::string_view> kPredefinedRoles[] = {
     {kMonitorRole, "pg_monitor"},

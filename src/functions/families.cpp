@@ -85,6 +85,7 @@ Families all_families() {
         sample_functions(),
         session_functions(),
         cluster_functions(),
+        origin_functions(),
         text_functions(),
         like_functions(),
         collation_functions(),

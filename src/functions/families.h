@@ -47,6 +47,7 @@ std::span<const FunctionSpec> large_object_functions();
 std::span<const FunctionSpec> sample_functions();
 std::span<const FunctionSpec> session_functions();
 std::span<const FunctionSpec> cluster_functions();
+std::span<const FunctionSpec> origin_functions();
 std::span<const FunctionSpec> extract_functions();
 std::span<const FunctionSpec> datetime_arithmetic_functions();
 std::span<const FunctionSpec> datetime_construct_functions();

@@ -210,4 +210,8 @@ void Parser::warm_up() {
     parser.parse(all).ok();
 }
 
+antlr_glue::LexerTables& antlr_glue::sql_lexer_tables() {
+    return parser_detail::lexer_tables();
+}
+
 }  // namespace aerolith

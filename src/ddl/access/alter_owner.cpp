@@ -4,6 +4,7 @@
 #include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/subscriptions/subscription_objects.h"
 #include "parser/ast/alter_object.h"
 
 namespace aerolith {
@@ -58,6 +59,10 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
             return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
         TRY(change(*database, require_database_owner_change));
         return std::string("ALTER DATABASE");
+    }
+    if (statement.object_type == ast::ObjectType::kSubscription) {
+        TRY(change_subscription_owner(name, TRY(new_owner(*statement.owner, context)), context));
+        return std::string("ALTER SUBSCRIPTION");
     }
     if (statement.object_type == ast::ObjectType::kLargeObject) {
         LargeObjectDescriptor object = TRY(lock_large_object(statement.object, context));

@@ -5,6 +5,7 @@
 #include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
 #include "ddl/objects/large_object.h"
+#include "ddl/subscriptions/subscription_objects.h"
 #include "parser/ast/role.h"
 
 namespace aerolith {
@@ -267,9 +268,11 @@ Result<std::string> execute_owned(const ast::Statement& syntax, StatementContext
                          statement.reassigns ? "reassign ownership of" : "drop", role->name);
         roles.insert(role->oid);
     }
-    Owned owned(std::move(roles), context);
+    Owned owned(roles, context);
     if (statement.reassigns) {
-        TRY(owned.reassign(TRY(allowed(statement.new_owner))->oid));
+        const Oid heir = TRY(allowed(statement.new_owner))->oid;
+        TRY(reassign_subscriptions(roles, heir, context));
+        TRY(owned.reassign(heir));
         return std::string("REASSIGN OWNED");
     }
     TRY(owned.drop(statement.behavior == ast::DropBehavior::kCascade));

@@ -5,6 +5,7 @@
 #include "ddl/drop/drop_plan.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
+#include "ddl/subscriptions/subscription_store.h"
 #include "functions/text/text_functions.h"
 #include "txn/transaction_manager.h"
 
@@ -45,6 +46,10 @@ class RoleDependents {
             if (is_shared(class_of(object)) && database_ != context_.database()) return;
             add(object, [&] { return object_of(object.oid, context_).text(); });
         });
+        for (const auto& each :
+             TRY(SubscriptionStore(context_.transaction()).list<SubscriptionRecord>()))
+            if (each.database == database_)
+                add(each.oid, each.owner, {}, [&] { return "subscription " + each.name; });
         LargeObjectStore large_objects(context_, database_);
         TRY(large_objects.for_each(
             large_objects.now(), [&](const LargeObjectDescriptor& object) -> Status {

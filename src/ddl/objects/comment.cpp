@@ -7,6 +7,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/large_object.h"
 #include "ddl/objects/objects.h"
+#include "ddl/subscriptions/subscription_objects.h"
 #include "ddl/tables/table_builder.h"
 
 namespace aerolith {
@@ -212,6 +213,9 @@ Result<std::string> execute_comment(const ast::Statement& syntax, StatementConte
             break;
         case ast::ObjectType::kDomainConstraint:
             TRY(on_domain_constraint(statement, std::move(text), context));
+            break;
+        case ast::ObjectType::kSubscription:
+            TRY(comment_on_subscription(statement.object.name.base(), std::move(text), context));
             break;
         case ast::ObjectType::kExtension:
             TRY(comment_on_extension(statement.object.name.base(), std::move(text), context));

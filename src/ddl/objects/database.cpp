@@ -10,6 +10,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/objects/stored_settings.h"
 #include "ddl/objects/tablespace.h"
+#include "ddl/subscriptions/subscription_objects.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/storage_clauses.h"
 #include "txn/cleanup/slot_holds.h"
@@ -195,8 +196,10 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     // Outlives catalog refreshes
     const DatabasePtr kept = context.catalog().databases().at(database->oid);
     const Oid oid = kept->oid;
+    TRY(check_no_subscriptions(*kept, context));
     if (statement.force) TRY(context.terminate_sessions_in(oid));
     TRY(await_no_sessions(*kept, context));
+    TRY(check_no_subscriptions(*kept, context));  // one of those sessions may have created one
     CatalogStore inside(context.transaction(), oid);
     std::shared_ptr<Catalog> contents =
         TRY(inside.load(context.storage().transactions().visible()));

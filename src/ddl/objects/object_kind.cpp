@@ -9,12 +9,12 @@ Status reject_drop_of_kind(const ObjectLookup& lookup, bool) {
     return not_supported(fmt::format("DROP {}", lookup.kind.keywords));
 }
 
-/// PostgreSQL's kinds that cannot be created here. DROP IF EXISTS and the filters of event triggers can name them.
+/// PostgreSQL's kinds that cannot be created here, or that are stored outside the catalog (ddl/subscriptions).
+/// DROP IF EXISTS and the filters of event triggers can name them.
 constexpr ObjectKind kUnimplementedKinds[] = {
     {ast::ObjectType::kAccessMethod, "ACCESS METHOD", "access method"},
     {ast::ObjectType::kLanguage, "LANGUAGE", "language"},
-    {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription", nullptr, missing_by_name,
-     reject_drop_of_kind},
+    {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription"},
     {ast::ObjectType::kTextSearchParser, "TEXT SEARCH PARSER", "text search parser"},
     {ast::ObjectType::kTextSearchTemplate, "TEXT SEARCH TEMPLATE", "text search template"},
     {ast::ObjectType::kTransform, "TRANSFORM", "transform", nullptr, missing_by_name,

@@ -5,6 +5,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/database.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/subscriptions/subscription_objects.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
 #include "parser/ast/alter_object.h"
@@ -190,6 +191,10 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
     if (statement.object_type == ast::ObjectType::kDatabase) {
         TRY(rename_database(statement.object.name.base(), statement.new_name, context));
         return std::string("ALTER DATABASE");
+    }
+    if (statement.object_type == ast::ObjectType::kSubscription) {
+        TRY(rename_subscription(statement.object.name.base(), statement.new_name, context));
+        return alter_tag(statement.object_type);
     }
     if (statement.object_type == ast::ObjectType::kRole) {
         TRY(rename_role(statement.object.name.base(), statement.new_name, context));

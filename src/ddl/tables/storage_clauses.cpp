@@ -5,6 +5,7 @@
 #include <charconv>
 #include <optional>
 
+#include "catalog/conflict_resolution.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/objects/tablespace.h"
@@ -23,6 +24,8 @@ struct Parameter {
         kBoolean,
         kSharding,
         kSegments,
+        kConflictResolution,
+        kName,
         kRetention,
         kExpiry,  // validated by change_expiry()
         kOther
@@ -62,6 +65,8 @@ constexpr Parameter kTableParameters[] = {
     {"colocated_with", Parameter::Kind::kSharding},
     {"replicas", Parameter::Kind::kSharding},
     {"placement", Parameter::Kind::kSharding},
+    {"conflict_resolution", Parameter::Kind::kConflictResolution},
+    {"conflict_function", Parameter::Kind::kName},
     {"segments", Parameter::Kind::kSegments},
     {"retention", Parameter::Kind::kRetention},
     {"ttl", Parameter::Kind::kExpiry},
@@ -142,6 +147,12 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
         case Parameter::Kind::kRetention:
             TRY(parse_retention(text));
             return true;
+        case Parameter::Kind::kConflictResolution:
+            if (parse_conflict_resolution(text) != ConflictResolution::kNone) return true;
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid value for enum option \"{}\": {}", parameter.name, text)
+                .detail("Valid values are \"last_writer_wins\", \"function\", and \"stop\".");
+        case Parameter::Kind::kName:
         case Parameter::Kind::kSharding:
         case Parameter::Kind::kExpiry:
             return true;

@@ -87,6 +87,8 @@ class InternalQueries {
     virtual Chunk fire_batched(const TriggerCall& call, const Chunk* before,
                                const Chunk& after) = 0;
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
+    /// Records that `rows` were written or deleted, in a table with conflict_resolution = last_writer_wins.
+    virtual Status stamp_writes(const RelationDescriptor& table, const Chunk& rows) = 0;
 
     /// The changes, as triggers see them, of the statement whose foreign key actions are running. The actions add their
     /// own changes.

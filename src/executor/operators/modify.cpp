@@ -1,5 +1,6 @@
 #include "executor/operators/modify.h"
 
+#include "catalog/conflict_resolution.h"
 #include "catalog/system_columns.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/modifying_cte.h"
@@ -161,6 +162,10 @@ Status ModifyBase::check_not_self_modified(std::string_view key, CommandId seen_
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {
     TRY(context_.statement.events.bound_memory(context_.temp, context_.settings.work_mem_bytes));
     if (after) TRY(check_for_target_relation(RowCheck::Kind::kViewOption, operation, *after));
+    if (conflict_resolution(*modify_.table) == ConflictResolution::kLastWriterWins) {
+        for (const Chunk* rows : {before, after})
+            if (rows) TRY(context_.session.internal->stamp_writes(*modify_.table, *rows));
+    }
     const auto queue = [&](const Chunk* old_rows, const Chunk* new_rows) -> Status {
         if (operation == Change::kInsert) return foreign_keys_.inserted(*new_rows);
         if (operation == Change::kUpdate) return foreign_keys_.updated(*old_rows, *new_rows);

@@ -12,6 +12,9 @@ namespace aerolith::antlr_glue {
 
 class LexerTables;
 
+/// Returns the process-wide tables of the SQL lexer.
+LexerTables& sql_lexer_tables();
+
 /// Carries a scanner or parser error. Thrown only inside src/parser, and caught by Parser.
 struct ParseFailure {
     Error error;

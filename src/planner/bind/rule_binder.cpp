@@ -355,7 +355,7 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
 
 Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTable* target) {
     const RelationPtr table = change.table;
-    if (table->rules.empty()) return {};
+    if (table->rules.empty() || TRY(applies_replicated_changes(context_, *table))) return {};
     const bool is_replica =
         TRY(context_.environment.eval.setting("session_replication_role", true)) == "replica";
     const bool resolves = !target && static_cast<const LogicalInsert&>(change).conflict.action !=

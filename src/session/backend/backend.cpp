@@ -54,6 +54,10 @@ Backend::Backend(Instance::Parts& node, SessionOptions options, Oid database, Oi
     settings_.may_set = [this](std::string_view name) { return may_set(name); };
 }
 
+ReplayState& replay_state(Backend& session) {
+    return session.routines().remote_links().replay;
+}
+
 bool Backend::may_set(std::string_view setting) {
     return roles_.is_superuser() ||
            (catalog_.current() && has_parameter_privilege(current_role(), setting, privilege::kSet,

@@ -7,6 +7,7 @@
 #include "parser/ast/copy.h"
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
+#include "parser/hide_secrets.h"
 #include "session/backend/backend_process.h"
 #include "session/backend/portals.h"
 #include "session/backend/session_settings.h"
@@ -48,6 +49,9 @@ StatementLevel level_of(const ast::Statement& statement, PreparedStatements& pre
             });
             return runs ? level_of(*explain.statement, prepared) : StatementLevel::kAll;
         }
+        case Kind::kCreateSubscription:
+        case Kind::kAlterSubscription:
+        case Kind::kDropSubscription:
         case Kind::kAlterSystem:
         case Kind::kCreateDatabase:
             return StatementLevel::kDdl;
@@ -66,6 +70,18 @@ std::string duration_text(std::int64_t nanos) {
 
 bool has_taken(std::int64_t nanos, std::int64_t min_millis) {
     return min_millis >= 0 && nanos >= min_millis * 1'000'000;
+}
+
+/// Removes the parts of a message that can quote a statement with a credential.
+Diagnostic without_secrets(Diagnostic diagnostic, bool statement_has_secrets) {
+    const bool is_quoted = may_contain_secrets(diagnostic.context);
+    if (is_quoted) diagnostic.context = "<hidden>";
+    if (statement_has_secrets) diagnostic.position = -1;
+    if (diagnostic.state == SqlState::kSyntaxError &&
+        (statement_has_secrets || is_quoted || may_contain_secrets(diagnostic.internal_query)))
+        diagnostic.message = "syntax error";
+    diagnostic.internal_query = hide_secrets(diagnostic.internal_query);
+    return diagnostic;
 }
 
 }  // namespace
@@ -91,8 +107,10 @@ void SessionLog::report(const Diagnostic& diagnostic, std::string_view statement
                            options.client_port,
                            process_.activity->backend_start,
                            ++lines_};
-    if (!passes(diagnostic.severity, "log_min_error_statement")) statement = {};
-    process_.node.options.log({diagnostic, statement, &origin});
+    const std::string shown = hide_secrets(statement);
+    const Diagnostic logged = without_secrets(diagnostic, shown != statement);
+    statement = passes(diagnostic.severity, "log_min_error_statement") ? shown : std::string_view();
+    process_.node.options.log({logged, statement, &origin});
 }
 
 void SessionLog::note(std::string message, std::string detail) {
@@ -145,12 +163,13 @@ std::string SessionLog::parameters_of(const Portal& portal) {
 }
 
 void SessionLog::note_request(std::string_view before, const Request& request) {
-    if (!request.portal) return note(fmt::format("{}statement: {}", before, request.text));
+    if (!request.portal)
+        return note(fmt::format("{}statement: {}", before, hide_secrets(request.text)));
     const Portal& portal = *request.portal;
     const Prepared& prepared = *portal.statement;
     note(fmt::format("{}execute {}{}{}: {}", before,
                      prepared.name.empty() ? "<unnamed>" : prepared.name,
-                     portal.name.empty() ? "" : "/", portal.name, prepared.text),
+                     portal.name.empty() ? "" : "/", portal.name, hide_secrets(prepared.text)),
          parameters_of(portal));
 }
 

@@ -8,6 +8,7 @@
 #include "session/backend/temporary_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/queries.h"
+#include "session/subscriptions/replay_state.h"
 #include "txn/commit/xid_registry.h"
 #include "types/datetime/epoch.h"
 
@@ -141,6 +142,7 @@ Status SessionTransaction::ready_to_commit() {
     TRY(hold_cursors(backend_));
     backend_.portals().close_unholdable();
     TRY(backend_.constraints().settle_deferred(true));
+    TRY(record_origin(backend_, false));
     return end_temporary_tables(backend_);
 }
 

@@ -6,6 +6,7 @@
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
+#include "ddl/subscriptions/subscription_store.h"
 #include "session/catalog_functions/built_in_objects.h"
 #include "session/catalog_functions/list.h"
 
@@ -95,6 +96,11 @@ std::string_view catalog_argument(const std::vector<Value>& arguments) {
 Result<Value> object_description(CatalogView& session, const std::vector<Value>& arguments) {
     const std::string summary = built_in_summary(oid_at(arguments, 0), catalog_argument(arguments));
     if (!summary.empty()) return Value::text(summary);
+    if (catalog_argument(arguments) == "pg_subscription") {
+        const auto found = TRY(SubscriptionStore(session.transaction())
+                                   .find<SubscriptionRecord>(oid_at(arguments, 0)));
+        return found && !found->comment.empty() ? Value::text(found->comment) : no_text();
+    }
     if (catalog_argument(arguments) == "pg_largeobject") {
         const auto object = TRY(LargeObjectStore(session).find(
             session.transaction().snapshot(), static_cast<Oid>(arguments[0].as<std::int32_t>())));

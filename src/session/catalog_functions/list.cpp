@@ -17,6 +17,7 @@ const CallByName& calls() {
                             catalog_update_calls(),
                             cron_calls(),
                             change_stream_calls(),
+                            origin_calls(),
                             cursor_calls(),
                             xml_mapping_calls(),
                             system_information_calls(),

@@ -50,6 +50,7 @@ std::span<const CatalogFunction> routine_definition_functions();
 std::span<const CatalogFunction> catalog_update_calls();
 std::span<const CatalogFunction> cron_calls();
 std::span<const CatalogFunction> change_stream_calls();
+std::span<const CatalogFunction> origin_calls();
 std::span<const CatalogFunction> cursor_calls();
 std::span<const CatalogFunction> xml_mapping_calls();
 std::span<const CatalogFunction> system_information_calls();

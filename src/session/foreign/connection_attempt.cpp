@@ -34,7 +34,6 @@ PGconn* connect_remote(const ForeignOptions& options, const std::atomic<bool>& c
     std::vector<const char*> names{"client_encoding"}, values{"UTF8"};
     std::int64_t timeout = 0;
     for (const auto& [name, value] : options) {
-        if (std::ranges::count(connection_parameters(), name) == 0) continue;
         if (name == "connect_timeout") timeout = std::int64_t{1000} * std::atoi(value.c_str());
         names.push_back(name.c_str());
         values.push_back(value.c_str());

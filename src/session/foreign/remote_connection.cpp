@@ -88,13 +88,18 @@ Status RemoteResult::take_rows(std::span<const Type> columns, EvalContext& conte
 Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions options,
                                                                  bool needs_password,
                                                                  const std::string& failure,
-                                                                 CatalogView& session) {
+                                                                 CatalogView& session,
+                                                                 RemoteProtocol protocol) {
     const auto no_password = [] {
         return Error(SqlState::kProhibitedSqlStatementAttempted, "password is required");
     };
     if (needs_password && options["password"].empty())
         return no_password().detail(
             "Non-superusers must provide a password in the connection string or user mapping.");
+    std::erase_if(options, [](const auto& option) {
+        return std::ranges::count(connection_parameters(), option.first) == 0;
+    });
+    if (protocol == RemoteProtocol::kReplication) options["replication"] = "database";
     auto remote = std::make_shared<RemoteConnection>(session);
     PGconn*& connection = remote->connection_;
     remote->slot_ = TRY(reserve_remote_slot());
@@ -183,6 +188,49 @@ Result<RemoteResult> RemoteConnection::run(const std::string& sql) {
     RemoteResult result = TRY(attempt(sql));
     if (result.failure) return std::move(*result.failure);
     return result;
+}
+
+Status RemoteConnection::begin_copy(const std::string& command) {
+    if (!TRY(send(command))) return Error(SqlState::kConnectionFailure, last_error());
+    while (needs_remote_input(connection_)) TRY(await_input());
+    const std::unique_ptr<PGresult, decltype(&PQclear)> result(PQgetResult(connection_), PQclear);
+    const ExecStatusType status = PQresultStatus(result.get());
+    if (status == PGRES_COPY_OUT || status == PGRES_COPY_BOTH) return {};
+    return remote_error(result.get());
+}
+
+Status RemoteConnection::await_input() {
+    return await_socket(POLLIN);
+}
+
+Status RemoteConnection::end_copy() {
+    std::optional<RemoteResult> result = TRY(receive());
+    if (!result) return Error(SqlState::kConnectionFailure, last_error());
+    return result->failure ? Status(std::move(*result->failure)) : Status();
+}
+
+Result<bool> RemoteConnection::read_copy(
+    const std::function<Result<bool>(std::string_view)>& each) {
+    for (bool may_have_more = true;;) {
+        char* data = nullptr;
+        const int size = PQgetCopyData(connection_, &data, 1);
+        const std::unique_ptr<char, decltype(&PQfreemem)> owned(data, PQfreemem);
+        if (size == -1) return false;
+        if (size == 0 && !may_have_more) return true;
+        if (size < 0 || (size == 0 && !PQconsumeInput(connection_)))
+            return Error(SqlState::kConnectionFailure, last_error());
+        if (size > 0 && !TRY(each({data, static_cast<std::size_t>(size)}))) return true;
+        may_have_more = size > 0;
+    }
+}
+
+void RemoteConnection::write_copy(std::string_view data) {
+    PQputCopyData(connection_, data.data(), static_cast<int>(data.size()));
+    PQflush(connection_);
+}
+
+void RemoteConnection::block_for_input() {
+    poll_remote(connection_, POLLIN);
 }
 
 void RemoteConnection::cancel() {

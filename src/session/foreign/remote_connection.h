@@ -27,6 +27,8 @@ struct RemoteResult {
     Status take_rows(std::span<const Type> columns, EvalContext& context, PendingRows& out);
 };
 
+enum class RemoteProtocol : std::uint8_t { kQueries, kReplication };
+
 /// A client connection to another PostgreSQL-compatible server. Waits park the fiber. If the session's statement is
 /// cancelled during a wait, the remote statement is cancelled and the connection is closed.
 class RemoteConnection {
@@ -34,10 +36,9 @@ class RemoteConnection {
     /// Connects, ignoring the `options` that libpq does not know. Fails with 08001 and the message `failure`. With
     /// `needs_password`, fails with 2F003 unless `options` has a password and the server requests it, so that the
     /// caller cannot borrow the identity of the server process.
-    static Result<std::shared_ptr<RemoteConnection>> open(ForeignOptions options,
-                                                          bool needs_password,
-                                                          const std::string& failure,
-                                                          CatalogView& session);
+    static Result<std::shared_ptr<RemoteConnection>> open(
+        ForeignOptions options, bool needs_password, const std::string& failure,
+        CatalogView& session, RemoteProtocol protocol = RemoteProtocol::kQueries);
     explicit RemoteConnection(CatalogView& session) : session_(session) {}
     RemoteConnection(const RemoteConnection&) = delete;
     RemoteConnection& operator=(const RemoteConnection&) = delete;
@@ -53,6 +54,20 @@ class RemoteConnection {
     Result<RemoteResult> run(const std::string& sql);
     /// Requests the cancellation of the running statement, without waiting.
     void cancel();
+
+    /// Runs a command that makes the other server send CopyData messages.
+    Status begin_copy(const std::string& command);
+    /// Waits briefly for input.
+    Status await_input();
+    /// Reads the outcome of the command. REQUIRES: read_copy() has returned false.
+    Status end_copy();
+    // The next three methods do not use the session, so another thread may call them.
+    /// Passes the messages that have arrived to `each`, until it returns false. Returns false after the last message.
+    Result<bool> read_copy(const std::function<Result<bool>(std::string_view)>& each);
+    /// Sends a CopyData message without waiting. read_copy() reports a lost connection.
+    void write_copy(std::string_view data);
+    /// Like await_input(), but blocks the thread.
+    void block_for_input();
 
     /// Returns whether the other server prints dates and intervals unambiguously.
     bool has_portable_styles() const;

@@ -5,13 +5,14 @@
 #include <optional>
 #include <string>
 
+#include "session/subscriptions/replay_state.h"
 #include "types/value.h"
 
 namespace aerolith {
 
 class RemoteConnection;
 
-/// The connections of one session to other servers.
+/// The connections of one session to other servers, and its state for replaying their changes.
 struct RemoteLinks {
     struct Link {
         std::shared_ptr<RemoteConnection> connection;
@@ -25,6 +26,7 @@ struct RemoteLinks {
     std::uint64_t last_cursor = 0;  ///< numbers the remote cursors of postgres_fdw
     std::int64_t dblink_transaction =
         -1;  ///< the start time of the last transaction that used dblink
+    ReplayState replay;
 };
 
 }  // namespace aerolith

@@ -7,9 +7,7 @@
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
-namespace {
 
-/// Privileges and connection limits are not checked: the statement that began the job did that.
 Result<std::unique_ptr<Backend>> connect_job(const DatabaseDescriptor& database,
                                              const RoleDescriptor& role, std::uint64_t job,
                                              Instance::Parts& node) {
@@ -20,6 +18,8 @@ Result<std::unique_ptr<Backend>> connect_job(const DatabaseDescriptor& database,
     node.enter(session->process(), 0);
     return session;
 }
+
+namespace {
 
 Result<std::unique_ptr<Backend>> open_session(const StoredJob& job, Instance::Parts& node) {
     const JobOrigin& origin = job.origin;

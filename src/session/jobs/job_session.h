@@ -8,6 +8,12 @@ namespace aerolith {
 
 class Backend;
 
+/// Opens a session without a client for the job with the number `job`. Privileges and connection limits are not checked:
+/// the statement that began the job did that.
+Result<std::unique_ptr<Backend>> connect_job(const DatabaseDescriptor& database,
+                                             const RoleDescriptor& role, std::uint64_t job,
+                                             Instance::Parts& node);
+
 /// Resumes a durable job of any kind (the kinds are in list.cpp).
 /// REQUIRES: `session` has the database, role and settings of the session that started the job, and a transaction is
 /// open.

@@ -7,6 +7,7 @@
 #include "session/expiry/row_expiry.h"
 #include "session/jobs/job_session.h"
 #include "session/jobs/repository_jobs.h"
+#include "session/subscriptions/subscription_job.h"
 
 namespace aerolith {
 namespace {
@@ -46,6 +47,7 @@ constexpr JobKind kJobKinds[] = {
      [](DurableJob& job, Backend& session) { return resume_index_build(job, session); }},
     {OnlineAlterTable::kJob, resume_alteration},
     {AutoAnalyzer::kJob, resume_analysis},
+    {kSubscriptionJob, resume_subscription},
     {BackupTask::kJob, resume_backup},
     {RestoreTask::kJob, resume_restore},
     {kExpiryJob, resume_expiry},

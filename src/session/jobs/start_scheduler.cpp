@@ -4,6 +4,7 @@
 #include "session/expiry/expiry_scheduler.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
+#include "session/subscriptions/subscription_job.h"
 
 namespace aerolith {
 
@@ -19,6 +20,7 @@ std::shared_ptr<JobScheduler> start_job_scheduler(
                            cron = std::make_shared<CronScheduler>(instance)](
                               std::span<const StoredJob> stored, CancelToken& cancel) {
         auto due = expiry->due_jobs(stored, cancel);
+        if (due.ok()) (void)add_subscription_jobs(stored, parts, *due);  // the next step retries
         if (due.ok()) cron->add_due_jobs(*due, cancel);
         if (due.ok()) parts.analyzer->add_due_jobs(stored, *due);
         return due;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "parser/hide_secrets.h"
 #include "session/instance_parts.h"
 
 namespace aerolith {
@@ -33,7 +34,7 @@ ActivityRecord ActivityRecord::of(std::int32_t process_id, Activity& activity) {
     record.query_start = activity.query_start;
     record.state_change = activity.state_change;
     record.state = activity.state;
-    record.query = activity.query;
+    record.query = hide_secrets(activity.query);
     return record;
 }
 

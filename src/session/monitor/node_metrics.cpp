@@ -11,6 +11,7 @@
 #include "runtime/jobs.h"
 #include "runtime/trace.h"
 #include "session/instance_parts.h"
+#include "session/subscriptions/subscription_job.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
 
@@ -152,6 +153,15 @@ void add_replication_slots(ChangeStream& stream, MetricList& list) {
     }
 }
 
+void add_subscriptions(Instance::Parts& parts, MetricList& list) {
+    const auto lags = subscription_lags(parts.storage->transactions());
+    if (!lags.ok()) return;
+    for (const auto& [oid, micros] : *lags)
+        list.add("subscription_lag", static_cast<std::uint64_t>(micros / 1'000'000), "s",
+                 "Time by which an enabled subscription is behind its publisher.",
+                 fmt::format("subscription {}", oid));
+}
+
 void add_members(ClusterNode& cluster, MetricList& list) {
     const RaftStatus status = cluster.replica().status();
     std::uint64_t voters = 0, reached = 0;
@@ -268,6 +278,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_machine(parts, list);
     add_storage(parts, list);
     add_io(list);
+    add_subscriptions(parts, list);
     add_fast_paths(list);
     list.count("spans_lost", spans().lost(), "",
                "Number of trace spans that were not delivered to the collector.");

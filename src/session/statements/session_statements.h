@@ -59,6 +59,9 @@ Result<std::string> execute_backup(const ast::Statement& statement, std::string_
                                    Backend& session, Client& client);
 Result<std::string> execute_create_database(const ast::Statement& statement, std::string_view text,
                                             Backend& session, Client& client);
+/// Executes CREATE, ALTER and DROP SUBSCRIPTION.
+Result<std::string> execute_subscription(const ast::Statement& statement, std::string_view text,
+                                         Backend& session, Client& client);
 Result<std::string> execute_undrop(const ast::Statement& statement, std::string_view text,
                                    Backend& session, Client& client);
 Result<std::string> execute_job(const ast::Statement& statement, std::string_view text,

@@ -2,6 +2,7 @@
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/statements/transaction_statements.h"
+#include "session/subscriptions/replay_state.h"
 #include "txn/commit/xid_registry.h"
 
 namespace aerolith {
@@ -16,6 +17,7 @@ Error cannot_prepare(std::string_view transaction) {
 }
 
 Status ready_to_prepare(std::string_view id, Backend& backend) {
+    TRY(record_origin(backend, true));
     TRY(backend.constraints().settle_deferred(true));
     for (const auto& [name, portal] : backend.portals().all()) {
         if (portal->holdable && !portal->held) return cannot_prepare("created a cursor WITH HOLD");

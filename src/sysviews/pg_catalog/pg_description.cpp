@@ -1,4 +1,5 @@
 #include "ddl/catalog/large_object_store.h"
+#include "ddl/subscriptions/subscription_store.h"
 #include "session/catalog_functions/comments.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
@@ -14,6 +15,14 @@ Status produce_pg_description(SystemViewContext& context, const VirtualTable::Em
             .set("classoid", comment.class_oid)
             .set("objsubid", comment.column);
         TRY(row.set("description", comment.text).emit());
+    }
+    for (const auto& each :
+         TRY(SubscriptionStore(context.session.transaction()).list<SubscriptionRecord>())) {
+        if (each.database != context.session.database() || each.comment.empty()) continue;
+        TRY(row.set("objoid", each.oid)
+                .set("classoid", each.kCatalog)
+                .set("description", each.comment)
+                .emit());
     }
     return LargeObjectStore(context.session)
         .for_each([&](const LargeObjectDescriptor& object) -> Status {

@@ -1,6 +1,7 @@
 #include "ddl/access/default_privileges.h"
 #include "ddl/catalog/catalog_store.h"
 #include "ddl/catalog/large_object_store.h"
+#include "ddl/subscriptions/subscription_store.h"
 #include "session/system_view_context.h"
 #include "sysviews/pg_catalog/class_oids.h"
 #include "sysviews/row_builder.h"
@@ -65,6 +66,9 @@ Status produce_pg_shdepend(SystemViewContext& context, const VirtualTable::Emit&
                 object.owner, object.acl);
     });
     TRY(std::move(emitted));
+    for (const auto& each :
+         TRY(SubscriptionStore(context.session.transaction()).list<SubscriptionRecord>()))
+        TRY(emit_role(row, {kInvalidOid, each.kCatalog, each.oid}, each.owner, 'o'));
     return LargeObjectStore(context.session).for_each([&](const LargeObjectDescriptor& object) {
         return emit_roles(row, {here, kLargeObjectClass, object.oid}, object.owner, object.acl);
     });

@@ -1,5 +1,6 @@
 #include "planner/bind/change/assignments.h"
 
+#include "planner/bind/change/target.h"
 #include "planner/bind/change/target_columns.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -126,7 +127,9 @@ Result<std::vector<AssignmentTarget>> bind_assignments(BindContext& context,
             bound.push_back({column->number, TRY(bind_default(context, *column))});
             continue;
         }
-        TRY(check_assignable(*column));
+        if (column->generated || !column->identity ||
+            !TRY(applies_replicated_changes(context, table)))
+            TRY(check_assignable(*column));
         if (!steps.empty()) {
             // The fields of a volatile subquery must be evaluated in order, but these assignments nest.
             if (value->kind == ExprKind::kField &&

@@ -84,6 +84,13 @@ Status check_publishable_change(const BindContext& context, const RelationDescri
                                   context.environment.catalog);
 }
 
+Result<bool> applies_replicated_changes(const BindContext& context,
+                                        const RelationDescriptor& table) {
+    // Foreign key actions, which also generate statements, do not run in a replica.
+    return std::ranges::count(context.environment.constrained_tables, table.oid) > 0 &&
+           TRY(context.environment.eval.setting("session_replication_role", true)) == "replica";
+}
+
 Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
                        const ast::OnConflict* conflict, bool reads_target) {
     note_written(context, change);

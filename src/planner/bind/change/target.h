@@ -29,4 +29,9 @@ Status check_publishable_change(const BindContext& context, const RelationDescri
 Status complete_change(BindContext& context, LogicalModify& change, const ScopeTable* target,
                        const ast::OnConflict* conflict, bool reads_target);
 
+/// Returns whether a subscription generated the statement to change `table`. Such a statement ignores rules, and may
+/// assign identity columns.
+Result<bool> applies_replicated_changes(const BindContext& context,
+                                        const RelationDescriptor& table);
+
 }  // namespace aerolith

@@ -1,0 +1,329 @@
+#include "session/subscriptions/apply_target.h"
+
+#include "catalog/inheritance.h"
+#include "executor/triggers/row_triggers.h"
+#include "extensions/support/definitions.h"
+#include "planner/deparse/catalog_names.h"
+#include "session/run/statement_run.h"
+#include "types/array/array.h"
+#include "types/text/utf8.h"
+
+namespace aerolith {
+namespace {
+
+/// Appends `value` to `parameters`, and returns its placeholder.
+std::string add_apply_parameter(Value value, std::vector<Value>& parameters) {
+    parameters.push_back(std::move(value));
+    return fmt::format("${}", parameters.size());
+}
+
+std::string apply_placeholders(std::size_t count) {
+    std::string list;
+    for (std::size_t i = 1; i <= count; ++i) list += fmt::format("{}${}", i > 1 ? ", " : "", i);
+    return list;
+}
+
+}  // namespace
+
+ApplyTarget::ApplyTarget(const RemoteRelation& remote, RelationPtr table, Backend& session)
+    : remote_(remote),
+      table_(std::move(table)),
+      session_(session),
+      resolution_(conflict_resolution(*table_)),
+      name_(CatalogNames{session.catalog(), {}}.relation(table_->oid)),
+      scan_(fmt::format("{}{} t", table_->partition_key ? "" : "ONLY ", name_)) {}
+
+Result<std::unique_ptr<ApplyTarget>> ApplyTarget::make(const RemoteRelation& remote,
+                                                       RelationPtr table, Backend& session) {
+    auto target = std::make_unique<ApplyTarget>(remote, table, session);
+    for (const RemoteRelation::Column& sent : remote.columns) {
+        const ColumnDescriptor* column = table->find_column(sent.name);
+        if (!column || column->generated)
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "logical replication target relation \"{}.{}\" is missing replicated "
+                         "column: \"{}\"",
+                         remote.schema, remote.name, sent.name);
+        target->columns_.push_back(column);
+        target->names_.push_back(quoted_name(column->name, true));
+        target->equalities_.push_back(
+            fmt::format("t.{} {} ", target->names_.back(),
+                        qualified_operator("=", column->type, column->type, session.catalog())));
+        // unnest() would flatten arrays and expand composite values.
+        const TypeInfo& type = type_info(column->type.oid);
+        if (type.array == kInvalidOid || type.category == 'A' || type.category == 'C')
+            target->fits_arrays_ = false;
+    }
+    TRY(target->inspect_table());
+    return target;
+}
+
+Status ApplyTarget::inspect_table() {
+    const bool resolves = resolution_ != ConflictResolution::kNone;
+    const IndexDescriptor* chosen = table_->replica_identity == 'i' && !resolves
+                                        ? table_->find_index(table_->identity_index)
+                                        : nullptr;
+    for (const IndexDescriptor* index : {chosen, table_->primary_key()}) {
+        if (!index || !index->unique || !key_.empty()) continue;
+        for (const IndexColumn& column : index->columns) {
+            const auto at = static_cast<std::size_t>(
+                std::ranges::find(columns_, column.number, &ColumnDescriptor::number) -
+                columns_.begin());
+            if (at < columns_.size() && remote_.columns[at].is_key) key_.push_back(at);
+        }
+        if (key_.size() < index->columns.size()) key_.clear();
+    }
+    std::vector<RelationPtr> family;
+    if (table_->partition_key) family = descendants_of(table_->oid, session_.catalog());
+    family.push_back(table_);
+    for (const RelationPtr& member : family) {
+        if (table_->partition_key && conflict_resolution(*member) != ConflictResolution::kNone)
+            return not_supported(
+                "conflict_resolution for changes that are published through a partitioned table");
+        for (const TriggerDescriptor& trigger : member->triggers)
+            has_triggers_ = has_triggers_ || (trigger.each_row &&
+                                              (trigger.enabled == 'A' || trigger.enabled == 'R'));
+        has_other_keys_ = has_other_keys_ ||
+                          std::ranges::count(member->indexes, true, &IndexDescriptor::unique) > 1;
+    }
+    if (!resolves || (remote_.is_full && !key_.empty())) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "conflict_resolution of table \"{}\" requires a replicated primary key, and "
+                 "REPLICA IDENTITY FULL on the publisher",
+                 table_->name);
+}
+
+bool ApplyTarget::changes_key(const RemoteChange& change) const {
+    if (change.old_row.empty() || change.new_row.empty()) return false;
+    return std::ranges::any_of(
+        key_, [&](std::size_t at) { return change.old_row[at] != change.new_row[at]; });
+}
+
+bool ApplyTarget::can_batch(const RemoteChange& change) const {
+    if (!fits_arrays_ || has_triggers_ || columns_.empty() ||
+        resolution_ != ConflictResolution::kNone)
+        return false;
+    if (std::ranges::count(change.new_row, RemoteCell::Kind::kUnchanged, &RemoteCell::kind) > 0)
+        return false;
+    if (change.kind == RemoteChange::Kind::kInsert) return true;
+    if (key_.empty()) return false;
+    // In another order, updates could violate a second unique index.
+    return change.kind == RemoteChange::Kind::kDelete ||
+           (!has_other_keys_ && !changes_key(change) && key_.size() < columns_.size());
+}
+
+Result<Value> ApplyTarget::parse(const RemoteCell& cell, std::size_t position) const {
+    const Type type = columns_[position]->type;
+    if (cell.kind == RemoteCell::Kind::kUnchanged) return Value::null(type);
+    if (cell.kind == RemoteCell::Kind::kNull)
+        return parsed_value(std::nullopt, type, session_.eval());
+    TRY(check_utf8(cell.text));
+    return parsed_value(cell.text, type, session_.eval());
+}
+
+Result<AppliedRow> ApplyTarget::parse(const RemoteRow& row, bool only_key) const {
+    AppliedRow values;
+    values.reserve(row.size());
+    for (std::size_t i = 0; i < row.size(); ++i) {
+        if (only_key && !remote_.columns[i].is_key)
+            values.push_back(Value::null(columns_[i]->type));
+        else
+            values.push_back(TRY(parse(row[i], i)));
+    }
+    return values;
+}
+
+Result<ApplyTarget::Outcome> ApplyTarget::run(const std::string& sql,
+                                              std::vector<Value> parameters) {
+    constexpr std::size_t kMaxStatements = 64;
+    if (statements_.size() > kMaxStatements) statements_.clear();
+    PreparedPtr& prepared = statements_[sql];
+    if (!prepared)
+        prepared = TRY(session_.constraints().cached_statement(sql, parameters, {{table_->oid}}));
+    StatementRun statement = TRY(StatementRun::begin(*prepared, session_));
+    Snapshot snapshot = session_.transaction().advance_command();
+    snapshot.timestamp = session_.transaction().visible();
+    ExecContext& context = statement.open_at(snapshot, parameters);
+    context.statement.parameters = std::move(parameters);
+    CollectTarget returned;
+    TRY(statement.run(returned));
+    Outcome outcome{context.statement.rows_affected, {}};
+    for (const Chunk& chunk : returned.chunks)
+        for (std::size_t row = 0; row < chunk.size; ++row)
+            outcome.rows.push_back(row_of(chunk, row));
+    return outcome;
+}
+
+Result<std::string> ApplyTarget::match(const AppliedRow& identity, std::vector<Value>& parameters) {
+    if (key_.empty()) return match_whole_row(identity, parameters);
+    std::string condition;
+    for (const std::size_t at : key_)
+        condition += (condition.empty() ? "" : " AND ") + equalities_[at] +
+                     add_apply_parameter(identity[at], parameters);
+    return condition;
+}
+
+/// Compares text, because some types have no equality, and equal values such as 1.0 and 1.00 can differ.
+Result<std::string> ApplyTarget::match_whole_row(const AppliedRow& identity,
+                                                 std::vector<Value>& parameters) {
+    // A temporal key is the only replica identity that has no unique index.
+    const IndexDescriptor* primary = table_->primary_key();
+    const ConstraintDescriptor* constraint = primary ? table_->constraint_of(*primary) : nullptr;
+    const bool is_temporal = constraint && constraint->has_period &&
+                             std::ranges::any_of(remote_.columns, &RemoteRelation::Column::is_key);
+    if (!remote_.is_full && !is_temporal)
+        return error(
+            SqlState::kObjectNotInPrerequisiteState,
+            "logical replication target relation \"{}.{}\" has neither REPLICA IDENTITY index nor "
+            "PRIMARY KEY{} and published relation does not have REPLICA IDENTITY FULL",
+            remote_.schema, remote_.name, primary ? " within the published key," : "");
+    std::string condition = "true";
+    std::vector<Value> values;
+    for (std::size_t i = 0; i < identity.size(); ++i) {
+        if (!remote_.columns[i].is_key) continue;
+        const std::string value = add_apply_parameter(identity[i], values);
+        const TypeInfo& type = type_info(columns_[i]->type.oid);
+        const bool may_use_index = type.kind == 'b' && !identity[i].is_null() &&
+                                   (type.category == 'N' || type.category == 'S' ||
+                                    type.category == 'D' || type.oid == type_oid::kUuid);
+        if (may_use_index) condition += " AND " + equalities_[i] + value;
+        condition += fmt::format(" AND t.{}::text COLLATE \"C\" IS NOT DISTINCT FROM {}::text",
+                                 names_[i], value);
+    }
+    const Outcome found = TRY(run(
+        fmt::format("SELECT tableoid, ctid FROM {} WHERE {} LIMIT 1 FOR UPDATE", scan_, condition),
+        std::move(values)));
+    if (found.rows.empty()) return std::string("false");
+    condition = "tableoid = " + add_apply_parameter(found.rows[0][0], parameters);
+    return condition + " AND ctid = " + add_apply_parameter(found.rows[0][1], parameters);
+}
+
+Result<std::optional<AppliedRow>> ApplyTarget::lock(const AppliedRow& identity) {
+    std::vector<Value> parameters;
+    const std::string condition = TRY(match(identity, parameters));
+    Outcome found = TRY(run(fmt::format("SELECT {} FROM {} WHERE {} FOR NO KEY UPDATE",
+                                        fmt::join(names_, ", "), scan_, condition),
+                            std::move(parameters)));
+    return found.rows.empty() ? std::nullopt : std::optional(std::move(found.rows[0]));
+}
+
+Status ApplyTarget::insert(AppliedRow row) {
+    const std::string values =
+        row.empty() ? "DEFAULT VALUES"
+                    : fmt::format("({}) OVERRIDING SYSTEM VALUE VALUES ({})",
+                                  fmt::join(names_, ", "), apply_placeholders(row.size()));
+    TRY(run(fmt::format("INSERT INTO {} {}", name_, values), std::move(row)));
+    return {};
+}
+
+Result<bool> ApplyTarget::update(const AppliedRow& identity, AppliedRow row,
+                                 const RemoteChange* sent) {
+    // Assigning a key column makes the update slower, but UPDATE OF triggers must fire.
+    const bool keeps_key = sent && !has_triggers_ && !changes_key(*sent);
+    std::vector<Value> parameters;
+    std::string assignments;
+    for (std::size_t i = 0; i < row.size(); ++i) {
+        if ((keeps_key && is_key(i)) ||
+            (sent && sent->new_row[i].kind == RemoteCell::Kind::kUnchanged))
+            continue;
+        assignments += (assignments.empty() ? "" : ", ") + names_[i] + " = " +
+                       add_apply_parameter(std::move(row[i]), parameters);
+    }
+    if (assignments.empty()) return true;
+    const std::string condition = TRY(match(identity, parameters));
+    return TRY(run(fmt::format("UPDATE {} SET {} WHERE {}", scan_, assignments, condition),
+                   std::move(parameters)))
+               .changed > 0;
+}
+
+Result<bool> ApplyTarget::erase(const AppliedRow& identity) {
+    std::vector<Value> parameters;
+    const std::string condition = TRY(match(identity, parameters));
+    return TRY(run(fmt::format("DELETE FROM {} WHERE {}", scan_, condition), std::move(parameters)))
+               .changed > 0;
+}
+
+std::string ApplyTarget::batch_sql(RemoteChange::Kind kind,
+                                   const std::vector<std::size_t>& positions) const {
+    const std::string arrays = fmt::format("unnest({})", apply_placeholders(positions.size()));
+    if (kind == RemoteChange::Kind::kInsert)
+        return fmt::format("INSERT INTO {} ({}) OVERRIDING SYSTEM VALUE SELECT * FROM {}", name_,
+                           fmt::join(names_, ", "), arrays);
+    std::vector<std::string> conditions, assignments;
+    for (const std::size_t at : positions) {
+        if (is_key(at))
+            conditions.push_back(fmt::format("{}r.c{}", equalities_[at], at));
+        else
+            assignments.push_back(fmt::format("{} = r.c{}", names_[at], at));
+    }
+    const std::string joined =
+        fmt::format("{} WITH ORDINALITY r(c{}, n) WHERE {} RETURNING r.n", arrays,
+                    fmt::join(positions, ", c"), fmt::join(conditions, " AND "));
+    if (kind == RemoteChange::Kind::kDelete)
+        return fmt::format("DELETE FROM {} USING {}", scan_, joined);
+    return fmt::format("UPDATE {} SET {} FROM {}", scan_, fmt::join(assignments, ", "), joined);
+}
+
+Result<std::vector<bool>> ApplyTarget::apply_batch(Changes changes) {
+    const RemoteChange::Kind kind = changes.front()->kind;
+    const bool deletes = kind == RemoteChange::Kind::kDelete;
+    std::vector<std::size_t> positions;
+    std::vector<Value> arrays;
+    for (std::size_t i = 0; i < columns_.size(); ++i) {
+        if (deletes && !is_key(i)) continue;
+        const Oid type = columns_[i]->type.oid;
+        ArrayBuilder array(type);
+        for (const RemoteChange* change : changes)
+            array.add_value(TRY(parse((deletes ? change->old_row : change->new_row)[i], i)));
+        std::string bytes;
+        array.finish(bytes);
+        arrays.push_back(Value::of<std::string_view>({type_info(type).array}, bytes));
+        positions.push_back(i);
+    }
+    const Outcome outcome = TRY(run(batch_sql(kind, positions), std::move(arrays)));
+    std::vector<bool> existed(changes.size(), kind == RemoteChange::Kind::kInsert);
+    for (const AppliedRow& row : outcome.rows)
+        existed.at(static_cast<std::size_t>(row[0].as<std::int64_t>()) - 1) = true;
+    return existed;
+}
+
+Result<std::optional<AppliedRow>> ApplyTarget::call_resolver(
+    std::span<const std::optional<AppliedRow>> rows) {
+    const std::string_view written = table_->option("conflict_function");
+    if (written.empty())
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "table \"{}\" has no conflict_function", table_->name);
+    // The lookup checks the privilege on the schema, and quotes the name.
+    const Outcome name = TRY(run("SELECT $1::regprocedure::regproc::text",
+                                 {Value::text(fmt::format("{0}({1}, {1}, {1})", written, name_))}));
+    std::vector<Value> parameters;
+    std::vector<std::string> arguments;
+    for (const std::optional<AppliedRow>& row : rows) {
+        std::vector<std::string> fields;
+        for (const ColumnDescriptor& column : table_->columns) {
+            if (column.dropped || !row) continue;
+            const auto at =
+                static_cast<std::size_t>(std::ranges::find(columns_, &column) - columns_.begin());
+            fields.push_back(at < columns_.size() ? add_apply_parameter((*row)[at], parameters)
+                                                  : "NULL");
+        }
+        arguments.push_back(row ? fmt::format("ROW({})::{}", fmt::join(fields, ", "), name_)
+                                : "NULL::" + name_);
+    }
+    Outcome result =
+        TRY(run(fmt::format("SELECT (r).{} FROM (SELECT {}({})::{} AS r OFFSET 0) s",
+                            fmt::join(names_, ", (r)."), name.rows[0][0].as<std::string_view>(),
+                            fmt::join(arguments, ", "), name_),
+                std::move(parameters)));
+    if (result.rows.empty() || std::ranges::all_of(result.rows[0], &Value::is_null))
+        return std::optional<AppliedRow>();
+    return std::optional(std::move(result.rows[0]));
+}
+
+Result<std::string> ApplyTarget::to_json(AppliedRow row) {
+    if (row.empty()) return std::string("{}");
+    const std::string sql = fmt::format("SELECT to_json(r.*)::text FROM (SELECT {}) r({})",
+                                        apply_placeholders(row.size()), fmt::join(names_, ", "));
+    return std::string(TRY(run(sql, std::move(row))).rows[0][0].as<std::string_view>());
+}
+
+}  // namespace aerolith
