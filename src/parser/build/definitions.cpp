@@ -20,8 +20,10 @@ namespace {
 ast::Option definition_item(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     ast::Option option = word_option(ident(b, c), location);
-    if (!c.accept(sql::EQ) || c.is(sql::K_NONE)) return option;
-    if (c.is_rule(sql::RuleSignedNumber)) {
+    if (!c.accept(sql::EQ)) return option;
+    if (c.is(sql::K_NONE)) {
+        option.text = "none";  // most statements treat NONE like a missing value
+    } else if (c.is_rule(sql::RuleSignedNumber)) {
         number_option(b, c.enter(), option);
     } else if (c.is_rule(sql::RuleTypeName)) {
         option.type = ast::Option::Type::kType;

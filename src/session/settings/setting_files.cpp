@@ -46,7 +46,10 @@ constexpr std::string_view kServerWideSettings[] = {"aerolith.archive_interval",
                                                     "log_line_prefix",
                                                     "log_rotation_size",
                                                     "logging_collector",
-                                                    "pg_stat_statements.max"};
+                                                    "max_sync_workers_per_subscription",
+                                                    "pg_stat_statements.max",
+                                                    "wal_receiver_timeout",
+                                                    "wal_retrieve_retry_interval"};
 
 bool is_server_wide(const SettingSpec* spec) {
     return spec && std::ranges::count(kServerWideSettings, spec->name) > 0;

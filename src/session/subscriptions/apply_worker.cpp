@@ -26,9 +26,9 @@ class ApplyWorker {
     Status run(Deadline until) {
         TRY(load());
         TRY(publisher_.begin_stream(applied_lsn_));
-        receiver_.emplace(
-            publisher_.connection(),
-            std::chrono::milliseconds(session_.settings().integer("wal_receiver_timeout")));
+        receiver_.emplace(publisher_.connection(),
+                          std::chrono::milliseconds(
+                              session_.parts().setting_files->integer("wal_receiver_timeout")));
         for (;;) {
             const StreamReceiver::Block block = TRY(
                 receiver_->take(Deadline::after(std::chrono::seconds(1)), session_.cancel_token()));

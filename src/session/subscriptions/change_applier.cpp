@@ -116,8 +116,10 @@ Status ChangeApplier::note_missing(const RemoteChange& change) {
 
 Status ChangeApplier::resolve(Versions rows) {
     const AppliedRow& identity = rows.base ? *rows.base : *rows.remote;
+    const bool is_by_time = target_->resolution() == ConflictResolution::kLastWriterWins;
+    if (is_by_time) TRY(await_clock(rows.commit.time));
     rows.local = TRY(target_->lock(identity));
-    if (target_->resolution() == ConflictResolution::kLastWriterWins) {
+    if (is_by_time) {
         const bool wins = TRY(is_last_writer(rows));
         if (!wins || !same(rows.local, rows.base))
             conflicts_.push_back(TRY(describe(rows, wins ? "apply_remote" : "keep_local")));
@@ -152,7 +154,6 @@ Result<bool> ChangeApplier::is_last_writer(Versions& rows) {
         return not_supported(
             "conflict_resolution = last_writer_wins between databases with the same name and "
             "system identifier");
-    TRY(await_clock(rows.commit.time));
     const AppliedRow& identity = rows.base ? *rows.base : *rows.remote;
     const std::int64_t local =
         TRY(WriteStamps(session_.transaction(), session_.database(), target_->table())

@@ -169,7 +169,7 @@ Result<std::string> Publisher::copy_source(const TableName& table,
     columns = TRY(column(fmt::format(
         "SELECT attname FROM pg_attribute WHERE attrelid = {} AND attnum > 0 AND NOT attisdropped "
         "{} {} ORDER BY attnum",
-        oid, major_ >= 12 && major_ < 18 ? "AND attgenerated = ''" : "",
+        oid, major_ >= 12 && major_ < 18 && !is_aerolith_ ? "AND attgenerated = ''" : "",
         major_ >= 15 ? "AND attname IN (SELECT unnest(attnames) " + entries + ")" : "")));
     const bool is_plain =
         TRY(column("SELECT 1 FROM pg_class WHERE relkind = 'p' AND oid = " + oid)).empty();

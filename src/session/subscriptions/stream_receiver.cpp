@@ -70,7 +70,7 @@ void StreamReceiver::send_status(bool is_silent) {
 
 Status StreamReceiver::receive() {
     for (std::int64_t heard = system_clock().monotonic_nanos(); !stops_;) {
-        bool is_busy = false;
+        bool is_busy = false, is_blocked = false;
         {
             const std::lock_guard lock(mutex_);
             const bool is_open =
@@ -81,7 +81,8 @@ Status StreamReceiver::receive() {
                 }));
             if (!is_open) return {};
             if (is_busy) progress_.receipt_time = system_clock().wall_micros();
-            is_busy = is_busy || is_full();
+            is_blocked = is_full();
+            is_busy = is_busy || is_blocked;
             if (buffer_.end_lsn != 0 || is_full()) ready_.set();
         }
         if (is_busy) heard = system_clock().monotonic_nanos();
@@ -93,7 +94,7 @@ Status StreamReceiver::receive() {
         send_status(has_timeout && silence > timeout_ / 2);
         // PostgreSQL sends each message separately. Waking up for each one would slow down both sides.
         if (is_busy)
-            std::this_thread::sleep_for(std::chrono::microseconds(300));
+            std::this_thread::sleep_for(std::chrono::microseconds(is_blocked ? 3000 : 300));
         else
             connection_.block_for_input();
     }

@@ -56,15 +56,20 @@ class SubscriptionSupervisor {
     SubscriptionStore store() { return SubscriptionStore(session_.transaction()); }
     std::uint64_t number() const { return job_.stored().record.number; }
     Milliseconds retry_interval() {
-        return Milliseconds(session_.settings().integer("wal_retrieve_retry_interval"));
+        return Milliseconds(session_.parts().setting_files->integer("wal_retrieve_retry_interval"));
     }
 
     Status run_round() {
         std::vector<Oid> uncopied = TRY(claim());
         if (is_finished_) return {};
         has_failed_copy_ = false;
+        const std::int64_t began = system_clock().monotonic_nanos();
         TRY(copy_tables(std::move(uncopied)));
-        return is_outdated() ? Status() : apply();
+        if (is_outdated()) return {};
+        // A copy that keeps failing takes at most half of the time.
+        const std::chrono::nanoseconds spent(system_clock().monotonic_nanos() - began);
+        return apply(has_failed_copy_ ? Deadline::after(retry_interval() + spent)
+                                      : Deadline::never());
     }
 
     /// Reads the subscription and fences off all earlier workers. Returns the tables that need to be copied.
@@ -119,7 +124,7 @@ class SubscriptionSupervisor {
     /// A table whose copy fails is left for the next round, so that it does not hold up the others.
     Status copy_tables(std::vector<Oid> tables) {
         const auto limit = std::max<std::int64_t>(
-            session_.settings().integer("max_sync_workers_per_subscription"), 1);
+            session_.parts().setting_files->integer("max_sync_workers_per_subscription"), 1);
         while ((!tables.empty() || !workers_.empty()) && !is_outdated()) {
             for (; !tables.empty() && std::ssize(workers_) < limit; tables.pop_back())
                 TRY(start(tables.back(), [this, table = tables.back()](Backend& worker) {
@@ -138,12 +143,10 @@ class SubscriptionSupervisor {
         return {};
     }
 
-    Status apply() {
+    Status apply(Deadline until) {
         state_.open_lsn = 0;
         state_.fatal_conflict.reset();
         const std::uint64_t first_lsn = state_.progress.applied_lsn;
-        const Deadline until =
-            has_failed_copy_ ? Deadline::after(retry_interval()) : Deadline::never();
         TRY(start(kInvalidOid, [this, until](Backend& worker) {
             return apply_subscription(subscription_, state_, until, worker);
         }));

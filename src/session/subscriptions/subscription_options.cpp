@@ -77,7 +77,7 @@ Status set_subscription_option(const ast::Option& option, SubscriptionRecord& su
         {"failover", nullptr},
         {"run_as_owner", nullptr},
         {"two_phase", nullptr}};
-    Result<std::string> text = option_value(option);
+    Result<std::string> text = option.text == "none" ? std::string("none") : option_value(option);
     for (const auto& [name, flag] : flags) {
         if (name != option.name) continue;
         const bool is_on = (name == "streaming" && text.ok() && *text == "parallel") ||

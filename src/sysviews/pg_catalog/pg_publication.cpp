@@ -56,10 +56,15 @@ Status produce_pg_publication_tables(SystemViewContext& context, const VirtualTa
         for (const RelationPtr& table : published_tables(*publication, catalog)) {
             const auto entry = restricting_entry(oid, *table, catalog);
             std::vector<std::string> names;
-            for (const ColumnDescriptor& column : table->columns)
-                if (!column.dropped && (!entry || entry->columns.empty() ||
-                                        std::ranges::count(entry->columns, column.number) > 0))
-                    names.push_back(column.name);
+            // As in PostgreSQL 18, a generated column is listed only if it is published.
+            for (const ColumnDescriptor& column : table->columns) {
+                const bool is_published =
+                    entry && !entry->columns.empty()
+                        ? std::ranges::count(entry->columns, column.number) > 0
+                        : !column.generated ||
+                              (column.generated == 's' && publication->generated_columns);
+                if (is_published && !column.dropped) names.push_back(column.name);
+            }
             if (!names.empty()) row.set("attnames", array_text(names));
             if (entry && entry->filter)
                 row.set("rowfilter",

@@ -49,7 +49,9 @@ constexpr NewerColumn kNewerColumns[] = {
     {"pg_replication_slots", "synced", "NULL::boolean"},
     {"pg_replication_slots", "two_phase_at", "NULL::pg_lsn"},
     {"pg_stat_subscription", "leader_pid", "NULL::integer"},
-    {"pg_stat_subscription", "worker_type", "NULL::text"},
+    {"pg_stat_subscription", "worker_type",
+     "CASE WHEN relid IS NOT NULL THEN 'table synchronization' WHEN pid IS NOT NULL THEN 'apply' "
+     "END"},
 };
 
 const NewerColumn* find_newer_column(const ScopeTable& entry, std::string_view name) {
