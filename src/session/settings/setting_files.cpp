@@ -46,8 +46,11 @@ constexpr std::string_view kServerWideSettings[] = {"aerolith.archive_interval",
                                                     "log_line_prefix",
                                                     "log_rotation_size",
                                                     "logging_collector",
+                                                    "max_replication_slots",
+                                                    "max_slot_wal_keep_size",
                                                     "max_sync_workers_per_subscription",
                                                     "pg_stat_statements.max",
+                                                    "pg_stat_statements.max"};
                                                     "wal_receiver_timeout",
                                                     "wal_retrieve_retry_interval"};
 
