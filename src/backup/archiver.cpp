@@ -4,6 +4,7 @@
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
+#include "storage/mvcc/change_keys.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -66,6 +67,7 @@ Status Archiver::write(const ArchiveWindow& window) const {
     TRY(storage_.transactions().rows().scan_changes(
         window.from, window.to,
         [&](const VersionLife& version) -> Status {
+            if (version.key.starts_with(kChangeIndexPrefix)) return {};
             append_version(file.versions, window, version);
             if (file.versions.size() < PartWriter::kPartBytes) return {};
             file.pieces.push_back(TRY(repository_.write_piece(window, file.versions)));

@@ -10,6 +10,7 @@
 #include "ddl/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
 #include "runtime/failpoint.h"
+#include "txn/cleanup/slot_holds.h"
 #include "txn/node/cluster_node.h"
 #include "txn/sequences/sequence_manager.h"
 #include "txn/writes/unlogged_load.h"
@@ -318,6 +319,9 @@ class Restorer {
         TRY(begin_timeline(run_.storage));
         TRY(in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
             TRY(write_catalog(transaction, snapshot));
+            // Their consumers would silently miss the restored rows.
+            for (const SlotHold& slot : TRY(read_slot_holds(run_.storage.store())))
+                TRY(erase_slots_of(slot.database, transaction, run_.storage.store()));
             TRY(job_.finish_with(transaction));
             return host_.commit_catalog(transaction);
         }));

@@ -32,7 +32,7 @@ std::string slot_key(std::string_view name);
 Result<SlotHold> decode_slot_hold(std::string_view row);
 /// Returns the latest committed slots in the local store, in name order.
 Result<std::vector<SlotHold>> read_slot_holds(MvccStore& store);
-/// Deletes the slots of a database that `transaction` drops.
+/// Deletes the slots of a database that `transaction` drops or replaces.
 Status erase_slots_of(Oid database, Transaction& transaction, MvccStore& store);
 
 }  // namespace aerolith
