@@ -89,8 +89,9 @@ Result<std::string> Transaction::effects(bool with_rows) {
     if (write_set_->has_spilled()) TRY(spill());
     const WriteSet::Part part = with_rows ? WriteSet::Part::kAll : WriteSet::Part::kCatalog;
     if (with_rows)
-        builder.reserve(write_set_->count() + 1, write_set_->content_bytes(part) +
-                                                     kUnstampedHeadKey.size() + change_head_.size());
+        builder.reserve(
+            write_set_->count() + 1,
+            write_set_->content_bytes(part) + kUnstampedHeadKey.size() + change_head_.size());
     TRY(for_each_committed(*write_set_, part, basis_.get(), [&](const EncodedWrite& write) {
         builder.add(write);
         return Status();

@@ -1,9 +1,10 @@
 """The change stream and its slots, read through the SQL functions with test_decoding."""
 
+import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 
-from servers import BINARY, WORK, Cluster, Node, Postgres, equal, run, run_tests
+from servers import WORK, Cluster, Node, Postgres, equal, run_tests
 
 CREATE = "SELECT pg_create_logical_replication_slot('s', 'test_decoding')"
 DROP = "SELECT pg_drop_replication_slot('s')"
@@ -47,7 +48,7 @@ INSERT INTO x.typed VALUES ('ok', (1, 'one'), '{ok}')
 ALTER TYPE x.mood ADD VALUE 'sad'; ALTER TYPE x.pair ADD ATTRIBUTE c date, DROP ATTRIBUTE a
 ALTER TABLE x.typed RENAME TO last; INSERT INTO x.last VALUES ('sad', ('two', '2020-01-01')); DROP SCHEMA x CASCADE
 BEGIN; SELECT pg_logical_emit_message(true, 'p', 'lost'), pg_logical_emit_message(false, 'p', 'kept'); ROLLBACK
-SELECT pg_logical_emit_message(true, 'p', repeat('long', 20000)::bytea)
+INSERT INTO t VALUES (16); SELECT pg_logical_emit_message(true, 'p', repeat('long', 20000)::bytea)
 SET synchronous_commit = off; INSERT INTO t VALUES (15)
 RESET synchronous_commit; DROP TABLE t, child, p, copied
 """.strip().splitlines()
@@ -126,9 +127,22 @@ def test_stalled_slot_is_invalidated(node):
     node.wait_for("SELECT safe_wal_size BETWEEN 800000 AND 850000 FROM pg_replication_slots")
     node.sql("DELETE FROM wide WHERE id < 1000")
     node.wait_for("SELECT wal_status, restart_lsn FROM pg_replication_slots", [("lost", None)])
-    equal(node.value("SELECT value FROM aerolith.metrics WHERE name = 'slot_invalidated'"), 1)
+    equal(node.value("SELECT value FROM aerolith.node_metrics WHERE name = 'slot_invalidated'"), 1)
     assert "invalidated" in node.fails("55000", CHANGES)
     node.sql(DROP, "ALTER SYSTEM RESET max_slot_wal_keep_size", "SELECT pg_reload_conf()", "DROP TABLE wide")
+
+
+def test_consumed_changes_free_their_space(_):
+    node = Node()
+    size = "SELECT value > 5e6 FROM aerolith.node_metrics WHERE name = 'store_table_bytes'"
+    noise = os.urandom(100_000).hex()
+    node.sql("ALTER SYSTEM SET max_slot_wal_keep_size = '16MB'", "SELECT pg_reload_conf()", CREATE,
+             f"SELECT pg_logical_emit_message(true, 'p', '\\x{noise}'::bytea) FROM generate_series(1, 100)",
+             "VACUUM FULL", "CHECKPOINT", SLOTS)
+    assert node.value(size)
+    node.sql("SELECT pg_replication_slot_advance('s', pg_current_wal_lsn())")
+    node.wait_for(size, False)
+    node.kill()
 
 
 def test_slots_belong_to_a_database(node):
@@ -142,9 +156,8 @@ def test_slots_belong_to_a_database(node):
 
 def test_backups_omit_slots(node):
     node.sql(CREATE, "CREATE TABLE saved AS SELECT 1 AS id", f"BACKUP CLUSTER TO 'file://{WORK}/backup'", DROP)
-    restored = Node(start=False)
-    run(BINARY, "restore", f"file://{WORK}/backup", "--data-dir", restored.data)
-    restored.start()
+    restored = Node()
+    restored.sql(CREATE.replace("'s'", "'earlier'"), f"RESTORE CLUSTER FROM 'file://{WORK}/backup'")
     equal(restored.sql(f"SELECT id, ({SLOTS}) FROM saved"), [(1, 0)])
     restored.kill()
 
@@ -156,6 +169,8 @@ def test_cluster(_):
     check_creation_waits(one, two)
     one.sql("CREATE TABLE wide (id int PRIMARY KEY, v text) WITH (replicas = 1, sharding = 'hash')", CREATE)
     check_large_transaction(one, two)
+    # Only this node discards the consumed changes. A scrub compares its rows with those of the others.
+    two.sql("VACUUM FULL", "SELECT aerolith.scrub()")
 
     holder = leader.connect().cursor()
     holder.execute("SELECT pg_create_logical_replication_slot('temporary', 'test_decoding', true)")
@@ -163,7 +178,7 @@ def test_cluster(_):
     one.sql("BEGIN; INSERT INTO known VALUES (3); PREPARE TRANSACTION 'p'")
     leader.sql("INSERT INTO known VALUES (1)")
     leader.kill()
-    one.wait_for("SELECT count(*) FROM aerolith.metrics WHERE label = 'slot temporary'", 0)
+    one.wait_for("SELECT count(*) FROM aerolith.node_metrics WHERE label = 'slot temporary'", 0)
     two.sql("INSERT INTO known VALUES (2)", "COMMIT PREPARED 'p'")
     leader.start()
     equal(inserted(leader), [1, 2, 3])
@@ -171,4 +186,4 @@ def test_cluster(_):
 
 
 SMALL = "--write-memory", "1MB"  # so that a transaction of a few megabytes spills and commits through files
-run_tests(Node(*SMALL))
+run_tests(Node(*SMALL, "--no-history"))

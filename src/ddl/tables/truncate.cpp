@@ -107,10 +107,11 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
     const auto& statement = syntax.as<ast::TruncateStatement>();
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
     TRY(fire_triggers(tables, &Triggers::before_statement, context));
-    TRY(capture_truncate(tables,
-                         (statement.behavior == ast::DropBehavior::kCascade ? kTruncateCascades : 0) |
-                             (statement.restart_identity ? kTruncateRestartsIdentity : 0),
-                         context.transaction()));
+    TRY(capture_truncate(
+        tables,
+        (statement.behavior == ast::DropBehavior::kCascade ? kTruncateCascades : 0) |
+            (statement.restart_identity ? kTruncateRestartsIdentity : 0),
+        context.transaction()));
     for (const RelationPtr& locked : tables) {
         // A trigger can have renamed the table or changed its privileges.
         const RelationPtr table = context.catalog().relation(locked->oid);

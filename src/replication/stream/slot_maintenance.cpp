@@ -70,11 +70,14 @@ Status SlotMaintenance::enforce_limit(const SlotStatus& status) {
 
 // The keys ascend, so RocksDB may move their files between levels without ever filtering them.
 Status SlotMaintenance::reclaim(std::int64_t retained_bytes) {
-    constexpr std::int64_t kMinGarbageBytes = 256 << 20;
+    constexpr std::int64_t kWorthwhileBytes = 256 << 20;
+    const std::int64_t megabytes = host_.setting("max_slot_wal_keep_size");
+    const std::int64_t tolerated =
+        megabytes > 0 ? std::min(kWorthwhileBytes, (megabytes << 20) / 2) : kWorthwhileBytes;
     MvccStore& store = host_.transactions.store();
     garbage_bytes_ += backlog_.discard(store.horizon_of(kChangeIndex));
     // The compaction also rewrites the retained changes.
-    if (garbage_bytes_ < std::max(kMinGarbageBytes, retained_bytes / 2)) return {};
+    if (garbage_bytes_ < std::max(tolerated, retained_bytes / 2)) return {};
     TRY(store.engine().compact(Family::kRows, kChangeIndexPrefix, prefix_end(kChangeIndexPrefix),
                                &stopping_));
     garbage_bytes_ = 0;

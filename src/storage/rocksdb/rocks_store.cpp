@@ -6,6 +6,7 @@
 #include <array>
 #include <filesystem>
 
+#include "storage/mvcc/change_keys.h"
 #include "storage/rocksdb/rocks_access.h"
 #include "storage/rocksdb/rocks_files.h"
 #include "storage/rocksdb/rocks_info_log.h"
@@ -141,7 +142,9 @@ class RocksStore final : public OrderedStore {
         rocksdb::CompactRangeOptions options;
         options.canceled = cancelled;
         using enum rocksdb::BottommostLevelCompaction;
-        const bool is_clean = family == Family::kRows && !TRY(has_deletions(lower, upper));
+        // Rows of the change stream become garbage without a deletion.
+        const bool is_clean = family == Family::kRows && lower != kChangeIndexPrefix &&
+                              !TRY(has_deletions(lower, upper));
         options.bottommost_level_compaction = is_clean ? kSkip : kForceOptimized;
         options.exclusive_manual_compaction = false;
         options.allow_write_stall = true;

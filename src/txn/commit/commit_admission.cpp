@@ -25,7 +25,8 @@ Status TransactionManager::admit_commit(const Transaction& transaction) const {
     // TRUNCATE may write the initial state of an index.
     constexpr std::size_t kMaxBytesBesideDrop = 1u << 20;
     const bool writes_rows =
-        transaction.has_written_in(span_of_index_ids(kFirstUserIndexId, UINT32_MAX));
+        transaction.has_written_in(span_of_index_ids(kFirstUserIndexId, UINT32_MAX)) ||
+        (transaction.change_log_ && !transaction.change_log_->empty());
     const bool is_exempt =
         transaction.dropped_indexes_.empty()
             ? !writes_rows && !transaction.has_written_in(
