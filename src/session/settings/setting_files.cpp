@@ -50,7 +50,6 @@ constexpr std::string_view kServerWideSettings[] = {"aerolith.archive_interval",
                                                     "max_slot_wal_keep_size",
                                                     "max_sync_workers_per_subscription",
                                                     "pg_stat_statements.max",
-                                                    "pg_stat_statements.max"};
                                                     "wal_receiver_timeout",
                                                     "wal_retrieve_retry_interval"};
 
