@@ -8,6 +8,7 @@
 #include "backup/cluster_contents.h"
 #include "cluster/membership/node_identity.h"
 #include "executor/rows/table_format.h"
+#include "storage/encryption/key_manager.h"
 #include "storage/rocksdb/rocks_store.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/removal_marker.h"
@@ -41,11 +42,14 @@ Status copy_node(const fs::path& from, const fs::path& to) {
     return {};
 }
 
-Result<SalvagedLog> salvage_directory(RaftNode node, const std::string& path) {
+Result<SalvagedLog> salvage_directory(RaftNode node, const std::string& path,
+                                      const std::string& master_key) {
     const DataDirectory directory = TRY(DataDirectory::claim(system_disk(), path));
-    MvccStore store(TRY(open_rocks_store(directory.store_path(), {})));
+    KeyManager encryption(system_runtime(), path);
+    TRY(encryption.open(master_key));
+    MvccStore store(TRY(open_rocks_store(directory.store_path(), {.disk = &encryption.disk()})));
     SalvagedLog salvaged = TRY(salvage_member(
-        node, store, *TRY(open_segment_log(directory.log_path(), {}, system_runtime()))));
+        node, store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime()))));
     for (const std::string& segment : TRY(system_disk().list(directory.log_path())))
         TRY(system_disk().remove(directory.log_path() + "/" + segment));
     return salvaged;
@@ -74,7 +78,7 @@ std::vector<std::string> tables_in(const std::vector<KeySpan>& spans,
 Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
                               const std::string& path) {
     TRY(copy_node(options.survivor, path));
-    Recovery recovery{node, TRY(salvage_directory(node, path))};
+    Recovery recovery{node, TRY(salvage_directory(node, path, options.master_key))};
     if (recovery.log.commit == Timestamp())
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot recover from this node: it has never had any data");
@@ -110,6 +114,7 @@ Result<Recovery> recover_node(const RecoveryOptions& options) {
                               "acceptable, remove \"{}\" and try again.",
                               note.path()));
     const DataDirectory survivor = TRY(DataDirectory::claim(disk, options.survivor));
+    TRY(KeyManager(system_runtime(), options.survivor).unlock(options.master_key));
     const std::string unfinished = options.target + ".unfinished";
     for (const std::string& path : {options.target, unfinished})
         if (TRY(disk.exists(path)) || path.starts_with(options.survivor + "/"))

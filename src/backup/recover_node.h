@@ -8,6 +8,7 @@ namespace aerolith {
 struct RecoveryOptions {
     std::string survivor, target;
     bool accepts_incomplete_tables = false;
+    std::string master_key;  ///< see KeyManager::open()
 };
 
 /// The result of recover_node().

@@ -29,6 +29,13 @@ class File {
     virtual Status fill_zero(std::uint64_t size) = 0;
     /// Extends the file to `size` by allocating disk space without writing it (fallocate).
     virtual Status reserve(std::uint64_t size) = 0;
+    /// Like pwrite(), if only the first `used` bytes matter and a later write may replace the rest.
+    virtual Status pwrite_padded(std::string_view bytes, std::size_t /*used*/,
+                                 std::uint64_t offset) {
+        return pwrite(bytes, offset);
+    }
+    /// Prepares the file to be overwritten from its start. Keeps its size, and leaves its content undefined.
+    virtual Status recycle() { return {}; }
 };
 
 enum class OpenMode : std::uint8_t { kRead, kReadWrite, kCreate };

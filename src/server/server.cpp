@@ -246,7 +246,8 @@ Status run_server(ServerOptions options) {
     std::atomic<Instance*> open_instance = nullptr;
     // Start HTTP first, because recovery and waiting for other nodes can take a long time.
     std::unique_ptr<HttpServer> http = TRY(start_http(options, open_instance));
-    Result<std::unique_ptr<Instance>> opened = Instance::open(instance_options(options));
+    Result<std::unique_ptr<Instance>> opened =
+        Instance::open(instance_options(options), options.master_key);
     if (restart_requested()) return restart_process();
     instance = TRY(std::move(opened));
     uid_t owner = TRY(owner_of(options.data_directory));

@@ -52,6 +52,8 @@ struct ServerOptions {
     bool tiny_segments = false;  // columnar segments of 100 rows, for tests
     bool no_history = false;  // garbage-collect old row versions immediately, for tests
     int io_threads = 0;          // 0: one per core
+    /// The source of the master key for encryption at rest. If empty, the source recorded in the data directory is used.
+    std::string master_key;
 };
 
 /// A substring of the log line that announces that the server is ready. `aerolith demo` waits for it.

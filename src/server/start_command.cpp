@@ -137,6 +137,9 @@ void add_start_command(CLI::App& app, int& exit_code) {
         ->add_option("--data-dir", options->data_directory,
                      "Data directory; created on the first start")
         ->capture_default_str();
+    command->add_option("--master-key", options->master_key,
+                        "Encrypt the data directory with the master key from file:PATH, "
+                        "command:COMMAND or a pkcs11: URI; later starts remember this source");
     add_network_options(*command, *options);
     add_resource_options(*command, *options);
     command

@@ -20,6 +20,7 @@
 #include "session/jobs/start_scheduler.h"
 #include "session/monitor/lock_wait_log.h"
 #include "session/session_impl.h"
+#include "storage/encryption/key_manager.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
@@ -225,7 +226,8 @@ Instance::~Instance() {
     parts_->is_open = false;
 }
 
-Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
+Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
+                                                 const std::string& master_key) {
     Registry::instance();  // registers the jsonpath parser with its type
     auto parts = std::make_unique<Parts>();
     options.storage.catalog = {
@@ -246,12 +248,13 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
     if (const auto paths = options.settings.find("aerolith.disabled_fast_paths");
         paths != options.settings.end())
         disabled_fast_paths = TRY(parse_fast_paths(paths->second));
-    parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage));
+    parts->storage = TRY(NodeStorage::open(options.data_directory, options.storage, master_key));
+    KeyManager& encryption = parts->storage->encryption();
     parts->cluster_sessions.set_node(parts->storage->cluster());
     jobs().set_node(node_of(*parts->storage));
     parts->options = std::move(options);
     parts->temp =
-        std::make_unique<TempDirectory>(system_disk(), parts->options.data_directory + "/tmp");
+        std::make_unique<TempDirectory>(encryption.disk(), parts->options.data_directory + "/tmp");
     TRY(parts->temp->prepare());
     parts->setting_files = std::make_unique<SettingFiles>(
         system_disk(), parts->options.data_directory, parts->options.settings,
@@ -261,14 +264,17 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options) {
             spans().turn(!settings.value("aerolith.otlp_endpoint").empty());
             disabled_fast_paths =
                 parse_fast_paths(settings.value("aerolith.disabled_fast_paths")).value();
+            parts->storage->encryption().set_rotation_interval(
+                std::chrono::seconds(settings.integer("aerolith.key_rotation_interval")));
             parts->options.settings_loaded(settings);
         });
     TRY(parts->setting_files->open());
+    encryption.start(parts->options.storage.report);
     parts->workers =
         std::make_unique<WorkerPool>("worker", std::max(2u, std::thread::hardware_concurrency()));
     parts->vectors =
         std::make_unique<VectorCache>(parts->storage->transactions(),
-                                      parts->options.data_directory + "/vectors", system_runtime());
+                                      parts->options.data_directory + "/vectors", encryption.runtime());
     parts->watch = thread_scheduler().start_service({"watch", {}, std::chrono::milliseconds(20)},
                                                     [parts = parts.get()] {
                                                         parts->watch_memory();

@@ -54,8 +54,9 @@ class Instance {
   public:
     /// Opens the data directory. A new directory gets the initial catalog: the databases postgres, template0 and
     /// template1, the schema public and the superuser postgres. A cluster node waits for a leader only if it has no
-    /// catalog yet.
-    static Result<std::unique_ptr<Instance>> open(InstanceOptions options);
+    /// catalog yet. For `master_key`, see NodeStorage::open().
+    static Result<std::unique_ptr<Instance>> open(InstanceOptions options,
+                                                  const std::string& master_key);
     ~Instance();
 
     /// Waits until the cluster has a leader, then cleans up after the previous server process. Until then, only

@@ -9,6 +9,7 @@ foreach(name ${names})
   aerolith_suite(operations.${name} operations ${server} ${name} COST 50)
 endforeach()
 aerolith_suite(operations.every_function operations ${server} every_function LABELS sanitize)
+aerolith_suite(operations.encryption /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/encryption_test.py ${server} COST 30)
 aerolith_suite(operations.full_disk ${CMAKE_CURRENT_SOURCE_DIR}/full_disk.sh ${server})
 aerolith_suite(operations.connection_limits
   with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/connection_limits.sh)

@@ -4,6 +4,7 @@
 
 #include "cluster/state/snapshot_transfer.h"
 #include "cluster/state/state_names.h"
+#include "storage/encryption/encrypted_disk.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "storage/rocksdb/rocks_store.h"
 
@@ -17,9 +18,10 @@ Status remove_store(const std::string& path) {
     return error(SqlState::kIoError, "could not remove \"{}\": {}", path, failure.message());
 }
 
-Status copy_states(const std::string& from, const std::string& to) {
-    MvccStore old(TRY(open_rocks_store(from, {})));
-    const std::unique_ptr<OrderedStore> fresh = TRY(open_rocks_store(to, {}));
+Status copy_states(Disk& disk, const std::string& from, const std::string& to) {
+    const RocksStoreOptions options{.disk = dynamic_cast<EncryptedDisk*>(&disk)};
+    MvccStore old(TRY(open_rocks_store(from, options)));
+    const std::unique_ptr<OrderedStore> fresh = TRY(open_rocks_store(to, options));
     const std::unique_ptr<StoreBatch> batch = fresh->new_batch();
     const auto states = old.engine().iterate(Family::kState, {}, {});
     for (states->seek({}); states->valid(); states->next())
@@ -45,7 +47,7 @@ Result<bool> replace_corrupt_store(Disk& disk, const std::string& store) {
     if (is_marked) {
         if (TRY(disk.exists(store))) {
             TRY(remove_store(fresh));
-            TRY(copy_states(store, fresh));
+            TRY(copy_states(disk, store, fresh));
             TRY(remove_store(aside));
             TRY(disk.rename(store, aside));
             TRY(disk.sync_directory(parent));

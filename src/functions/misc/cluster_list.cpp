@@ -61,6 +61,12 @@ constexpr FunctionSpec kClusterFunctions[] = {
     volatile_(internal(
         15122, "aerolith.scrub() -> bigint", catalog_kernel<"aerolith.scrub">,
         "Checks the data on this node for corruption; returns the number of rows checked.")),
+    volatile_(internal(15680, "aerolith.set_master_key(text) -> bigint",
+                       strict_catalog_kernel<"aerolith.set_master_key">,
+                       "Enables encryption at rest on this node, or changes its master key.")),
+    volatile_(internal(15681, "aerolith.rotate_data_key() -> bigint",
+                       catalog_kernel<"aerolith.rotate_data_key">,
+                       "Starts re-encrypting this node's files under a new data key.")),
     volatile_(internal(15123, "aerolith.cancel_scrub() -> boolean",
                        catalog_kernel<"aerolith.cancel_scrub">,
                        "Cancels the scrub that is running on this node.")),

@@ -36,6 +36,7 @@ const CallByName& calls() {
                             index_property_functions(),
                             cluster_calls(),
                             digest_calls(),
+                            encryption_calls(),
                             failure_calls(),
                             file_change_calls(),
                             statistics_calls(),

@@ -69,6 +69,7 @@ std::span<const CatalogFunction> lookup_functions();
 std::span<const CatalogFunction> index_property_functions();
 std::span<const CatalogFunction> cluster_calls();
 std::span<const CatalogFunction> digest_calls();
+std::span<const CatalogFunction> encryption_calls();
 std::span<const CatalogFunction> failure_calls();
 std::span<const CatalogFunction> file_change_calls();
 std::span<const CatalogFunction> statistics_calls();

@@ -51,6 +51,7 @@ Result<std::unique_ptr<LogSegment>> LogSegment::begin(std::unique_ptr<File> file
     append_little(head, size);
     append_little(head, crc32c(0, head));
     head.resize(kHeadBytes);
+    TRY(segment->file_->recycle());
     TRY(segment->file_->pwrite(head, 0));
     return segment;
 }
@@ -114,8 +115,9 @@ Status LogSegment::write(std::string& batch, std::string_view rest) {
         batch.resize(last_page + kPageBytes - at);
     for (std::string_view piece : {std::string_view(batch), rest, padding_of(rest)}) {
         if (!piece.empty())
-            TRY(counted_io(IoSource::kLog, IoOperation::kWrite, piece.size(),
-                           [&] { return file_->pwrite(piece, at); }));
+            TRY(counted_io(IoSource::kLog, IoOperation::kWrite, piece.size(), [&] {
+                return file_->pwrite_padded(piece, std::min(piece.size(), end - at), at);
+            }));
         at += piece.size();
     }
     end_ = end;

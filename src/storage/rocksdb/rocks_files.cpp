@@ -18,10 +18,11 @@ std::vector<StoreFile> rocks_files(rocksdb::DB& db) {
     return files;
 }
 
-Status verify_rocks_file(const StoreFile& file) {
+Status verify_rocks_file(rocksdb::DB& db, const StoreFile& file) {
     rocksdb::BlockBasedTableOptions table;
     table.no_block_cache = true;
     rocksdb::Options options;
+    options.env = db.GetEnv();
     options.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     rocksdb::SstFileReader reader(options);
     rocksdb::Status status = reader.Open(file.path);

@@ -6,8 +6,10 @@
 #include <array>
 #include <filesystem>
 
+#include "storage/encryption/encrypted_disk.h"
 #include "storage/mvcc/change_keys.h"
 #include "storage/rocksdb/rocks_access.h"
+#include "storage/rocksdb/rocks_encryption.h"
 #include "storage/rocksdb/rocks_files.h"
 #include "storage/rocksdb/rocks_info_log.h"
 #include "storage/rocksdb/rocks_io_listener.h"
@@ -43,7 +45,10 @@ class RocksStore final : public OrderedStore {
         std::shared_ptr<rocksdb::Cache> cache = new_block_cache(options_);
         cache_ = cache;
         rocksdb::DBOptions options = rocks_database_options(options_, cache);
-        options.info_log = open_rocks_info_log(directory);
+        if (options_.disk) env_ = new_encrypting_env(*options_.disk);
+        if (env_) options.env = env_.get();
+        options.info_log =
+            open_rocks_info_log(options_.disk ? *options_.disk : system_disk(), directory);
         options.listeners.push_back(watcher_);
         options.listeners.push_back(std::make_shared<RocksIoListener>());
         std::vector<rocksdb::ColumnFamilyDescriptor> descriptors;
@@ -126,7 +131,7 @@ class RocksStore final : public OrderedStore {
             });
     }
     std::vector<StoreFile> files() override { return rocks_files(*db_); }
-    Status verify(const StoreFile& file) override { return verify_rocks_file(file); }
+    Status verify(const StoreFile& file) override { return verify_rocks_file(*db_, file); }
 
     // Flushes all families together. Otherwise the rows and the applied index could disagree after a crash.
     Status flush() override {
@@ -275,6 +280,7 @@ class RocksStore final : public OrderedStore {
     std::array<std::unique_ptr<GarbageFilter>, kFamilyCount> filters_;
     rocksdb::WriteOptions no_log_;
     std::atomic<std::uint64_t> loads_{0};
+    std::unique_ptr<rocksdb::Env> env_;
     std::unique_ptr<rocksdb::DB> db_;
     rocksdb::ColumnFamilyHandle* default_family_ = nullptr;
     FamilyHandles families_;

@@ -7,6 +7,8 @@
 
 namespace aerolith {
 
+class EncryptedDisk;
+
 struct RocksStoreOptions {
     std::size_t memtable_bytes = 32u << 20;
     /// Total memtable budget of all families. It bounds memory usage and the length of log replay.
@@ -14,6 +16,8 @@ struct RocksStoreOptions {
     /// The size of the block cache; 0 selects a quarter of the machine's memory. The cache allocates memory only as it
     /// fills.
     std::size_t block_cache_bytes = 0;
+    /// Stores the files, and must outlive the store. If nullptr, the files are plaintext.
+    EncryptedDisk* disk = nullptr;
 };
 
 /// Returns the effective cache size when RocksStoreOptions::block_cache_bytes is `asked`.

@@ -11,6 +11,7 @@ namespace aerolith {
 /// A node's data directory, locked by this process. It contains:
 ///   AEROLITH   marks the directory as an AerolithDB data directory and gives its format version
 ///   lock       locked while a server runs
+///   keyring    the wrapped data keys, if the directory is encrypted (see EncryptedDisk)
 ///   store/     the ordered store      log/   the log
 ///   segments/  files of column segments, which can be rebuilt from the rows
 ///   vectors/   graphs of vector indexes, which can be rebuilt from their entries

@@ -9,6 +9,7 @@
 #include "cluster/state/corrupt_store.h"
 #include "cluster/state/state_names.h"
 #include "storage/cache/row_cache.h"
+#include "storage/encryption/key_manager.h"
 #include "storage/mvcc/deleted_ranges.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "storage/rocksdb/rocks_store.h"
@@ -45,6 +46,7 @@ struct NodeStorage::Parts {
     explicit Parts(Runtime& runtime) : runtime(runtime) {}
     ~Parts() {
         is_closing = true;
+        if (encryption) encryption->stop();
         reclaimer.reset();
         // Else the log thread might wait forever to apply its last entries.
         if (store && disk_space->store_lacks_space()) disk_space->release_reserve();
@@ -55,6 +57,7 @@ struct NodeStorage::Parts {
         if (store && ready) (void)store->engine().flush();  // else the next start replays the log
     }
 
+    std::unique_ptr<KeyManager> encryption;
     Runtime& runtime;
     bool ready = false;
     std::atomic<bool> is_closing = false;
@@ -236,11 +239,17 @@ NodeStorage::~NodeStorage() = default;
 
 Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& directory,
                                                        const NodeStorageOptions& options,
-                                                       Runtime& runtime) {
+                                                       const std::string& master_key) {
+    auto encryption = std::make_unique<KeyManager>(system_runtime(), directory);
+    Runtime& runtime = encryption->runtime();
+    TRY(DataDirectory::check_format(runtime.disk, directory));
+    TRY(encryption->check_new_source(master_key));
     std::unique_ptr<NodeStorage> node(new NodeStorage());
     node->parts_ = std::make_unique<Parts>(runtime);
     Parts& parts = *node->parts_;
+    parts.encryption = std::move(encryption);
     parts.directory = TRY(DataDirectory::claim(runtime.disk, directory));
+    TRY(parts.encryption->open(master_key));
     parts.disk_space.emplace(
         runtime.disk, directory, [directory] { return measure_disk_space(directory); },
         options.report);
@@ -252,7 +261,8 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& direct
                                    "another node; remove {}.damaged once the node has recovered",
                                    store));
     std::unique_ptr<OrderedStore> engine = TRY(open_rocks_store(
-        store, {options.memtable_bytes, options.write_buffer_bytes, options.block_cache_bytes}));
+        store, {options.memtable_bytes, options.write_buffer_bytes, options.block_cache_bytes,
+                &parts.encryption->disk()}));
     TRY(parts.wire(std::move(engine), directory, options));
     return node;
 }
@@ -284,6 +294,9 @@ ShardMap& NodeStorage::shard_map() {
 }
 DiskSpaceGuard& NodeStorage::disk_space() {
     return *parts_->disk_space;
+}
+KeyManager& NodeStorage::encryption() {
+    return *parts_->encryption;
 }
 DigestService& NodeStorage::digests() {
     return parts_->digests();

@@ -22,6 +22,7 @@ class ClusterNode;
 class OrderedStore;
 class DigestService;
 class DiskSpaceGuard;
+class KeyManager;
 class Scrub;
 class PeerHandler;
 class ShardMap;
@@ -88,9 +89,10 @@ class NodeStorage {
   public:
     /// Opens the data directory, creating it on first start. Fails if another server is using it, it is not an
     /// AerolithDB data directory, it was written by a newer version, or the disk is full.
+    /// `master_key` is the source of the master key for encryption at rest; see KeyManager::open().
     static Result<std::unique_ptr<NodeStorage>> open(const std::string& directory,
                                                      const NodeStorageOptions& options = {},
-                                                     Runtime& runtime = system_runtime());
+                                                     const std::string& master_key = {});
     /// Like open(), but uses the given ordered store, such as the simulator's in-memory store.
     static Result<std::unique_ptr<NodeStorage>> open_over(std::unique_ptr<OrderedStore> store,
                                                           const std::string& directory,
@@ -103,6 +105,9 @@ class NodeStorage {
     MvccStore& store();
     ShardMap& shard_map();
     DiskSpaceGuard& disk_space();
+    /// Returns the keys, and the disk through which all files with user data must be accessed.
+    /// REQUIRES: the node was not opened with open_over().
+    KeyManager& encryption();
     /// Makes all nodes compute and sign digests of their rows, and waits for a quorum. Returns the log index at which
     /// the digests were taken.
     Result<std::uint64_t> take_digests(CancelToken& cancel);

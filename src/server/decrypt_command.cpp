@@ -1,0 +1,52 @@
+#include <CLI/CLI.hpp>
+#include <filesystem>
+
+#include "backup/decrypt_node.h"
+#include "server/commands.h"
+#include "server/report.h"
+
+namespace aerolith {
+namespace {
+
+struct DecryptOptions {
+    std::string data_directory, target, master_key;
+};
+
+Result<std::string> canonical_directory(const std::string& path) {
+    std::error_code failure;
+    const auto resolved =
+        std::filesystem::weakly_canonical(std::filesystem::absolute(path, failure), failure);
+    if (failure || resolved.empty())
+        return error(SqlState::kIoError, "could not resolve path \"{}\"", path);
+    return (resolved / "").parent_path().string();
+}
+
+Status run_decrypt(const DecryptOptions& options) {
+    const std::string source = TRY(canonical_directory(options.data_directory));
+    const std::string target = TRY(canonical_directory(options.target));
+    TRY(decrypt_node(source, target, options.master_key));
+    fmt::print("{} is now a plaintext copy of {}.\n", target, source);
+    return {};
+}
+
+}  // namespace
+
+void add_decrypt_command(CLI::App& app, int& exit_code) {
+    auto options = std::make_shared<DecryptOptions>();
+    CLI::App* command = app.add_subcommand(
+        "decrypt", "Make a plaintext copy of a stopped node's encrypted data directory");
+    command->add_option("--data-dir", options->data_directory, "Encrypted data directory")
+        ->required();
+    command->add_option("--into", options->target, "Directory to create; must not exist")
+        ->required();
+    command->add_option("--master-key", options->master_key,
+                        "Source of the master key (default: the recorded one)");
+    command->callback([options, &exit_code] {
+        const Status ran = run_decrypt(*options);
+        if (ran.ok()) return;
+        report_failure(ran.error());
+        exit_code = 1;
+    });
+}
+
+}  // namespace aerolith
