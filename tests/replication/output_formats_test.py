@@ -8,13 +8,15 @@ from servers import Node, Postgres, equal, run_tests
 
 SCHEMA = """
 CREATE SCHEMA "Odd s";
+CREATE SCHEMA other;
 CREATE TYPE "Mood" AS ENUM ('sad', 'ok');
-CREATE TYPE "Odd s".pair AS (a int, b text);
+CREATE TYPE other.pair AS (a int, b text);
 CREATE DOMAIN flag AS boolean;
 CREATE DOMAIN code AS varchar(5);
 CREATE TABLE kinds (id int PRIMARY KEY, gone int, n numeric(6, 2) NOT NULL DEFAULT 1.5, f float8, t text DEFAULT 'x',
   c char(3), u bpchar, b bytea, ok boolean, bits bit(3), at timestamptz, j jsonb, list int[], m "Mood", ms "Mood"[],
-  p "Odd s".pair, d flag, e code, ch "char", twice int GENERATED ALWAYS AS (id * 2) STORED);
+  p other.pair, d flag, e code, ch "char", acl aclitem,
+  twice int GENERATED ALWAYS AS (id * 2) STORED);
 ALTER TABLE kinds DROP gone;
 CREATE TABLE "Odd s"."Full.t" ("select" int, v text);
 ALTER TABLE "Odd s"."Full.t" REPLICA IDENTITY FULL;
@@ -34,7 +36,7 @@ CREATE PUBLICATION more FOR TABLE kinds (id, t) WHERE (id = 1), low WITH (publis
 """
 
 CHANGES = r"""
-INSERT INTO kinds VALUES (1, 2, 'NaN', E'it''s "ü"\n', 'a', 'b', '\x00ff', true, '101', '2020-01-02 03:04+05', '{"a": 1}', '{1,NULL}', 'ok', '{sad}', (1, 'x y'), true, 'ab', 'c')
+INSERT INTO kinds VALUES (1, 2, 'NaN', E'it''s "ü"\n', 'a', 'b', '\x00ff', true, '101', '2020-01-02 03:04+05', '{"a": 1}', '{1,NULL}', 'ok', '{sad}', (1, 'x y'), true, 'ab', 'c', '=r/postgres')
 INSERT INTO kinds (id, f) VALUES (2, 1e100), (3, '-Infinity')
 UPDATE kinds SET ok = false WHERE id = 2; UPDATE kinds SET id = 4 WHERE id = 1; UPDATE kinds SET id = 7 WHERE id = 3
 BEGIN; DELETE FROM kinds WHERE id = 2; SAVEPOINT s; DELETE FROM kinds; ROLLBACK TO s; COMMIT
@@ -42,12 +44,13 @@ INSERT INTO "Odd s"."Full.t" VALUES (1, NULL); UPDATE "Odd s"."Full.t" SET v = '
 INSERT INTO keyless VALUES (1); UPDATE keyless SET a = 2; DELETE FROM keyless; INSERT INTO scratch VALUES (1)
 INSERT INTO indexed (k) VALUES (1.0); UPDATE indexed SET v = 'v'; UPDATE indexed SET k = 1.00; DELETE FROM indexed
 INSERT INTO root VALUES (1, 'a'), (2, 'b'), (11, 'c'); UPDATE root SET id = 13 WHERE id = 1
-SELECT pg_logical_emit_message(true, 'one', 'in "it"'); INSERT INTO keyless VALUES (3)
+INSERT INTO keyless VALUES (3); SELECT pg_logical_emit_message(true, 'one', 'in "it"')
 SELECT pg_logical_emit_message(false, 'two', 'alone')
 ALTER TABLE indexed ADD w int DEFAULT 5
 INSERT INTO indexed (k) VALUES (2); ALTER TABLE indexed RENAME v TO x; INSERT INTO indexed (k) VALUES (3)
+ALTER TABLE root ALTER v SET NOT NULL; INSERT INTO root VALUES (3, 'd'), (4, 'e'); ALTER TABLE root RENAME id TO key
 TRUNCATE low
-TRUNCATE root, indexed, scratch RESTART IDENTITY CASCADE
+TRUNCATE scratch, indexed, root RESTART IDENTITY CASCADE
 ALTER PUBLICATION plain DROP TABLE indexed
 INSERT INTO indexed (k) VALUES (4)
 DROP TABLE kinds; DROP TYPE "Mood"; DROP SCHEMA "Odd s" CASCADE

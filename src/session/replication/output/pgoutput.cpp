@@ -17,6 +17,11 @@ std::string published_type_schema(const TypeInfo& type, const Catalog& catalog) 
     return table ? output_schema_name(*table, catalog) : "";
 }
 
+bool has_portable_binary_form(const TypeInfo& type) {
+    constexpr Oid kAclItemType = 1033;  // PostgreSQL has no binary input function for it
+    return type.send && type.oid != kAclItemType && type.element != kAclItemType;
+}
+
 class PgOutputPlugin final : public OutputPlugin {
   public:
     PgOutputPlugin(PgOutputOptions options, const OutputContext& context)
@@ -158,7 +163,7 @@ class PgOutputPlugin final : public OutputPlugin {
     }
 
     Status put_value(const TypeInfo& type, Datum value) {
-        const bool binary = options_.binary && type.send;
+        const bool binary = options_.binary && has_portable_binary_form(type);
         put(binary ? 'b' : 't', std::uint32_t{0});
         const std::size_t start = out_.size();
         if (binary)

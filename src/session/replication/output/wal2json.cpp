@@ -30,6 +30,8 @@ Result<Wal2Json::Column> Wal2Json::describe(const PluginColumn& source,
             type = domain->base;
     std::string type_name = is_format1 && !options_.typmod ? std::string(type_info(type.oid).name)
                                                            : shown_type(context_.session, type);
+    // "character" alone would mean character(1).
+    if (type_name == "character" || type_name == "character[]") type_name.replace(0, 9, "bpchar");
     // The quotes of a quoted identifier double as those of the JSON string.
     if (type_name.starts_with('"') && type_name.find('"', 1) == type_name.size() - 1)
         type_name = type_name.substr(1, type_name.size() - 2);

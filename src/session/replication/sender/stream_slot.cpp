@@ -36,7 +36,7 @@ class SlotStreamer final : public OutputSink {
                 TRY(serve_client());
                 if (link_.is_done()) return {};
             }
-            if (!has_more) TRY(decoder_.wait(active_until_.passed() ? kIdlePoll : kActivePoll));
+            if (!has_more) TRY(await_commits());
         }
     }
 
@@ -69,7 +69,7 @@ class SlotStreamer final : public OutputSink {
     /// Storing a position is a commit. It advances the end of the stream, which the client confirms in turn, so
     /// positions that release no transaction are stored less often.
     static constexpr Milliseconds kStoreInterval{100}, kIdleStoreInterval{1000};
-    static constexpr Milliseconds kFinishTimeout{5000};
+    static constexpr Milliseconds kFinishTimeout{5000}, kLeaderCheckInterval{5000};
 
     static std::int64_t protocol_time() { return system_clock().wall_micros() - kUnixMicrosAt2000; }
     void note_activity() { active_until_ = Deadline::after(kIdlePoll * 2); }
@@ -86,6 +86,15 @@ class SlotStreamer final : public OutputSink {
         }
         TRY(session_.eval().check_interrupts());
         return true;
+    }
+
+    Status await_commits() {
+        // A node that is cut off from the leader must fail, so that the client reconnects to another node.
+        if (next_leader_check_.passed()) {
+            TRY(session_.process().transactions().catch_up(session_.cancel_token()));
+            next_leader_check_ = Deadline::after(kLeaderCheckInterval);
+        }
+        return decoder_.wait(active_until_.passed() ? kIdlePoll : kActivePoll);
     }
 
     void write_keepalive(bool requests_reply) {
@@ -186,6 +195,7 @@ class SlotStreamer final : public OutputSink {
     std::size_t buffered_ = 0;
     Deadline timeout_, ping_;
     Deadline next_keepalive_{0}, next_store_{0}, next_idle_store_{0};
+    Deadline next_leader_check_ = Deadline::after(kLeaderCheckInterval);
     Deadline active_until_ = Deadline::after(kIdlePoll * 2);
 };
 
