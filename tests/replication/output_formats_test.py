@@ -22,7 +22,7 @@ CREATE TABLE "Odd s"."Full.t" ("select" int, v text);
 ALTER TABLE "Odd s"."Full.t" REPLICA IDENTITY FULL;
 CREATE TABLE keyless (a int);
 CREATE UNLOGGED TABLE scratch (a int);
-CREATE TABLE indexed (id serial PRIMARY KEY, k numeric NOT NULL UNIQUE, v text);
+CREATE TABLE indexed (id serial, k numeric NOT NULL UNIQUE, v text);
 ALTER TABLE indexed REPLICA IDENTITY USING INDEX indexed_k_key;
 CREATE TABLE root (id int PRIMARY KEY, v text) PARTITION BY RANGE (id);
 CREATE TABLE low PARTITION OF root FOR VALUES FROM (0) TO (10);
@@ -35,7 +35,9 @@ CREATE PUBLICATION "Some" FOR TABLE kinds (id, t) WHERE (id > 1 AND id NOT IN (7
 CREATE PUBLICATION more FOR TABLE kinds (id, t) WHERE (id = 1), low WITH (publish = 'insert');
 """
 
+# The non-transactional message is first: after a transaction with several changes, wal2json 2.5 adds a stray comma.
 CHANGES = r"""
+SELECT pg_logical_emit_message(false, 'two', 'alone')
 INSERT INTO kinds VALUES (1, 2, 'NaN', E'it''s "ü"\n', 'a', 'b', '\x00ff', true, '101', '2020-01-02 03:04+05', '{"a": 1}', '{1,NULL}', 'ok', '{sad}', (1, 'x y'), true, 'ab', 'c', '=r/postgres')
 INSERT INTO kinds (id, f) VALUES (2, 1e100), (3, '-Infinity')
 UPDATE kinds SET ok = false WHERE id = 2; UPDATE kinds SET id = 4 WHERE id = 1; UPDATE kinds SET id = 7 WHERE id = 3
@@ -45,7 +47,6 @@ INSERT INTO keyless VALUES (1); UPDATE keyless SET a = 2; DELETE FROM keyless; I
 INSERT INTO indexed (k) VALUES (1.0); UPDATE indexed SET v = 'v'; UPDATE indexed SET k = 1.00; DELETE FROM indexed
 INSERT INTO root VALUES (1, 'a'), (2, 'b'), (11, 'c'); UPDATE root SET id = 13 WHERE id = 1
 INSERT INTO keyless VALUES (3); SELECT pg_logical_emit_message(true, 'one', 'in "it"')
-SELECT pg_logical_emit_message(false, 'two', 'alone')
 ALTER TABLE indexed ADD w int DEFAULT 5
 INSERT INTO indexed (k) VALUES (2); ALTER TABLE indexed RENAME v TO x; INSERT INTO indexed (k) VALUES (3)
 ALTER TABLE root ALTER v SET NOT NULL; INSERT INTO root VALUES (3, 'd'), (4, 'e'); ALTER TABLE root RENAME id TO key

@@ -104,6 +104,34 @@ def test_commands(node, _):
     assert "extended query protocol not supported" in run(PG_BIN / "psql", db.conninfo, input=r"SELECT 1 \gdesc")
 
 
+def test_max_wal_senders(node, _):
+    node.sql("ALTER SYSTEM SET max_wal_senders = 0", "SELECT pg_reload_conf()")
+    assert "exceeds max_wal_senders" in replication(node).fails(None)
+    node.sql("ALTER SYSTEM RESET max_wal_senders", "SELECT pg_reload_conf()")
+    replication(node).sql("SET log_replication_commands = on", "IDENTIFY_SYSTEM")
+    wait_until(lambda: "received replication command: IDENTIFY_SYSTEM" in node.log.read_text())
+
+
+def test_origins(node, _):
+    db = with_slot(node, "o")
+    origin = db.value("CREATE PUBLICATION p FOR TABLE t", "SELECT pg_replication_origin_create('far')")
+    for plugin in ("pgoutput", "wal2json"):
+        db.sql(f"SELECT pg_create_logical_replication_slot('{plugin}', '{plugin}')")
+    db.sql("SELECT pg_replication_origin_session_setup('far')",
+           "SELECT pg_replication_origin_xact_setup('0/7', '2020-01-01 Z'); INSERT INTO t VALUES (1)")
+
+    def output(slot, options):
+        query = f"SELECT data FROM pg_logical_slot_peek_binary_changes('{slot}', NULL, NULL, VARIADIC '{{{options}}}')"
+        return b"".join(data for data, in db.sql("SET timezone = UTC", query))
+
+    assert b"O\0\0\0\0\0\0\0\7far\0" in output("pgoutput", "proto_version,4,publication_names,p")
+    equal(output("pgoutput", "proto_version,4,publication_names,p,origin,none"), b"")
+    assert b'00:00:00+00","origin":%d' % origin in output("wal2json", "include-timestamp,1,include-origin,1")
+    assert b"insert" not in output("wal2json", f"filter-origins,{origin}")
+    assert b"INSERT" not in output("o", "only-local,1")
+    db.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots WHERE database = 'o'")
+
+
 def check_exported_snapshot(exporter, importer):
     exporter.sql("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
     with contextlib.closing(replication(exporter).connect()) as connection:

@@ -50,6 +50,7 @@ constexpr std::string_view kServerWideSettings[] = {"aerolith.archive_interval",
                                                     "max_replication_slots",
                                                     "max_slot_wal_keep_size",
                                                     "max_sync_workers_per_subscription",
+                                                    "max_wal_senders",
                                                     "pg_stat_statements.max",
                                                     "wal_receiver_timeout",
                                                     "wal_retrieve_retry_interval"};

@@ -41,7 +41,7 @@ Status check_pgoutput_version(std::int64_t version, bool streams) {
                      "client sent proto_version={} but we only support protocol 1 or higher",
                      version);
     if (streams && version < 2)
-        return error(kState,
+        return error(SqlState::kInvalidParameterValue,
                      "requested proto_version={} does not support streaming, need 2 or higher",
                      version);
     return {};

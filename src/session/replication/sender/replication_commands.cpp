@@ -151,7 +151,7 @@ Result<std::unique_ptr<ReplicationCommands>> open_replication_commands(
                      "must be superuser or replication role to start walsender");
     std::unique_ptr<ReplicationCommands> sender =
         std::make_unique<WalSender>(std::move(link), session);
-    const std::int64_t limit = session.settings().integer("max_wal_senders");
+    const std::int64_t limit = session.parts().setting_files->integer("max_wal_senders");
     if (std::ssize(SenderStatus::list()) > limit)
         return error(
             SqlState::kTooManyConnections,
