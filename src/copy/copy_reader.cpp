@@ -331,6 +331,7 @@ class TextCopyReader final : public CopyReader {
     }
 
     Status split(Chunk& out, std::size_t row) {
+        if (columns_.empty() && line_text_.empty()) return {};
         const bool has_escapes = line_text_.find('\\') != line_text_.npos;
         std::size_t column = 0, at = 0;
         for (;; ++column) {
