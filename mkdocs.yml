@@ -36,6 +36,7 @@ nav:
       - start/*.md
   - Migrating from PostgreSQL:
       - start/migrating.md
+      - start/live-migration.md
       - feature-status.md
   - Guides:
       - guides/*.md

@@ -1,0 +1,94 @@
+#include <CLI/CLI.hpp>
+#include <cstring>
+
+#include "server/commands.h"
+#include "server/migrate/steps.h"
+#include "server/report.h"
+
+namespace aerolith {
+
+namespace {
+
+constexpr const char* kMigrateFooter =
+    R"(Without an action, checks the source, copies roles, schema and rows, and returns when the target
+has caught up. The target then keeps following the source. After an interruption, run the same
+command again. Needs pg_dump and psql. Put passwords in ~/.pgpass.
+
+Example:
+  aerolith migrate --from postgresql://postgres@old.example.com/shop --check
+  aerolith migrate --from postgresql://postgres@old.example.com/shop
+  aerolith migrate --from postgresql://postgres@old.example.com/shop --cutover)";
+
+/// Overwrites the arguments of this process that end with `secret`. All users of the machine can read them.
+void hide_process_argument(char** argv, const std::string& secret) {
+    for (; *argv; ++argv)
+        if (std::string_view(*argv).ends_with(secret)) std::memset(*argv, '*', std::strlen(*argv));
+}
+
+void add_migrate_options(CLI::App& command, migrate::MigrationOptions& options) {
+    command
+        .add_option("--from", options.from,
+                    "URL of the PostgreSQL database; the target's nodes connect to it too")
+        ->envname("AEROLITH_MIGRATE_FROM")
+        ->required();
+    command
+        .add_option(
+            "--to", options.to,
+            "URL of the target, for a superuser; the database name defaults to the source's")
+        ->envname("AEROLITH_MIGRATE_TO")
+        ->capture_default_str();
+    const std::array actions{
+        command.add_flag("--check", options.check,
+                         "Report what is unsupported, and change nothing"),
+        command.add_flag("--follow", options.follow,
+                         "Keep showing the lag and watching for schema changes"),
+        command.add_flag("--verify", options.verify, "Compare both sides by checksum"),
+        command.add_flag(
+            "--cutover", options.cutover,
+            "Verify, close the source, transfer the last changes and the sequences, and clean up"),
+        command.add_flag("--abort", options.abort,
+                         "Remove the subscription, the replication slot and the publication")};
+    for (std::size_t i = 0; i < actions.size(); ++i) {
+        actions[i]->group("Actions");
+        for (std::size_t j = 0; j < i; ++j) actions[i]->excludes(actions[j]);
+    }
+    command.add_flag("--skip-unsupported", options.skip_unsupported,
+                     "Omit the objects that are reported as unsupported");
+    command.add_flag("--accept-schema", options.accept_schema,
+                     "Confirm that the source's schema changes were also made on the target");
+    command.add_flag("--skip-verify", options.skip_verify, "Cut over without comparing checksums");
+    command
+        .add_option("--timeout", options.timeout_seconds,
+                    "Seconds to wait for a lock, for sessions to end, or for the last changes")
+        ->check(CLI::Range(1, 86400))
+        ->capture_default_str();
+    command
+        .add_option("--max-cutover-size", options.max_cutover_bytes,
+                    "Limit for the data that is copied while the source is closed")
+        ->transform(CLI::AsSizeValue(false))
+        ->default_str(fmt::format("{}MB", options.max_cutover_bytes >> 20));
+}
+
+}  // namespace
+
+void add_migrate_command(CLI::App& app, int& exit_code, char** argv) {
+    auto options = std::make_shared<migrate::MigrationOptions>();
+    CLI::App* command =
+        app.add_subcommand("migrate", "Move a running PostgreSQL database to AerolithDB");
+    command->footer(kMigrateFooter);
+    add_migrate_options(*command, *options);
+    // CLI11 would print an unexpected argument, which may be a URL with a password.
+    command->allow_extras();
+    command->callback([options, command, argv, &exit_code] {
+        if (command->remaining_size() > 0)
+            throw CLI::ValidationError("migrate", "unknown option or unexpected argument");
+        hide_process_argument(argv, options->from);
+        hide_process_argument(argv, options->to);
+        const Status migrated = migrate::run_migration(*options);
+        if (migrated.ok()) return;
+        report_failure(migrated.error());
+        exit_code = 1;
+    });
+}
+
+}  // namespace aerolith
