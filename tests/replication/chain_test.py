@@ -125,4 +125,5 @@ def test_chain(upstream, cluster, downstream):
           f"{middle.successes} reads of the cluster, {end.successes} reads downstream")
 
 
-run_tests(Postgres(), Cluster(NODES), Postgres())
+# The statements of the setup are not retried, so load must not cause an election.
+run_tests(Postgres(), Cluster(NODES, "--timeout-scale=5"), Postgres())

@@ -52,8 +52,12 @@ std::vector<FailedStatement> failed_statements(const std::string& script,
         const std::size_t severity = message.find(kSeverity);
         if (!message.starts_with(kPrefix) || severity == message.npos) continue;
         const long failed = std::strtol(message.c_str() + kPrefix.size(), nullptr, 10);
-        for (std::string line; position < failed && std::getline(script_lines, line); ++position)
+        for (std::string line; position < failed && std::getline(script_lines, line); ++position) {
             if (line.starts_with("-- Name: ")) heading = line;
+            // pg_dump writes this statement before the heading of the table that it is for.
+            if (line.starts_with("SET default_table_access_method = "))
+                heading = "-- Name: default_table_access_method; Type: SETTING;";
+        }
         const std::string type = heading_field(heading, "; Type: ");
         const std::string schema = heading_field(heading, "; Schema: ");
         message = message.substr(severity + kSeverity.size());
