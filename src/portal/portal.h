@@ -20,7 +20,7 @@ class PlanInstance;
 /// Describes a statement that the server generated to enforce a constraint; see InternalQueries.
 struct GeneratedFor {
     std::vector<Oid> tables;  ///< empty for a user's statement
-    /// True for a server-generated SELECT that the current role may run without privileges on `tables`.
+    /// True for a server-generated statement that the current role may run without privileges on `tables`.
     bool only_inspects = false;
     EmbeddedExpressions embedded = {};
 };

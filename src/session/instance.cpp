@@ -98,10 +98,10 @@ Status Instance::Parts::bootstrap() {
     TRY(shared.claim_name(ObjectClass::kRole, kInvalidOid, role.name, role.oid));
     std::vector roles(std::begin(kPredefinedRoles), std::end(kPredefinedRoles));
     roles.emplace_back(kMaintainRole, "pg_maintain");
+    roles.emplace_back(kCreateSubscriptionRole, "pg_create_subscription");
     // Dumps of PostgreSQL 16 to 18 grant these. They apply to features that do not exist here.
-    roles.insert(roles.end(), {{4550, "pg_use_reserved_connections"},
-                               {6304, "pg_create_subscription"},
-                               {6392, "pg_signal_autovacuum_worker"}});
+    roles.insert(roles.end(),
+                 {{4550, "pg_use_reserved_connections"}, {6392, "pg_signal_autovacuum_worker"}});
     for (const auto& [oid, name] : roles) {
         RoleDescriptor predefined;
         predefined.oid = oid;

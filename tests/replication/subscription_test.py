@@ -3,7 +3,7 @@
 import contextlib
 import threading
 
-from servers import PG_BIN, Cluster, Node, Postgres, equal, run, run_tests
+from servers import PG_BIN, Cluster, Node, Postgres, equal, run, run_tests, wait_until
 
 READY = "SELECT bool_and(srsubstate = 'r') FROM pg_subscription_rel"
 
@@ -148,8 +148,26 @@ def test_code_runs_as_the_table_owner(postgres, node):
     pair.wait_for_error("security-restricted")
     equal(pair.target.sql("TABLE t ORDER BY 1"), [(1, "ann"), (2, "ann")])
     equal(pair.target.sql("TABLE seen ORDER BY 1"), [("late", "ann"), ("late", "ann"), ("whole", "ann")])
-    pair.target.sql("ALTER TABLE t ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY")
+    pair.drop()
+
+
+def test_privileges_and_row_security(postgres, node):
+    pair = Pair(postgres, node, "secured", "CREATE SCHEMA s; CREATE TABLE s.t (id int PRIMARY KEY)")
+    pair.target.sql("CREATE ROLE cleo; CREATE ROLE dan IN ROLE pg_create_subscription",
+                    "ALTER TABLE s.t OWNER TO cleo, ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY",
+                    "REVOKE ALL ON s.t FROM cleo")
+    pair.source.sql("INSERT INTO s.t VALUES (1)")
+    pair.subscribe(options="WITH (password_required = false)")
+    for statement in "UPDATE s.t SET id = 2", "TRUNCATE s.t":
+        pair.source.sql(statement)
+        pair.converge("s.t")
+    pair.alter("OWNER TO dan")
+    pair.source.sql("INSERT INTO s.t VALUES (3)")
+    pair.wait_for_error("cannot SET ROLE")
+    node.sql("GRANT cleo TO dan")
     pair.wait_for_error("row-level security")
+    node.sql("ALTER ROLE dan BYPASSRLS")
+    pair.converge("s.t")
     pair.drop()
 
 
@@ -170,6 +188,7 @@ def test_passwords_and_dump(postgres, node):
         session.cursor().execute(create(secret))
         shown = str(node.sql("SELECT query FROM pg_stat_activity")) + str(node.sql("TABLE aerolith.jobs"))
     shown += str(node.sql("CREATE EXTENSION pg_stat_statements", "SELECT query FROM pg_stat_statements"))
+    wait_until(lambda: "statement: CREATE SUBSCRIPTION" in node.log.read_text())
     for text in shown, node.log.read_text():
         assert "<hidden>" in text and "sesame" not in text, text
     node.fails("42501", "SET ROLE bob", "SELECT subconninfo FROM pg_subscription")
@@ -203,7 +222,7 @@ def check_exactly_once(pair, interrupt):
 def test_crashes(postgres, node):
     pair = Pair(postgres, node, "crashes", "CREATE TABLE t (id int, filler text)")
     check_exactly_once(pair, lambda: (node.kill(), node.start()))
-    postgres.kill()
+    postgres.stop()
     postgres.start()
     # Larger than the receive buffer.
     pair.source.sql("INSERT INTO t SELECT g, repeat('x', 50000) FROM generate_series(1, 100) g")

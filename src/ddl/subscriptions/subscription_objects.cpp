@@ -55,9 +55,7 @@ Status change_subscription_owner(std::string_view name, Oid owner, StatementCont
     if (!may_subscribe(owner, context))
         return error(SqlState::kInsufficientPrivilege,
                      "permission denied to change owner of subscription \"{}\"", name)
-            .hint(
-                "The owner of a subscription must be a superuser or a member of "
-                "pg_create_subscription.");
+            .hint("The owner of a subscription must be a superuser.");
     TRY(hold_shared_object(owner, context.catalog(), context));
     subscription.owner = owner;
     return SubscriptionStore(context.transaction()).put(subscription);

@@ -141,9 +141,11 @@ Result<RelationPtr> find_copy_target(const ast::CopyStatement& statement, Backen
     return table;
 }
 
+/// For `replica`, see copy_into_replica().
 Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOptions& options,
-                              Backend& session, Client& peer, CopyFile* file, Job& job) {
-    RelationPtr table = TRY(find_copy_target(statement, session));
+                              Backend& session, Client& peer, CopyFile* file, Job& job,
+                              const RelationPtr& replica = nullptr) {
+    RelationPtr table = replica ? replica : TRY(find_copy_target(statement, session));
     if (session.transaction().read_only() && !table->temporary)
         return Error(SqlState::kReadOnlySqlTransaction,
                      "cannot execute COPY FROM in a read-only transaction");
@@ -153,12 +155,13 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(session.storage().disk_space().check_room(0));
     std::vector<std::int16_t> numbers;
     const auto bind = [&]() -> Result<BoundStatement> {
-        table = TRY(find_copy_target(statement, session));
+        if (!replica) table = TRY(find_copy_target(statement, session));
         TRY(check_force_columns("FORCE_NULL", statement.columns, *table, options.force_null));
         TRY(check_force_columns("FORCE_NOT_NULL", statement.columns, *table,
                                 options.force_not_null));
         numbers = TRY(copy_columns(*table, statement.columns));
         BindEnvironment environment = session.bind_environment();
+        if (replica) environment.constrained_tables = {replica->oid};
         ParameterTypes parameters({}, false);
         Binder binder(environment, parameters);
         std::vector<OutputColumn> inputs;
@@ -170,6 +173,10 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
         bound.plan =
             TRY(binder.bind_copy_insert(table, fields, inputs, bound.tables, statement.where));
         bound.accesses = binder.accesses();
+        if (replica)
+            std::erase_if(bound.accesses, [&](const RelationAccess& each) {
+                return each.relation == replica->oid;
+            });
         return bound;
     };
     // Lock first, so that the column names are resolved against the locked definition.
@@ -322,6 +329,18 @@ Result<std::string> copy_to(const ast::CopyStatement& statement, const CopyOptio
 }
 
 }  // namespace
+
+Status copy_into_replica(const RelationPtr& table, ast::List<ast::Identifier> columns,
+                         Backend& session, Client& source) {
+    ast::CopyStatement statement;
+    statement.is_from = statement.is_stdio = true;
+    statement.columns = columns;
+    const CopyOptions options = TRY(read_copy_options(statement, *find_encoding("UTF8")));
+    TRY(run_as_job("COPY FROM", table->name, session.cancel_token(), [&](Job& job) {
+        return copy_from(statement, options, session, source, nullptr, job, table);
+    }));
+    return {};
+}
 
 Result<std::string> execute_copy(const ast::Statement& syntax, std::string_view, Backend& session,
                                  Client& client) {

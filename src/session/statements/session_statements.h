@@ -49,6 +49,10 @@ Result<std::string> execute_discard(const ast::Statement& statement, std::string
                                     Backend& session, Client& client);
 Result<std::string> execute_copy(const ast::Statement& statement, std::string_view text,
                                  Backend& session, Client& client);
+/// Runs COPY FROM STDIN for a subscription, regardless of the privileges and policies of `table`.
+/// REQUIRES: the table is locked, and the current role owns it.
+Status copy_into_replica(const RelationPtr& table, ast::List<ast::Identifier> columns,
+                         Backend& session, Client& source);
 /// Returns the type of EXPLAIN's result column: text, json or xml.
 Oid explained_type(const ast::Statement& statement);
 Result<std::string> execute_explain(const ast::Statement& statement, std::string_view text,

@@ -138,7 +138,8 @@ Result<ApplyTarget::Outcome> ApplyTarget::run(const std::string& sql,
     if (statements_.size() > kMaxStatements) statements_.clear();
     PreparedPtr& prepared = statements_[sql];
     if (!prepared)
-        prepared = TRY(session_.constraints().cached_statement(sql, parameters, {{table_->oid}}));
+        prepared =
+            TRY(session_.constraints().cached_statement(sql, parameters, {{table_->oid}, true}));
     StatementRun statement = TRY(StatementRun::begin(*prepared, session_));
     Snapshot snapshot = session_.transaction().advance_command();
     snapshot.timestamp = session_.transaction().visible();

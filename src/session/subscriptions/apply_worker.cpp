@@ -41,6 +41,7 @@ class ApplyWorker {
             if (block.end_lsn != 0) TRY(commit(block.end_lsn));
             if (state_.open_lsn != 0) continue;
             if (until.passed()) return {};
+            TRY(await_larger_group(block.messages.size()));
             if (next_pruning_.passed()) TRY(prune_stamps());
         }
     }
@@ -84,6 +85,16 @@ class ApplyWorker {
         const std::string local = fmt::format("{} {}", system, session_.database_name());
         if (remote.empty() || remote[0] == local) return std::optional<bool>();
         return std::optional(remote[0] > local);
+    }
+
+    /// While the worker is catching up, throughput matters more than latency.
+    Status await_larger_group(std::size_t last_bytes) {
+        constexpr std::size_t kEfficientBytes = 256u << 10;
+        constexpr std::int64_t kBehindMicros = 1'000'000;
+        const bool is_behind = system_clock().wall_micros() - current_.time > kBehindMicros;
+        return is_behind && last_bytes > 0 && last_bytes < kEfficientBytes
+                   ? session_.eval().sleep(0.01)
+                   : Status();
     }
 
     Status handle(PgoutputReader message) {
@@ -208,7 +219,12 @@ class ApplyWorker {
             const RelationDescriptor& table = relation->target->table();
             names.push_back((table.partition_key ? "" : "ONLY ") +
                             CatalogNames{session_.catalog(), {}}.relation(table.oid));
-            owners.insert(table.owner);
+            // A superuser switches roles only for triggers, because the owner may have no access to the schema.
+            const auto fires = [](const TriggerDescriptor& each) {
+                return each.enabled == 'A' || each.enabled == 'R';
+            };
+            if (!session_.roles().is_superuser() || std::ranges::any_of(table.triggers, fires))
+                owners.insert(table.owner);
         }
         if (names.empty()) return {};
         ++epoch_;

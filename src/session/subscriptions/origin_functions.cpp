@@ -2,8 +2,8 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "session/subscriptions/replay_state.h"
-#include "txn/locks/lock_manager.h"
 #include "txn/locks/advisory_tag.h"
+#include "txn/locks/lock_manager.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -37,18 +37,23 @@ Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, Ba
     if (!locked || locked->name != origin.name)
         return error(SqlState::kUndefinedObject, "replication origin \"{}\" does not exist",
                      origin.name);
+    const auto in_use = [&] {
+        return error(SqlState::kObjectInUse, "replication origin with ID {} is already active",
+                     origin.id);
+    };
+    if (replay_state(session).origin.id == origin.id) return in_use();
+    for (const auto& each : TRY(store.list<SubscriptionRecord>()))
+        if (each.origin == origin.id && each.enabled) return in_use();
     TransactionManager& transactions = session.storage().transactions();
     std::shared_ptr<SessionSlot> slot = transactions.attach_session(0);
-    bool is_active =
-        TRY(transactions.lock_manager().acquire_advisory(
-            slot->locks(), advisory_tag(kInvalidOid, kOriginLocks, origin.id),
-            static_cast<std::uint8_t>(RelationLockMode::kExclusive), LockDuration::kSession,
-            WaitPolicy::kSkipLocked, session.cancel_token())) == LockOutcome::kNotAvailable;
-    for (const auto& each : TRY(store.list<SubscriptionRecord>()))
-        is_active = is_active || (each.origin == origin.id && each.enabled);
-    if (!is_active) return slot;
-    return error(SqlState::kObjectInUse, "replication origin with ID {} is already active",
-                 origin.id);
+    // The leader learns only after a moment that another node has released the lock.
+    slot->set_lock_timeout(std::chrono::seconds(2));
+    Result<LockOutcome> claimed = transactions.lock_manager().acquire_advisory(
+        slot->locks(), advisory_tag(kInvalidOid, kOriginLocks, origin.id),
+        static_cast<std::uint8_t>(RelationLockMode::kExclusive), LockDuration::kSession,
+        WaitPolicy::kBlock, session.cancel_token());
+    if (claimed.ok()) return slot;
+    return claimed.error().state() == SqlState::kLockNotAvailable ? in_use() : claimed.take_error();
 }
 
 Status require_session_origin(Backend& session) {

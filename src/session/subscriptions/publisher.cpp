@@ -26,14 +26,14 @@ Error unexpected_publisher_result() {
     return Error(SqlState::kProtocolViolation, "invalid response from the publisher");
 }
 
-}  // namespace
-
-std::string identifier_list(const std::vector<std::string>& names) {
+std::string publisher_identifiers(const std::vector<std::string>& names) {
     std::string list;
     for (const std::string& name : names)
         list += (list.empty() ? "" : ",") + quoted_name(name, true);
     return list;
 }
+
+}  // namespace
 
 Result<std::uint64_t> parse_remote_lsn(std::string_view text) {
     constexpr Oid kPgLsnType = 3220;
@@ -174,8 +174,8 @@ Result<std::string> Publisher::copy_source(const TableName& table,
     const bool is_plain =
         TRY(column("SELECT 1 FROM pg_class WHERE relkind = 'p' AND oid = " + oid)).empty();
     const bool is_filtered = std::ranges::count(filters, "") == 0;
-    return fmt::format("SELECT {} FROM {}{}{}", identifier_list(columns), is_plain ? "ONLY " : "",
-                       name,
+    return fmt::format("SELECT {} FROM {}{}{}", publisher_identifiers(columns),
+                       is_plain ? "ONLY " : "", name,
                        is_filtered ? fmt::format(" WHERE ({})", fmt::join(filters, ") OR (")) : "");
 }
 
@@ -201,7 +201,7 @@ Status Publisher::begin_stream(std::uint64_t lsn) {
     return connection_->begin_copy(fmt::format(
         "START_REPLICATION SLOT {} LOGICAL {} (proto_version '1', publication_names {}{})",
         quoted_name(subscription_->slot, true), lsn_text(lsn),
-        publisher_literal(identifier_list(subscription_->publications)),
+        publisher_literal(publisher_identifiers(subscription_->publications)),
         filters ? ", origin 'none'" : ""));
 }
 

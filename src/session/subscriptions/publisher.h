@@ -56,7 +56,4 @@ class Publisher {
     bool is_aerolith_ = false;
 };
 
-/// Returns `names` as a comma-separated list of quoted identifiers.
-std::string identifier_list(const std::vector<std::string>& names);
-
 }  // namespace aerolith

@@ -1,7 +1,6 @@
 #include "session/subscriptions/table_sync.h"
 
 #include "ddl/access/scoped_role_switch.h"
-#include "planner/deparse/catalog_names.h"
 #include "plpgsql/capturing_client.h"
 #include "session/statements/session_statements.h"
 #include "session/subscriptions/publisher.h"
@@ -33,16 +32,13 @@ class PublishedRowsClient final : public CapturingClient {
     bool is_open_ = true;
 };
 
-Status copy_published_rows(const RelationDescriptor& table, const Publisher::Copy& copy,
+Status copy_published_rows(const RelationPtr& table, const Publisher::Copy& copy,
                            Publisher& publisher, Backend& session) {
-    const ScopedRoleSwitch owner(table.owner, session);
-    const std::string sql = fmt::format(
-        "COPY {} {} FROM STDIN", CatalogNames{session.catalog(), {}}.relation(table.oid),
-        copy.columns.empty() ? "" : "(" + identifier_list(copy.columns) + ")");
-    const std::vector<RawStatement> parsed = TRY(Parser().parse(sql));
+    const ScopedRoleSwitch owner(table->owner, session);
+    std::vector<ast::Identifier> columns;
+    for (const std::string& name : copy.columns) columns.push_back({name});
     PublishedRowsClient rows(publisher.connection());
-    TRY(execute_copy(*parsed.front().statement, sql, session, rows));
-    return {};
+    return copy_into_replica(table, columns, session, rows);
 }
 
 Status commit_sync_state(const SubscriptionRecord& subscription, const SubscribedTable& state,
@@ -65,7 +61,7 @@ Status synchronize_table(const SubscriptionRecord& subscription, Oid oid, Backen
     const Publisher::Copy copy = TRY(publisher.begin_copy(name));
     TRY(begin_worker_transaction(session));
     table = TRY(lock_replication_target(oid, session));
-    TRY(copy_published_rows(*table, copy, publisher, session));
+    TRY(copy_published_rows(table, copy, publisher, session));
     return commit_sync_state(
         subscription, {subscription.oid, oid, SubscribedTable::State::kCopied, copy.lsn}, session);
 }

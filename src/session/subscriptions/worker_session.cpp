@@ -121,7 +121,8 @@ Result<RelationPtr> lock_replication_target(Oid oid, Backend& session) {
     if (!access.may_become(session.current_role(), table->owner))
         return error(SqlState::kInsufficientPrivilege, "role \"{}\" cannot SET ROLE to \"{}\"",
                      session.eval().current_user(), session.eval().role_name(table->owner));
-    if (has_row_security(*table, table->owner, access))
+    if (has_row_security(*table, table->owner, access) &&
+        !access.bypasses_row_security(session.current_role()))
         return error(
             SqlState::kFeatureNotSupported,
             "user \"{}\" cannot replicate into relation with row-level security enabled: \"{}\"",
