@@ -126,6 +126,8 @@ def test_errors_and_skip(postgres, node):
     pair.target.wait_for("SELECT last_error IS NULL AND lag = '0' FROM aerolith.subscriptions")
     pair.target.wait_for("SELECT pid > 0 AND latest_end_lsn > '0/0' FROM pg_stat_subscription")
     equal(pair.target.value("SELECT count(*) FROM aerolith.node_metrics WHERE name = 'subscription_lag'"), 1)
+    node.sql(f"PAUSE JOB {node.value('SELECT job FROM aerolith.subscriptions')}")
+    node.wait_for("SELECT pid IS NULL FROM pg_stat_subscription")
     pair.drop()
 
 

@@ -49,6 +49,22 @@ class SubscriptionSupervisor {
         return {};
     }
 
+    /// Shows that a paused or cancelled job has no workers. The session's own transactions would be cancelled.
+    Status withdraw_workers() {
+        TransactionManager& transactions = session_.storage().transactions();
+        const std::unique_ptr<SessionSlot> slot = transactions.attach_session(0);
+        slot->set_lock_timeout(std::chrono::seconds(1));
+        const std::unique_ptr<Transaction> transaction = transactions.begin(*slot);
+        TRY(transaction->begin_statement());
+        const SubscriptionStore records(*transaction);
+        auto status =
+            TRY(records.lock<SubscriptionStatus>(RowLockMode::kUpdate, subscription_.oid));
+        if (!status || status->job != number()) return {};
+        status->workers.clear();
+        TRY(records.put(*status));
+        return transaction->commit();
+    }
+
   private:
     using Milliseconds = std::chrono::milliseconds;
     static constexpr Milliseconds kTick{50};
@@ -254,8 +270,13 @@ class SubscriptionSupervisor {
 
 Status resume_subscription(DurableJob& job, Backend& session) {
     session.transaction_state().rollback();
-    return job.run(session.cancel_token(),
-                   [&] { return SubscriptionSupervisor(job, session).run(); });
+    return job.run(session.cancel_token(), [&] {
+        SubscriptionSupervisor supervisor(job, session);
+        Status outcome = supervisor.run();
+        if (!outcome.ok() && session.cancel_token().reason() != CancelReason::kShutdown)
+            (void)supervisor.withdraw_workers();
+        return outcome;
+    });
 }
 
 Status add_subscription_jobs(std::span<const StoredJob> stored, Instance::Parts& node,

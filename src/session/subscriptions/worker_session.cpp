@@ -61,7 +61,7 @@ Result<std::unique_ptr<SubscriptionWorker>> SubscriptionWorker::start(
     worker->session_ = TRY(connect_job(*database->second, *owner, job, node));
     Backend& session = *worker->session_;
     for (const auto& [name, value] : kSubscriptionWorkerSettings)
-        TRY(session.settings().set_initial(name, value));
+        TRY(session.settings().set_initial(name, value, SettingSource::kRoleInDatabase));
     replay_state(session).origin = {subscription.origin, subscription_origin_name(subscription)};
     session.process().set_activity(
         "active", table ? "logical replication table synchronization" : "logical replication apply",
