@@ -28,12 +28,21 @@ void write_text(std::string_view text) {
     (void)!write(STDERR_FILENO, text.data(), text.size());
 }
 
+/// Cuts a statement that may have a credential before its first literal. A signal handler cannot run the lexer.
+std::string_view before_credentials(std::string_view text) {
+    for (const std::string_view word : {"password", "subscription", "changefeed", "master_key"})
+        for (std::size_t at = 0; at + word.size() <= text.size(); ++at)
+            if (strncasecmp(&text[at], word.data(), word.size()) == 0)
+                return text.substr(0, text.find_first_of("'$"));
+    return text;
+}
+
 void write_statement() {
     const StatementUse* use = StatementMeter::running_use();
     if (!use || use->text.empty()) return;
     constexpr std::size_t kMax = 4096;
     write_text(" in: ");
-    write_text(use->text.substr(0, kMax));
+    write_text(before_credentials(use->text.substr(0, kMax)));
 }
 
 constexpr int kMaxFrames = 64;
