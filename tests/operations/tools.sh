@@ -173,6 +173,18 @@ collector() {
     await shown && ! grep 'could not export traces' "$work/log"
 }
 
+# Logical replication with PostgreSQL 18 on the other side. PG_BIN names an existing installation.
+replication() (
+    if [[ -z ${PG_BIN:-} ]]; then
+        export PG_BIN=$work/pg18/bin
+        chmod a+x "$work" # PostgreSQL does not run as root.
+        micromamba create --quiet --yes --prefix "$work/pg18" --override-channels --channel conda-forge postgresql=18 || exit
+    fi
+    for suite in publisher subscription; do
+        /usr/bin/python3 -B "tests/replication/${suite}_test.py" "$build/aerolith" || exit
+    done
+)
+
 package() { tests/operations/package.sh "$build/aerolith" "$(free_port)"; }
 
 http=$(free_port)
@@ -185,7 +197,7 @@ await psql -c 'SELECT 1' && pgbench -iq >/dev/null 2>&1 && pgbench -nt 20 >/dev/
 psql -c "ALTER ROLE postgres PASSWORD '$PGPASSWORD'" -c 'CREATE SEQUENCE numbers' -c 'SELECT 1 / 0' >/dev/null 2>&1
 
 passed=0 failed=0
-[[ $# -gt 0 ]] || set -- badger prometheus checks console activity maintenance pooler pgadmin collector ldap s3 package
+[[ $# -gt 0 ]] || set -- badger prometheus checks console activity maintenance pooler pgadmin collector ldap s3 replication package
 for name in "$@"; do
     if "$name" >"$work/output" 2>&1; then
         passed=$((passed + 1))
