@@ -5,10 +5,11 @@ lexer grammar SqlLexer;
 
 // Produced by the token driver: AS before OF SYSTEM TIME, NULLS before FIRST or LAST, WITH before TIME or ORDINALITY,
 // GROUPING before SETS, ROWS before FROM, AT before TIME or LOCAL, OPERATOR and JSON before a parenthesis, WITHOUT
-// before TIME, FORMAT before JSON, and the words after IS JSON. An integer that does not fit int4 becomes a NUMERIC.
+// before TIME, FORMAT before JSON, FOR before SYSTEM_TIME, and the words after IS JSON.
+// An integer that does not fit int4 becomes a NUMERIC.
 tokens {
   JSON_LA, FORMAT_LA, JSON_TEST, JSON_TEST_VALUE, JSON_TEST_SCALAR, JSON_TEST_OBJECT, JSON_TEST_ARRAY, JSON_TEST_WITH, JSON_TEST_WITHOUT,
-  JSON_TEST_KEYS, WITHOUT_LA, AS_OF, NULLS_LA, WITH_LA, GROUPING_LA, ROWS_LA, AT_LA, AT_LOCAL, OPERATOR_LA
+  JSON_TEST_KEYS, WITHOUT_LA, AS_OF, NULLS_LA, WITH_LA, GROUPING_LA, ROWS_LA, AT_LA, AT_LOCAL, OPERATOR_LA, FOR_LA
 }
 
 K_ABORT : 'abort' ;

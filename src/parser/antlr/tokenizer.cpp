@@ -77,6 +77,15 @@ bool begins_construct(std::uint32_t type) {
     }
 }
 
+/// `words` points to the identifier after FOR, and continues to the end token.
+bool is_system_time_clause(std::string_view text, const SqlToken* words) {
+    const auto lower = [](unsigned char c) { return std::tolower(c); };
+    return std::ranges::equal(text.substr(words[0].begin, words[0].length),
+                              std::string_view("system_time"), {}, lower) &&
+           (words[1].type == sql::K_ALL || words[1].type == sql::K_BETWEEN ||
+            (words[1].type == sql::K_AS && words[2].type == sql::K_OF));
+}
+
 }  // namespace
 
 void Tokenizer::run(std::string_view text, bool escapes) {
@@ -113,6 +122,7 @@ std::size_t Tokenizer::one_token(std::size_t at) {
         case sql::OP:
             return operator_token(at, end);
         case sql::K_AS:
+        case sql::K_FOR:
         case sql::K_NULLS:
         case sql::K_WITH:
         case sql::K_GROUPING:
@@ -329,6 +339,10 @@ void Tokenizer::look_ahead() {
             case sql::K_AS:
                 if (next == sql::K_OF && tokens_[i + 2].type == sql::K_SYSTEM)
                     token.type = sql::AS_OF;
+                break;
+            case sql::K_FOR:
+                if (next == sql::IDENT && is_system_time_clause(text_, &tokens_[i + 1]))
+                    token.type = sql::FOR_LA;
                 break;
             case sql::K_NULLS:
                 if (next == sql::K_FIRST || next == sql::K_LAST) token.type = sql::NULLS_LA;

@@ -52,6 +52,8 @@ struct TableRefOf : TableRef {
     TableRefOf() : TableRef(K) {}
 };
 
+/// A clause that selects the rows of a table: TABLESAMPLE or, without a method, FOR SYSTEM_TIME. The latter has no
+/// arguments for ALL, one for AS OF and two for BETWEEN.
 struct TableSample {
     ObjectName method;
     ExprList arguments;
@@ -63,6 +65,8 @@ struct RelationRef : TableRefOf<TableRefKind::kRelation> {
     RelationName name;
     bool only = false;
     const TableSample* sample = nullptr;
+
+    bool has_system_time() const { return sample && sample->method.empty(); }
 };
 
 struct SubqueryRef : TableRefOf<TableRefKind::kSubquery> {

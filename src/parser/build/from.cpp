@@ -92,8 +92,22 @@ const ast::TableRef* parenthesised_table(BuildContext& b, Cursor& c, int locatio
     return ref;
 }
 
+void system_time_clause(BuildContext& b, Cursor& c, ast::RelationRef& ref) {
+    if (!c.is_rule(sql::RuleSystemTime)) return;
+    auto* clause = b.make<ast::TableSample>(b.place(c.token()));
+    std::vector<const ast::Expr*> times;
+    for (Cursor s = c.enter(); !s.done(); s.skip()) {
+        if (!s.is_rule()) continue;
+        Cursor time = s.peek();
+        times.push_back(climb(b, time, 0, true));
+    }
+    clause->arguments = b.list(times);
+    ref.sample = clause;
+}
+
 void sample(BuildContext& b, Cursor& c, ast::RelationRef& ref) {
     if (!c.is_rule(sql::RuleTableSample)) return;
+    if (ref.sample) b.syntax_error(c.token());
     Cursor s = c.enter();
     auto* sample = b.make<ast::TableSample>(b.place(s.token()));
     s.accept(sql::K_TABLESAMPLE);
@@ -152,6 +166,7 @@ const ast::TableRef* named_table(BuildContext& b, Cursor& c) {
     dotted_tail(b, ahead, parts);
     if (ahead.is_rule(sql::RuleCallArguments)) {
         ast::FunctionRef* function = function_table(b, c, false);
+        if (c.is_rule(sql::RuleSystemTime)) b.syntax_error(c.token());
         alias(b, c, *function);
         return function;
     }
@@ -159,6 +174,7 @@ const ast::TableRef* named_table(BuildContext& b, Cursor& c) {
     auto* ref = b.make<ast::RelationRef>(location);
     ref->name = relation_name({b.list(parts), location});
     c.accept(sql::STAR);
+    system_time_clause(b, c, *ref);
     alias(b, c, *ref);
     sample(b, c, *ref);
     return ref;
@@ -175,6 +191,7 @@ const ast::TableRef* table_primary(BuildContext& b, Cursor c) {
         ref->name = relation_name(b, c.enter());
         ref->location = ref->name.location;
         if (enclosed) c.accept(sql::RP);
+        system_time_clause(b, c, *ref);
         alias(b, c, *ref);
         sample(b, c, *ref);
         return ref;
