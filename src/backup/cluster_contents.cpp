@@ -5,6 +5,7 @@
 #include "ddl/catalog/large_object_store.h"
 #include "ddl/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/retention.h"
 #include "txn/commit/xid_registry.h"
@@ -45,8 +46,8 @@ std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& c
 }
 
 std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
-    std::set<IndexId> storages{kDescriptorIndex, kNameIndex, kLargeObjectIndex,
-                               kLargeObjectPageIndex, kRetentionIndex};
+    std::set<IndexId> storages{kDescriptorIndex,      kNameIndex,      kLargeObjectIndex,
+                               kLargeObjectPageIndex, kRetentionIndex, kLedgerIndex};
     for (const auto& [relation, catalog] : permanent_relations(catalogs)) {
         if (!relation->has_rows()) continue;
         for (const IndexId storage : relation->storages()) storages.insert(storage);

@@ -119,6 +119,8 @@ std::span<const FunctionSpec> number_format_functions();
 std::span<const SetFunctionSpec> json_set_functions();
 std::span<const SetFunctionSpec> json_path_set_functions();
 std::span<const SetFunctionSpec> json_record_set_functions();
+std::span<const FunctionSpec> ledger_functions();
+std::span<const SetFunctionSpec> ledger_set_functions();
 std::span<const FunctionSpec> replication_slot_functions();
 std::span<const SetFunctionSpec> replication_slot_set_functions();
 std::span<const AggregateSpec> json_aggregates();

@@ -1,18 +1,26 @@
 #include <fmt/format.h>
 
 #include <CLI/CLI.hpp>
+#include <filesystem>
+#include <fstream>
 
 #include "cluster/signing/receipt.h"
 #include "runtime/disk.h"
 #include "server/commands.h"
 #include "server/report.h"
+#include "server/verify_ledger.h"
 
 namespace aerolith {
 
 namespace {
 
 constexpr const char* kVerifyFooter =
-    "Works offline and trusts only the cluster's CA certificate, ca.crt. Exits with code 1 if the\n" "receipt is not valid.\n" "\n" "Example, with a receipt obtained in psql after a COMMIT:\n" "  psql ... -Atc \"BEGIN; INSERT ...; COMMIT; SELECT aerolith.receipt()\" > receipt.json\n" "  aerolith verify receipt.json --ca /srv/prod-ca/ca.crt";
+    "Works offline and trusts only the cluster's CA certificate, ca.crt. Exits with code 1 if the\n"
+    "receipt is not valid.\n"
+    "\n"
+    "Example, with a receipt obtained in psql after a COMMIT:\n"
+    "  psql ... -Atc \"BEGIN; INSERT ...; COMMIT; SELECT aerolith.receipt()\" > receipt.json\n"
+    "  aerolith verify receipt.json --ca /srv/prod-ca/ca.crt";
 
 void print_row(const RowProof& proof, const RowWrite& written) {
     fmt::print(
@@ -44,21 +52,38 @@ Status run_verify(const std::string& receipt_file, const std::string& authority_
     return {};
 }
 
+bool is_about_ledger(const VerifyOptions& options) {
+    if (!options.since.empty() || options.quorum > 1) return true;
+    // Looking into a pipe would consume its start.
+    std::error_code ignored;
+    std::string word;
+    if (std::filesystem::is_regular_file(options.file, ignored))
+        std::ifstream(options.file) >> word;
+    return word == "aerolith-ledger";
+}
+
 }  // namespace
 
 void add_verify_command(CLI::App& app, int& exit_code) {
-    struct Options {
-        std::string receipt, authority;
-    };
-    auto options = std::make_shared<Options>();
-    CLI::App* command =
-        app.add_subcommand("verify", "Verify a transaction receipt without contacting the cluster");
+    auto options = std::make_shared<VerifyOptions>();
+    CLI::App* command = app.add_subcommand(
+        "verify", "Verify a transaction receipt or a ledger proof without contacting the cluster");
     command->footer(kVerifyFooter);
-    command->add_option("receipt", options->receipt, "JSON file that contains the receipt")->required();
+    command->add_option("file", options->file, "Receipt, or ledger checkpoint, proof or export")
+        ->required();
     command->add_option("--ca", options->authority, "CA certificate of the cluster (ca.crt)")
         ->required();
+    command->add_option("--since", options->since,
+                        "Earlier ledger checkpoint that the file must extend");
+    command->add_option("--since-ca", options->since_authority,
+                        "CA certificate for --since, if the ledger has moved to another cluster");
+    command
+        ->add_option("--quorum", options->quorum,
+                     "Minimum number of nodes that signed the ledger checkpoint")
+        ->check(CLI::PositiveNumber);
     command->callback([options, &exit_code] {
-        Status verified = run_verify(options->receipt, options->authority);
+        Status verified = is_about_ledger(*options) ? run_verify_ledger(*options)
+                                                    : run_verify(options->file, options->authority);
         if (verified.ok()) return;
         report_failure(verified.error());
         exit_code = 1;

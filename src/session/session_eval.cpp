@@ -15,6 +15,7 @@
 #include "session/catalog_functions/list.h"
 #include "session/catalog_functions/stored_text.h"
 #include "session/foreign/foreign_access.h"
+#include "session/ledger/ledger_functions.h"
 #include "session/names.h"
 #include "session/replication/sender/slot_functions.h"
 #include "session/routines/routine_calls.h"
@@ -288,6 +289,7 @@ Result<Value> SessionEval::catalog_function(std::string_view name,
 
 Result<std::unique_ptr<SetSource>> SessionEval::open_catalog_rows(
     std::string_view name, std::span<const Value> arguments) {
+    if (name.starts_with("ledger_")) return open_ledger_function(name, arguments, session_);
     return open_slot_function(name, arguments, session_);
 }
 

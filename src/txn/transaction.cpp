@@ -451,7 +451,8 @@ SavepointId Transaction::savepoint() {
     savepoints_.push_back({next_savepoint_, write_set_ ? write_set_->position() : 0,
                            session_.locks_.position(), dropped_indexes_.size(),
                            basis_ ? basis_->position() : 0, options_.read_only,
-                           change_log_ ? change_log_->mark() : ChangeLog::Mark()});
+                           change_log_ ? change_log_->mark() : ChangeLog::Mark(),
+                           ledger_log_ ? ledger_log_->mark() : ChangeLog::Mark()});
     return next_savepoint_++;
 }
 
@@ -469,6 +470,7 @@ void Transaction::rollback_to(SavepointId savepoint) {
     if (locked_rows_) locked_rows_->on_release_after(mark->lock_position);
     if (basis_) basis_->undo_after(mark->basis_position);
     if (change_log_) change_log_->undo_after(mark->changes);
+    if (ledger_log_) ledger_log_->undo_after(mark->ledger);
     recording_ = {};
     dropped_indexes_.resize(mark->dropped_indexes);
     options_.read_only = mark->read_only;
@@ -514,6 +516,7 @@ void Transaction::finish() {
     savepoints_.clear();
     write_set_.reset();
     change_log_.reset();
+    ledger_log_.reset();
     read_spans_.reset();
     reads_before_.reset();
     locked_rows_.reset();

@@ -251,6 +251,8 @@ class Transaction {
         return recording_.records;
     }
     ChangeLog& change_log();
+    /// Returns the records that the commit appends to the database's ledger. Fails with 25006 if read-only.
+    Result<ChangeLog*> ledger_log();
     /// Sets the origin with which the transaction appears in the change stream.
     void set_origin(ChangeOrigin origin) { change_log().origin = std::move(origin); }
     /// Returns a number that is 0 until the transaction writes to the catalog, and grows with each such write.
@@ -344,7 +346,7 @@ class Transaction {
         std::size_t dropped_indexes;
         std::size_t basis_position;
         bool read_only;  // restored when the savepoint ends
-        ChangeLog::Mark changes;
+        ChangeLog::Mark changes, ledger;
     };
 
     Status take_snapshot(bool recent, std::optional<Timestamp> newest);
@@ -383,7 +385,7 @@ class Transaction {
     Status replay_writes(std::string_view entry);
     Result<bool> database_has_slot();
     Status decide_recording(Oid table);
-    /// Sets change_head_ if the transaction belongs in the change stream.
+    /// Sets change_head_ if the transaction belongs in the change stream, and ledger_head_ if in the ledger.
     Status seal_changes(bool synchronous);
     std::vector<SavepointMark>::iterator find_savepoint(SavepointId id);
 
@@ -421,6 +423,8 @@ class Transaction {
     } recording_;
     std::unique_ptr<ChangeLog> change_log_;
     std::string change_head_;
+    std::unique_ptr<ChangeLog> ledger_log_;
+    std::string ledger_head_;
 };
 
 }  // namespace aerolith

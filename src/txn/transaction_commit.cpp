@@ -3,6 +3,7 @@
 #include "cluster/commands/write_transaction.h"
 #include "common/assert.h"
 #include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/overwritten_reads.h"
@@ -89,9 +90,9 @@ Result<std::string> Transaction::effects(bool with_rows) {
     if (write_set_->has_spilled()) TRY(spill());
     const WriteSet::Part part = with_rows ? WriteSet::Part::kAll : WriteSet::Part::kCatalog;
     if (with_rows)
-        builder.reserve(
-            write_set_->count() + 1,
-            write_set_->content_bytes(part) + kUnstampedHeadKey.size() + change_head_.size());
+        builder.reserve(write_set_->count() + 2,
+                        write_set_->content_bytes(part) + kUnstampedHeadKey.size() +
+                            change_head_.size() + kLedgerKeyPrefixBytes + ledger_head_.size());
     TRY(for_each_committed(*write_set_, part, basis_.get(), [&](const EncodedWrite& write) {
         builder.add(write);
         return Status();
@@ -99,6 +100,12 @@ Result<std::string> Transaction::effects(bool with_rows) {
     // The head stays in the log entry of a large commit, because its key is completed when the entry is applied.
     if (!change_head_.empty())
         builder.add({WriteEffect::kInsertNew, std::nullopt, kUnstampedHeadKey, change_head_, {}});
+    if (!ledger_head_.empty())
+        builder.add({WriteEffect::kInsertNew,
+                     std::nullopt,
+                     ledger_key(session_.locks_.database, LedgerRow::kHead),
+                     ledger_head_,
+                     {}});
     return builder.take();
 }
 

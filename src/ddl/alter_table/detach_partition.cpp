@@ -1,4 +1,5 @@
 // ALTER TABLE ... DETACH PARTITION [CONCURRENTLY | FINALIZE]
+#include "catalog/ledger_options.h"
 #include "catalog/partitions.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/names.h"
@@ -79,6 +80,8 @@ Status TableAlteration::detach_from_parent() {
 }
 
 Status TableAlteration::detach_partition(const ast::AlterTableCommand& command) {
+    if (ledger_table_id(*table_))
+        return ledger_forbids("remove a partition or child from", *table_);
     if (command.number == 1) return detach_concurrently(command.relation);
     const bool finalizes = command.number == 2;
     const RelationPtr table = TRY(

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/descriptor_codec.h"
+#include "catalog/ledger_options.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/copy_signature.h"
 #include "ddl/alter_table/row_copy.h"
@@ -63,6 +64,10 @@ bool is_lone_table(const RelationDescriptor& table, const Catalog& catalog) {
 
 bool may_alter_online(const ast::AlterTableStatement& statement, const RelationDescriptor& table,
                       StatementContext& context) {
+    // The ledger must record the change in the transaction that makes it.
+    if (ledger_table_id(table)) return false;
+    for (const ast::AlterTableCommand& command : statement.commands)
+        if (std::ranges::count(command.options, "ledger", &ast::Option::name) > 0) return false;
     return context.is_sole_statement() && !context.planned_rewrites() &&
            is_lone_table(table, context.catalog()) &&
            std::ranges::count(statement.commands, ast::AlterTableKind::kInherit,
@@ -81,7 +86,7 @@ Result<bool> OnlineAlterTable::run() {
     table_ =
         TRY(lock_table(statement_.relation, RelationLockMode::kShareUpdateExclusive, context_));
     // The table may have changed during the lock wait.
-    if (!is_lone_table(*table_, context_.catalog()) ||
+    if (!is_lone_table(*table_, context_.catalog()) || ledger_table_id(*table_) ||
         !column_storing(table_->row_type, context_.catalog()).empty() || !TRY(plan())) {
         // Release the lock: upgrading it later would block other transactions and risk deadlock.
         transaction.rollback_to(before);

@@ -12,6 +12,7 @@
 #include "ddl/objects/tablespace.h"
 #include "ddl/subscriptions/subscription_objects.h"
 #include "ddl/tables/expiry_options.h"
+#include "ddl/tables/ledger_tables.h"
 #include "ddl/tables/storage_clauses.h"
 #include "txn/cleanup/slot_holds.h"
 #include "txn/node/cluster_node.h"
@@ -211,6 +212,7 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
             made.push_back(object_of(each, context));
     });
     for (const SchemaObject& object : made) TRY(erase_object(object, inside));
+    TRY(drop_ledger(oid, context));
     LargeObjectStore objects(context, oid);
     TRY(objects.for_each(
         [&](const LargeObjectDescriptor& object) { return objects.erase(object.oid); }));

@@ -10,6 +10,7 @@
 #include "ddl/objects/declared_type.h"
 #include "ddl/objects/objects.h"
 #include "ddl/objects/range_type.h"
+#include "ddl/tables/ledger_tables.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/stored_type.h"
 #include "ddl/tables/table_builder.h"
@@ -225,6 +226,7 @@ class TypeChange {
         if (std::ranges::find(type_.labels, action.text2, &EnumLabel::name) != type_.labels.end())
             return error(SqlState::kDuplicateObject, "enum label \"{}\" already exists",
                          action.text2);
+        TRY(check_type_not_in_ledger(type_.oid, context_.catalog()));
         label->name = action.text2;
         return {};
     }

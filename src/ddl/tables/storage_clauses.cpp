@@ -27,7 +27,9 @@ struct Parameter {
         kConflictResolution,
         kName,
         kRetention,
-        kExpiry,  // validated by change_expiry()
+        kLedger,
+        kAssigned,  // appears in dumps, but the server chooses a new value
+        kExpiry,    // validated by change_expiry()
         kOther
     };
     std::string_view name;
@@ -69,6 +71,8 @@ constexpr Parameter kTableParameters[] = {
     {"conflict_function", Parameter::Kind::kName},
     {"segments", Parameter::Kind::kSegments},
     {"retention", Parameter::Kind::kRetention},
+    {"ledger", Parameter::Kind::kLedger},
+    {"ledger_id", Parameter::Kind::kAssigned},
     {"ttl", Parameter::Kind::kExpiry},
     {"ttl_expiration_expression", Parameter::Kind::kExpiry},
     {"ttl_expire_after", Parameter::Kind::kExpiry},
@@ -152,6 +156,12 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
             return error(SqlState::kInvalidParameterValue,
                          "invalid value for enum option \"{}\": {}", parameter.name, text)
                 .detail("Valid values are \"last_writer_wins\", \"function\", and \"stop\".");
+        case Parameter::Kind::kLedger:
+            if (text == "append_only" || text == "updatable") return true;
+            return error(SqlState::kInvalidParameterValue,
+                         "invalid value for enum option \"{}\": {}", parameter.name, text)
+                .detail("Valid values are \"append_only\" and \"updatable\".");
+        case Parameter::Kind::kAssigned:
         case Parameter::Kind::kName:
         case Parameter::Kind::kSharding:
         case Parameter::Kind::kExpiry:
@@ -164,6 +174,7 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
 
 /// The sharding of hashed tables and the expiration expression are members of the descriptor.
 bool is_kept(const Parameter& parameter, std::string_view text) {
+    if (parameter.kind == Parameter::Kind::kAssigned) return false;
     if (parameter.kind == Parameter::Kind::kExpiry) return parameter.name == "ttl_job_cron";
     return parameter.kind != Parameter::Kind::kSharding || text == "range";
 }

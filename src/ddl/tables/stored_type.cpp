@@ -1,6 +1,7 @@
 #include "ddl/tables/stored_type.h"
 
 #include "catalog/index_names.h"
+#include "catalog/ledger_options.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -136,6 +137,7 @@ class RowReshaper {
 
 Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
                      StatementContext& context) {
+    if (ledger_table_id(*table)) return ledger_forbids("change a type that is stored in", *table);
     TRY(require_unused(*table, "ALTER TABLE", context));
     RelationDescriptor changed = *table;
     TRY(allocate_new_storage(changed, context));

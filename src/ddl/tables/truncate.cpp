@@ -5,6 +5,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/tables/ledger_tables.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/referencing.h"
 #include "executor/counts/transaction_counts.h"
@@ -116,6 +117,7 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
         // A trigger can have renamed the table or changed its privileges.
         const RelationPtr table = context.catalog().relation(locked->oid);
         if (!table) continue;
+        TRY(record_ledger_truncate(*table, context));
         const TableStatisticsPtr known = context.catalog().statistics(table->oid);
         context.counts().truncated(table->oid, known ? static_cast<std::int64_t>(known->rows) : 0);
         drop_storage(*table, context);

@@ -30,6 +30,17 @@ Status log_definition(const RelationDescriptor& table, ChangeLog& log) {
 /// Appends a row, in which the columns `unread` may hold references to out-of-line values.
 Status log_row(const TableFormat& format, const IndexedRow& row,
                std::span<const std::int16_t> unread, Transaction& transaction) {
+    const std::optional<Chunk> loaded = TRY(load_captured_row(format, row, unread, transaction));
+    ChangeLog& log = transaction.change_log();
+    format.encode_row(loaded ? *loaded : row.rows, loaded ? 0 : row.row, log.scratch);
+    return log_string(log.scratch, log);
+}
+
+}  // namespace
+
+Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const IndexedRow& row,
+                                               std::span<const std::int16_t> unread,
+                                               Transaction& transaction) {
     std::vector<std::int16_t> referencing;  // by position; 0 for a column with a user value
     for (const TableFormat::LargeColumn& column : format.large_columns()) {
         if (!column.position || std::ranges::count(unread, column.number) == 0) continue;
@@ -40,20 +51,13 @@ Status log_row(const TableFormat& format, const IndexedRow& row,
         referencing.resize(format.live_columns().size());
         referencing[*column.position] = column.number;
     }
-    ChangeLog& log = transaction.change_log();
-    if (referencing.empty()) {
-        format.encode_row(row.rows, row.row, log.scratch);
-    } else {
-        Chunk one = row.rows;
-        one.select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(row.row)));
-        const LatestVersion newest{.commit = transaction.visible()};
-        TRY(OverflowReader(format, referencing, transaction).read_latest(one, {&newest, 1}));
-        format.encode_row(one, 0, log.scratch);
-    }
-    return log_string(log.scratch, log);
+    if (referencing.empty()) return std::optional<Chunk>();
+    Chunk one = row.rows;
+    one.select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(row.row)));
+    const LatestVersion newest{.commit = transaction.visible()};
+    TRY(OverflowReader(format, referencing, transaction).read_latest(one, {&newest, 1}));
+    return std::optional(std::move(one));
 }
-
-}  // namespace
 
 Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,
                    const UnreadValues& unread, Transaction& transaction) {

@@ -24,6 +24,10 @@ inline bool is_streamed(const RelationDescriptor& table) {
     return table.kind == RelationKind::kTable && !table.temporary;
 }
 
+/// Returns the row with the out-of-line values of the columns `unread` loaded, or nullopt if it refers to none.
+Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const IndexedRow& row,
+                                               std::span<const std::int16_t> unread,
+                                               Transaction& transaction);
 /// Records the change of a row; `before` is null for an insert, `after` for a delete.
 /// REQUIRES: Transaction::records_changes() returned true, and the stored row has not been changed yet.
 Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,

@@ -5,6 +5,7 @@
 #include "executor/rows/change_capture.h"
 #include "executor/rows/current_layout.h"
 #include "executor/rows/error_places.h"
+#include "executor/rows/ledger_capture.h"
 #include "executor/rows/ordered_writer.h"
 #include "executor/rows/temporary_writes.h"
 #include "executor/triggers/trigger_batch.h"
@@ -386,8 +387,10 @@ Status TableWriter::note_change(std::string_view row_key) {
 Status TableWriter::capture(const IndexedRow* before, const IndexedRow* after) {
     const RelationDescriptor& table = format_->table();
     const UnreadValues* unread = overflow_.unread();  // set by begin_dml()
-    if (!unread || !is_streamed(table) || !TRY(context_.transaction.records_changes(table.oid)))
-        return {};
+    if (!unread) return {};
+    if (const LedgerTableId id = ledger_table_id(table))
+        TRY(record_ledger_change(id, *format_, before, after, *unread, context_));
+    if (!is_streamed(table) || !TRY(context_.transaction.records_changes(table.oid))) return {};
     return capture_row(*format_, before, after, *unread, context_.transaction);
 }
 

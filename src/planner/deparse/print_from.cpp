@@ -51,6 +51,15 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
         if (relation.only) out_ += "ONLY ";
         out_ += table.relation != kInvalidOid ? shown_relation(table.relation)
                                               : names_.quoted(relation.name.name);
+        if (relation.has_system_time()) {
+            out_ += table.values.empty() ? " FOR SYSTEM_TIME ALL" : " FOR SYSTEM_TIME";
+            for (std::size_t i = 0; i < table.values.size(); ++i) {
+                out_ += table.values.size() == 1 ? " AS OF (" : i == 0 ? " BETWEEN (" : " AND (";
+                put(*table.values[i], false);
+                out_ += ')';
+            }
+            return put_alias(query, ref);
+        }
     }
     put_alias(query, ref);
     const auto* relation = ref.try_as<ast::RelationRef>();

@@ -42,6 +42,7 @@ const CallByName& calls() {
                             statistics_calls(),
                             restored_statistics_calls(),
                             large_object_calls(),
+                            ledger_calls(),
                             partition_calls(),
                             expiry_calls(),
                             dblink_calls(),

@@ -75,6 +75,7 @@ std::span<const CatalogFunction> file_change_calls();
 std::span<const CatalogFunction> statistics_calls();
 std::span<const CatalogFunction> restored_statistics_calls();
 std::span<const CatalogFunction> large_object_calls();
+std::span<const CatalogFunction> ledger_calls();
 std::span<const CatalogFunction> partition_calls();
 std::span<const CatalogFunction> inverted_index_calls();
 std::span<const CatalogFunction> expiry_calls();

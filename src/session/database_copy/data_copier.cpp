@@ -7,6 +7,7 @@
 #include "ddl/catalog/large_object_store.h"
 #include "executor/rows/table_writer.h"
 #include "session/backend/backend.h"
+#include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 namespace {
@@ -72,7 +73,8 @@ Status DataCopier::stage(const RelationDescriptor& old, const RelationPtr& table
 
 Status DataCopier::run(DatabaseSource& source, Oid old_database) {
     std::vector<KeySpan> spans{keys_of_database(kLargeObjectIndex, old_database),
-                               keys_of_database(kLargeObjectPageIndex, old_database)};
+                               keys_of_database(kLargeObjectPageIndex, old_database),
+                               keys_of_database(kLedgerIndex, old_database)};
     for (const auto& [storage, destination] : destinations_)
         spans.push_back(KeySpan::of_prefix(index_prefix(storage)));
     std::ranges::sort(spans, {}, &KeySpan::start);

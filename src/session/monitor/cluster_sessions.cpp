@@ -4,6 +4,7 @@
 
 #include "parser/hide_secrets.h"
 #include "session/instance_parts.h"
+#include "session/ledger/ledger_signing.h"
 
 namespace aerolith {
 
@@ -125,6 +126,7 @@ Result<std::string> ClusterSessions::answer(std::string_view request) {
         answer(own());
         return answer.take();
     }
+    if (kind == SessionRequest::kSignLedger) return sign_ledger_checkpoint(reader.rest(), parts_);
     if (kind != SessionRequest::kCancel && kind != SessionRequest::kTerminate)
         return serve_report_request(kind, reader.rest());
     const bool stopped = stop_own(TRY(reader.get<std::int32_t>()),

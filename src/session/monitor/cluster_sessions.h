@@ -46,7 +46,8 @@ enum class SessionRequest : std::uint8_t {
     kHasExported = 16,
     kProgress = 17,
     kEndPrepared = 18,
-    kSenders = 19
+    kSenders = 19,
+    kSignLedger = 24
 };
 
 struct TransactionRecord : TransactionInfo {

@@ -3,6 +3,7 @@
 #include "common/scoped_value.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/command_tag.h"
+#include "ddl/tables/ledger_tables.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
 #include "parser/ast/prepare.h"
@@ -63,6 +64,15 @@ struct BoundParameters final : Variables {
     const std::vector<Value> values;
 };
 
+/// Returns the text of the running utility statement, without the other statements of its query string.
+std::string_view own_utility_text(Backend& backend) {
+    const RawStatement& raw = *backend.frame().utility;
+    const std::string_view text = backend.frame().utility_text;
+    const auto begin = static_cast<std::size_t>(raw.begin),
+               length = static_cast<std::size_t>(raw.length);
+    return begin + length <= text.size() ? text.substr(begin, length) : text;
+}
+
 /// Runs a DDL statement. If it conflicts with concurrent DDL, undoes and retries it, so that to the client it appears
 /// to have waited.
 Result<std::string> define(const ast::Statement& statement, UtilityHandler handler,
@@ -82,11 +92,19 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
         const SavepointId before = backend.transaction().mark_statement();
         DependencyGuard guard(backend, backend.catalog_state().current(),
                               backend.store().changes().size());
+        const FinishedDefinition finished{statement.kind, own_utility_text(backend),
+                                          backend.store().changes().size(),
+                                          backend.frame().snapshot->visible_before};
         Result<std::string> tag = handler(statement, backend);
         if (!transactions.is_open()) return tag;
         if (transactions.count() != first) {
+            if (tag.ok()) TRY(record_ledger_definitions({finished.kind, finished.text}, backend));
             if (tag.ok()) TRY(hold_all_dependencies(backend));
             return tag;
+        }
+        if (tag.ok()) {
+            Status recorded = record_ledger_definitions(finished, backend);
+            if (!recorded.ok()) tag = recorded.take_error();
         }
         std::optional<Timestamp> conflict = backend.store().take_conflict();
         if (tag.ok() && !TRY(guard.hold())) {

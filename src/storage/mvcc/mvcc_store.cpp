@@ -11,6 +11,7 @@
 #include "storage/mvcc/deleted_ranges.h"
 #include "storage/mvcc/garbage_collector.h"
 #include "storage/mvcc/history_reader.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/newest_writes.h"
 #include "storage/mvcc/staged_commit.h"
 #include "storage/mvcc/write_feed.h"
@@ -234,6 +235,11 @@ Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_v
         put(Family::kRows, key == kUnstampedHeadKey ? change_head_key(commit) : std::string(key),
             {{commit}, row});
         return {};
+    }
+    if (is_unstamped_ledger_head(key)) {
+        std::string stamped(key);
+        append_big(stamped, commit.value);
+        return write(effect, arena_.copy(stamped), row, commit);
     }
     store_.watch_->note_row(key, commit);
     store_.newest_writes_->note(key, commit);

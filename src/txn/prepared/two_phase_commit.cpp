@@ -3,6 +3,7 @@
 #include "cluster/shards/shard_map.h"
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/read_spans.h"
 #include "txn/locks/lock_manager.h"
@@ -74,6 +75,8 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     dropped_indexes_.clear();  // they are dropped by COMMIT PREPARED
     change_log_.reset();
     change_head_.clear();
+    ledger_log_.reset();
+    ledger_head_.clear();
     write_set_ = std::make_unique<WriteSet>();
     for (std::size_t at = 0; at < entry.size(); at += PreparedTransaction::kPieceBytes) {
         write_set_->add(prepared.piece_key(prepared.pieces++),
@@ -143,6 +146,8 @@ Status Transaction::replay_writes(std::string_view entry) {
         const auto [effect, replaces, key, row, bytes] = TRY(read_write(writes));
         if (key == kUnstampedHeadKey) {
             change_head_ = row;
+        } else if (is_unstamped_ledger_head(key)) {
+            ledger_head_ = row;
         } else if (effect == WriteEffect::kDelete || effect == WriteEffect::kMove) {
             write_set_->add(key, row, WriteKind::kErase, command_);
         } else {

@@ -3,6 +3,7 @@
 
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/slot_holds.h"
 #include "txn/transaction_manager.h"
@@ -21,7 +22,10 @@ Status ChangeLog::append(std::string_view bytes) {
         tail_->append(fitting);
         bytes.remove_prefix(fitting.size());
         if (bytes.empty()) return {};
-        TRY(transaction_.put(change_chunk_key(id(), chunks_), *tail_, PutKind::kInsertNew));
+        const Oid database = transaction_.session().locks().database;
+        TRY(transaction_.put(target_ == Target::kLedger ? ledger_chunk_key(database, id(), chunks_)
+                                                        : change_chunk_key(id(), chunks_),
+                             *tail_, PutKind::kInsertNew));
         ++chunks_;
         tail_.reset();  // a savepoint may still need its bytes
     }
@@ -60,8 +64,14 @@ std::uint64_t Transaction::catalog_write_bytes() const {
 }
 
 ChangeLog& Transaction::change_log() {
-    if (!change_log_) change_log_ = std::make_unique<ChangeLog>(*this);
+    if (!change_log_) change_log_ = std::make_unique<ChangeLog>(*this, ChangeLog::Target::kStream);
     return *change_log_;
+}
+
+Result<ChangeLog*> Transaction::ledger_log() {
+    TRY(ensure_writable());
+    if (!ledger_log_) ledger_log_ = std::make_unique<ChangeLog>(*this, ChangeLog::Target::kLedger);
+    return ledger_log_.get();
 }
 
 Result<bool> Transaction::database_has_slot() {
@@ -88,6 +98,7 @@ Status Transaction::decide_recording(Oid table) {
 }
 
 Status Transaction::seal_changes(bool synchronous) {
+    if (ledger_log_ && !ledger_log_->empty()) ledger_head_ = ledger_log_->head();
     if (!change_head_.empty()) return {};
     // Background work, such as automatic ANALYZE, has no process ID.
     const bool has_ddl = catalog_write_bytes() != 0 && session_.process_id() != 0;

@@ -18,6 +18,7 @@ inline constexpr Oid kUnrecordedChangesLock = UINT32_MAX;
 /// The row that represents a transaction in the change stream. Its views point into the stored row.
 struct ChangeHead {
     static constexpr std::uint8_t kChangedCatalog = 1, kNotTransactional = 2, kAsynchronous = 4;
+    static constexpr std::uint8_t kHasLedgerRows = 8;
 
     Oid database = kInvalidOid;
     std::uint32_t xid = 0;
@@ -44,7 +45,10 @@ class ChangeLog {
         std::uint32_t chunks = 0;
     };
 
-    explicit ChangeLog(Transaction& transaction) : transaction_(transaction) {}
+    enum class Target : std::uint8_t { kStream, kLedger };
+
+    ChangeLog(Transaction& transaction, Target target)
+        : transaction_(transaction), target_(target) {}
 
     Status append(std::string_view bytes);
     bool empty() const { return chunks_ == 0 && (!tail_ || tail_->empty()); }
@@ -68,6 +72,7 @@ class ChangeLog {
     std::shared_ptr<std::string> tail_;
     std::uint32_t chunks_ = 0;
     std::map<Oid, std::uint64_t> defined_at_;  // values of Transaction::catalog_write_bytes()
+    Target target_;
 };
 
 }  // namespace aerolith

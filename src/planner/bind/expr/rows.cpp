@@ -88,6 +88,7 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
         // was created.
         const bool is_present_row = is_value && !table.is_join_alias;
         if (column.is_added() && !is_present_row) continue;
+        if (table.is_view && !column.in_star && !column.is_added()) continue;  // of FOR SYSTEM_TIME
         fields.push_back(column.reference(location));
         call.names.push_back(is_present_row && !column.is_aliased ? column.unaliased_name()
                                                                   : column.name);

@@ -5,9 +5,7 @@
 #include "planner/bind/context/bind_context.h"
 
 namespace aerolith {
-namespace {
 
-/// Fills `outputs`, the columns of `rows`, and returns a projection that gives them their collations.
 LogicalPtr with_declared_columns(BindContext& context, const RelationPtr& relation, LogicalPtr rows,
                                  std::vector<OutputColumn>& outputs, std::string_view alias,
                                  Scope& scope) {
@@ -32,8 +30,6 @@ LogicalPtr with_declared_columns(BindContext& context, const RelationPtr& relati
     project->children.push_back(std::move(rows));
     return project;
 }
-
-}  // namespace
 
 LogicalPtr scan_unexpanded(BindContext& context, const RelationPtr& relation,
                            std::string_view alias, Scope& scope) {

@@ -9,6 +9,7 @@
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
 #include "planner/bind/from/sample_rows.h"
+#include "planner/bind/from/system_time.h"
 #include "planner/bind/json/json_binder.h"
 #include "planner/bind/query/locking.h"
 #include "planner/bind/query/query.h"
@@ -108,6 +109,10 @@ Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref
     LogicalPtr plan;
     switch (ref.kind) {
         case ast::TableRefKind::kRelation:
+            if (ref.as<ast::RelationRef>().has_system_time()) {
+                plan = TRY(bind_system_time(context, ref.as<ast::RelationRef>(), scope));
+                break;
+            }
             plan = TRY(bind_relation_ref(context, ref.as<ast::RelationRef>(), scope));
             context.recorder.record_table(ref, scope);
             if (ref.as<ast::RelationRef>().sample)

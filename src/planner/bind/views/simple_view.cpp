@@ -26,6 +26,8 @@ std::string_view obstacle_in_clauses(const ast::SelectStatement& query) {
     if (query.with) return "containing WITH";
     if (query.limit || query.offset) return "containing LIMIT or OFFSET";
     if (query.from.size() != 1 || !query.from[0]->is<ast::RelationRef>()) return kNotOneRelation;
+    if (query.from[0]->as<ast::RelationRef>().has_system_time())
+        return "containing FOR SYSTEM_TIME";
     return query.from[0]->as<ast::RelationRef>().sample ? "containing TABLESAMPLE" : "";
 }
 

@@ -1,0 +1,230 @@
+#include "ddl/tables/ledger_tables.h"
+
+#include "catalog/inheritance.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/tables/ledger_rows.h"
+#include "executor/rows/ledger_capture.h"
+#include "functions/text/text_functions.h"
+#include "security/secure_random.h"
+#include "storage/mvcc/ledger_keys.h"
+#include "txn/transaction_manager.h"
+#include "types/type_info.h"
+#include "types/user_defined/type_nesting.h"
+
+namespace aerolith {
+namespace {
+
+/// The text of these values changes when another object is renamed.
+bool has_unstable_text(Oid type) {
+    return std::ranges::any_of(all_types(), [&](const TypeInfo* part) {
+        const std::string_view name = part->name.substr(part->name.starts_with('_') ? 1 : 0);
+        return part->oid < kFirstUserOid && (name.starts_with("reg") || name == "aclitem") &&
+               type_contains(type, part->oid);
+    });
+}
+
+Status check_ledger_definition(const RelationDescriptor& table, std::string_view mode) {
+    if (table.kind != RelationKind::kTable || table.temporary)
+        return error(SqlState::kWrongObjectType,
+                     "\"{}\" cannot be a ledger table because it is not a permanent table",
+                     table.name);
+    if (const std::string_view own = table.option("ledger"); !own.empty() && own != mode)
+        return error(SqlState::kWrongObjectType,
+                     "table \"{}\" must have the same option \"ledger\" as its parent", table.name);
+    // Every node stores the history.
+    if (!table.placement.empty()) return not_supported("a ledger table with a placement");
+    for (const auto& [name, type] : kLedgerVersionColumns)
+        if (table.find_column(name))
+            return error(SqlState::kDuplicateColumn,
+                         "column name \"{}\" is reserved in a ledger table", name);
+    if (table.expiry && mode == "append_only") return ledger_forbids("expire the rows of", table);
+    for (const ColumnDescriptor& column : table.columns)
+        if (!column.dropped && has_unstable_text(column.type.oid))
+            return not_supported(
+                fmt::format("a column of type {} in a ledger table", format_type(column.type)));
+    return {};
+}
+
+/// `table` is null if it was dropped.
+Status check_ledger_change(const RelationDescriptor& old, const RelationDescriptor* table,
+                           const Catalog& catalog) {
+    for (const Oid oid : old.parents) {
+        const RelationPtr parent = catalog.relation(oid);
+        if (parent && ledger_table_id(*parent) &&
+            (!table || std::ranges::count(table->parents, oid) == 0))
+            return ledger_forbids("remove a partition or child from", *parent);
+    }
+    if (!table) return {};
+    if (table->option("ledger") != old.option("ledger") ||
+        ledger_table_id(*table) != ledger_table_id(old))
+        return ledger_forbids("change the ledger options of", old);
+    for (const ColumnDescriptor& column : old.columns) {
+        const ColumnDescriptor& now = table->column(column.number);
+        if (is_append_only(old) && !column.dropped && now.dropped)
+            return ledger_forbids("drop a column of", old);
+        // Earlier versions would show the new expression's values.
+        if (!now.dropped && column.generated == 'v' && now.generated == 'v' &&
+            column.default_value->nodes != now.default_value->nodes)
+            return ledger_forbids("change a virtual generated column of", old);
+    }
+    return {};
+}
+
+class LedgerDefinitions {
+  public:
+    LedgerDefinitions(const FinishedDefinition& statement, StatementContext& context)
+        : statement_(statement), context_(context) {}
+
+    Status run() {
+        std::set<std::string> keys;
+        for (const std::string& key : context_.store().changes().subspan(statement_.first_change))
+            if (TRY(parse_descriptor_key(key)).object_class == ObjectClass::kRelation)
+                keys.insert(key);
+        for (const std::string& key : keys) TRY(compare(key));
+        for (const std::string& key : keys)
+            if (const RelationPtr table =
+                    context_.catalog().relation(TRY(parse_descriptor_key(key)).oid))
+                TRY(apply_mode(*table));
+        return {};
+    }
+
+  private:
+    /// Reads the stored descriptors, because the catalog at the statement's start may predate a lock wait.
+    Status compare(const std::string& key) {
+        RowBuffer before, after;
+        bool exists = false;
+        {
+            const LatestRowsSnapshot newest(context_);
+            Transaction& transaction = context_.transaction();
+            if (!TRY(transaction.get({newest.snapshot().timestamp, statement_.first_command}, key,
+                                     before)))
+                return {};
+            exists = TRY(transaction.get(newest.snapshot(), key, after));
+        }
+        if (exists && before.view() == after.view()) return {};
+        const auto old =
+            std::make_shared<const RelationDescriptor>(TRY(decode_relation(before.view())));
+        if (!ledger_table_id(*old)) return {};
+        RelationPtr table;
+        if (exists)
+            table = std::make_shared<const RelationDescriptor>(TRY(decode_relation(after.view())));
+        TRY(check_ledger_change(*old, table.get(), context_.catalog()));
+        if (!table) return record(LedgerKind::kDrop, *old);
+        if (statement_.kind == ast::StatementKind::kTruncate)
+            return {};  // see record_ledger_truncate()
+        TRY(record(LedgerKind::kDefine, *table));
+        return record_rewritten_rows(old, statement_.first_command, table, context_);
+    }
+
+    Status apply_mode(const RelationDescriptor& table) {
+        for (const Oid oid : table.parents)
+            if (const RelationPtr parent = context_.catalog().relation(oid);
+                parent && ledger_table_id(*parent))
+                TRY(enable(table.oid, parent->option("ledger")));
+        // The options of a foreign table belong to its wrapper.
+        const std::string_view mode = table.server ? "" : table.option("ledger");
+        return mode.empty() ? Status() : enable(table.oid, mode);
+    }
+
+    /// Makes a table and its descendants ledger tables, unless they already are.
+    Status enable(Oid oid, std::string_view mode) {
+        RelationPtr table = context_.catalog().relation(oid);
+        if (table && !ledger_table_id(*table)) {
+            TRY(context_.transaction().lock_relation(oid, RelationLockMode::kAccessExclusive));
+            TRY(context_.storage().transactions().catch_up(context_.cancel_token()));
+            TRY(context_.refresh_catalog());
+            table = context_.catalog().relation(oid);
+        }
+        if (!table) return {};
+        TRY(check_ledger_definition(*table, mode));
+        if (ledger_table_id(*table)) return {};
+        if (!context_.claim_table_for_ddl(oid) || table->copy || table->detach_pending)
+            return error(
+                SqlState::kObjectInUse,
+                "cannot make \"{}\" a ledger table while another statement on it is unfinished",
+                table->name);
+        const auto changed = std::make_shared<RelationDescriptor>(*table);
+        if (table->option("ledger").empty())
+            changed->options.push_back(fmt::format("ledger={}", mode));
+        const auto random =
+            load_little<LedgerTableId>(secure_random_bytes(sizeof(LedgerTableId)).data());
+        changed->options.push_back(fmt::format("ledger_id={}", random % INT64_MAX + 1));
+        TRY(context_.store().put(*changed));
+        TRY(context_.catalog_changed());
+        TRY(record(LedgerKind::kDefine, *changed));
+        TRY(record_ledger_baseline(changed, context_));
+        for (const RelationPtr& child : descendants_of(oid, context_.catalog()))
+            TRY(enable(child->oid, mode));
+        return {};
+    }
+
+    Status record(LedgerKind kind, const RelationDescriptor& table) {
+        const SchemaDescriptor* schema = context_.catalog().schema(table.schema);
+        std::string columns, fields;
+        for (const ColumnDescriptor& column : table.columns)
+            if (!column.dropped && kind != LedgerKind::kDrop)
+                columns += fmt::format("{}{} {} {}", columns.empty() ? "" : ", ", column.number,
+                                       quoted_name(column.name), format_type(column.type));
+        append_ledger_field(
+            1, (schema ? quoted_name(schema->name) + '.' : "") + quoted_name(table.name), fields);
+        append_ledger_field(2, table.option("ledger"), fields);
+        append_ledger_field(3, columns, fields);
+        // The query can contain values, which could not be erased here.
+        append_ledger_field(4,
+                            statement_.kind == ast::StatementKind::kCreateTableAs
+                                ? "CREATE TABLE AS"
+                                : statement_.text,
+                            fields);
+        return record_in_ledger(kind, ledger_table_id(table), fields,
+                                *context_.make_exec_context());
+    }
+
+    const FinishedDefinition& statement_;
+    StatementContext& context_;
+};
+
+}  // namespace
+
+Status record_ledger_definitions(const FinishedDefinition& statement, StatementContext& context) {
+    return LedgerDefinitions(statement, context).run();
+}
+
+Status record_ledger_truncate(const RelationDescriptor& table, StatementContext& context) {
+    const LedgerTableId id = ledger_table_id(table);
+    if (!id) return {};
+    if (is_append_only(table)) return ledger_forbids("truncate", table);
+    return record_in_ledger(LedgerKind::kReset, id, {}, *context.make_exec_context());
+}
+
+Status check_type_not_in_ledger(Oid type, const Catalog& catalog) {
+    for (const auto& [oid, table] : catalog.relations()) {
+        if (!ledger_table_id(*table)) continue;
+        for (const ColumnDescriptor& column : table->columns)
+            if (!column.dropped && type_contains(column.type.oid, type))
+                return ledger_forbids("change a type that is stored in", *table);
+    }
+    return {};
+}
+
+Status drop_ledger(Oid database, StatementContext& context) {
+    std::string prefix(kLedgerIndexPrefix);
+    append_big(prefix, database);
+    Transaction& transaction = context.transaction();
+    const LatestRowsSnapshot newest(context);
+    const auto cursor = TRY(transaction.scan(newest.snapshot(), KeySpan::of_prefix(prefix)));
+    for (KeyValueBatch batch;;) {
+        TRY(context.eval().check_interrupts());
+        TRY(cursor->next(batch, kVectorSize));
+        if (batch.empty()) return {};
+        std::vector<Transaction::RowToLock> rows;
+        for (std::size_t i = 0; i < batch.size(); ++i)
+            rows.push_back({batch.key(i), RowLockMode::kUpdate});
+        if (transaction.locks_are_remote()) transaction.lock_ahead(rows);
+        for (const auto& [key, mode] : rows) {
+            TRY(transaction.lock_row(key, mode));
+            TRY(transaction.erase(key));
+        }
+    }
+}
+
+}  // namespace aerolith

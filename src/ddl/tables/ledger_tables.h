@@ -1,0 +1,26 @@
+#pragma once
+
+#include "catalog/ledger_options.h"
+#include "ddl/statement_context.h"
+
+namespace aerolith {
+
+/// A utility statement that has just run.
+struct FinishedDefinition {
+    ast::StatementKind kind;
+    std::string_view text;
+    std::size_t first_change = 0;  ///< the size of CatalogStore::changes() at its start
+    CommandId first_command = 0;   ///< Snapshot::visible_before at its start
+};
+
+/// Checks the statement's changes to ledger tables and records them in the ledger. Compares the descriptors before and
+/// after, so that no kind of statement can bypass it. After an error, the caller must undo the statement.
+Status record_ledger_definitions(const FinishedDefinition& statement, StatementContext& context);
+/// Records the TRUNCATE of a table if it is a ledger table. Fails with 42809 if it is append-only.
+Status record_ledger_truncate(const RelationDescriptor& table, StatementContext& context);
+/// Fails with 42809 if a ledger table stores values of `type`, whose text form the caller is about to change.
+Status check_type_not_in_ledger(Oid type, const Catalog& catalog);
+/// Deletes the ledger of a database that is being dropped.
+Status drop_ledger(Oid database, StatementContext& context);
+
+}  // namespace aerolith

@@ -1,0 +1,49 @@
+#pragma once
+
+#include "catalog/ledger_options.h"
+#include "common/bytes.h"
+#include "executor/context.h"
+#include "executor/rows/change_capture.h"
+
+// Appends records to Transaction::ledger_log(). On-disk format, little endian; do not change:
+//
+//   record = kind (u8) table (u64) role (string) fields (string)        string = length (u32) bytes
+namespace aerolith {
+
+/// The kind of a ledger entry; see docs/internals/ledger-format.md.
+enum class LedgerKind : char {
+    kInsert = 'I',
+    kUpdateFrom = 'O',
+    kUpdateTo = 'U',
+    kDelete = 'D',
+    kBaseline = 'B',  ///< a row that the table had after a change of its definition
+    kReset = 'T',     ///< ends all row versions of the table
+    kDefine = 'S',
+    kDrop = 'X',
+    kErase = 'E',
+};
+inline bool begins_version(LedgerKind kind) {
+    return kind == LedgerKind::kInsert || kind == LedgerKind::kUpdateTo ||
+           kind == LedgerKind::kBaseline;
+}
+inline bool ends_version(LedgerKind kind) {
+    return kind == LedgerKind::kUpdateFrom || kind == LedgerKind::kDelete;
+}
+
+/// Returns the settings with which values are converted to and from the text in the ledger.
+const FormatSettings& ledger_format();
+/// Appends a field: number (u16 BE), length (u32 BE), text.
+void append_ledger_field(std::int16_t number, std::string_view text, std::string& out);
+/// Appends a field for each stored value of a row that is not NULL. `rows` has the live columns, fully loaded.
+void append_ledger_row(const RelationDescriptor& table, const Chunk& rows, std::size_t row,
+                       std::string& out);
+
+/// Adds a record, attributed to the current role, to the transaction's ledger log.
+Status record_in_ledger(LedgerKind kind, LedgerTableId table, std::string_view fields,
+                        ExecContext& context);
+/// Records the change of a row like capture_row(). Fails with 42809 if an append-only table would lose a row.
+Status record_ledger_change(LedgerTableId id, const TableFormat& format, const IndexedRow* before,
+                            const IndexedRow* after, const UnreadValues& unread,
+                            ExecContext& context);
+
+}  // namespace aerolith

@@ -1,0 +1,120 @@
+#include "planner/bind/from/system_time.h"
+
+#include "catalog/generated_columns.h"
+#include "catalog/ledger_options.h"
+#include "catalog/system_columns.h"
+#include "functions/registry.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/expr.h"
+#include "planner/bind/from/declared_columns.h"
+#include "planner/bind/query/locking.h"
+#include "planner/logical/make.h"
+
+namespace aerolith {
+namespace {
+
+Result<RelationPtr> find_ledger_table(BindContext& context, const ast::RelationName& name) {
+    if (!name.schema.empty() || !context.ctes.find(name.name)) {
+        const auto [table, system] = TRY(context.names.find_source(name));
+        if (table && ledger_table_id(*table)) return table;
+    }
+    return error(SqlState::kWrongObjectType, "\"{}\" is not a ledger table", name.name)
+        .at(name.location);
+}
+
+Result<SetFunctionItem> bind_versions_call(BindContext& context, const ast::RelationRef& ref,
+                                           Oid table, const Scope& scope) {
+    constexpr Type kTime{type_oid::kTimestamptz};
+    SetFunctionItem call;
+    call.function = Registry::instance().sets("aerolith_ledger_versions").front();
+    call.is_defined = true;
+    call.arguments.push_back(
+        make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table))));
+    call.arguments.push_back(make_constant(Value::boolean(ref.only)));
+    std::vector<ExprPtr> times;
+    for (const ast::Expr* syntax : ref.sample->arguments) {
+        ExprPtr time =
+            TRY(bind_expr(context, *syntax, Scope(scope.parent), ExprPlace::kFunctionInFrom));
+        times.push_back(
+            TRY(context.coercer.coerce(std::move(time), kTime, CastContext::kAssignment)));
+    }
+    if (QueryRecord* record = context.recorder.current())
+        for (const ExprPtr& time : times) record->tables[&ref].values.push_back(time->clone());
+    call.arguments.push_back(make_constant(Value::boolean(times.size() == 1)));
+    for (const std::int64_t bound : {INT64_MIN, INT64_MAX})
+        call.arguments.push_back(make_constant(Value::of(kTime, bound)));
+    std::ranges::move(times, call.arguments.end() - 2);
+    return call;
+}
+
+/// Completes the projection and the scope entry. Returns the table's columns and tableoid.
+std::vector<ScanColumn> add_version_columns(BindContext& context, const RelationDescriptor& table,
+                                            SetFunctionItem& call, LogicalProject& project,
+                                            ScopeTable& entry) {
+    std::vector<ScanColumn> row;
+    for (const ColumnDescriptor& column : table.columns)
+        if (!column.dropped)
+            row.push_back(
+                {column.number, entry.columns[row.size()].id, column.name, {column.type.oid}});
+    for (const auto& [name, type] : kLedgerVersionColumns) {
+        const OutputColumn column = call.columns.emplace_back(context.new_output(name, {type}));
+        project.items.push_back({column, make_column(column.id, column.type)});
+        entry.columns.push_back({column.name, column.id, column.type, 0, false});
+        // Like a system column, it needs the privilege on the whole table.
+        context.uses.remember_source(column.id, table.oid, kTableOidColumn);
+        if (name == "tableoid")
+            row.push_back({kTableOidColumn, column.id, column.name, column.type});
+    }
+    return row;
+}
+
+/// Moves the virtual columns of a projection into a second one, where their expressions see the collated columns.
+LogicalPtr with_virtual_values(BindContext& context, LogicalPtr stored) {
+    std::vector<ProjectItem>& items = static_cast<LogicalProject&>(*stored).items;
+    auto all = std::make_unique<LogicalProject>();
+    for (const ProjectItem& item : items)
+        all->items.push_back({item.column, make_column(item.column.id, item.column.type)});
+    std::erase_if(items, [&](const ProjectItem& item) {
+        return context.virtual_columns.contains(item.column.id);
+    });
+    all->children.push_back(std::move(stored));
+    return all;
+}
+
+}  // namespace
+
+Result<LogicalPtr> bind_system_time(BindContext& context, const ast::RelationRef& ref,
+                                    Scope& scope) {
+    const RelationPtr table = TRY(find_ledger_table(context, ref.name));
+    const std::string_view alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
+    if (const auto locks = locks_on(alias, scope); !locks.empty())
+        return not_lockable(locks.front(), "FOR SYSTEM_TIME");
+    context.uses.use_table(table, TableAccess::kRead);
+    auto versions = std::make_unique<LogicalSetFunction>();
+    versions->alias = alias;
+    SetFunctionItem& call =
+        versions->items.emplace_back(TRY(bind_versions_call(context, ref, table->oid, scope)));
+    // Earlier values may exceed the current length or precision.
+    const auto widened = std::make_shared<RelationDescriptor>(*table);
+    for (ColumnDescriptor& column : widened->columns) column.type.typmod = -1;
+    LogicalPtr plan =
+        with_declared_columns(context, widened, std::move(versions), call.columns, alias, scope);
+    scope.tables.back().is_view = true;  // versions have no ctid or xmin
+
+    ScopeTable stored;
+    stored.relation = table;
+    stored.family = std::make_shared<ScopeTable::Family>();
+    stored.family->columns = add_version_columns(
+        context, *table, call, static_cast<LogicalProject&>(*plan), scope.tables.back());
+    if (context.uses.is_executable() && has_virtual_columns(*table)) {
+        context.virtual_columns.add_row(*table, stored.stored_columns());
+        plan = with_virtual_values(context, std::move(plan));
+    }
+    if (TRY(context.policies.is_secured(*table)))
+        TRY(context.policies.secure_scan(plan, stored, false));
+    TRY(name_last_table(context, table.get(), ref, scope));
+    context.recorder.record_table(ref, scope);
+    return plan;
+}
+
+}  // namespace aerolith

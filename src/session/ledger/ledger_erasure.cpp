@@ -1,0 +1,154 @@
+#include "session/ledger/ledger_erasure.h"
+
+#include "ddl/access/scoped_role_switch.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/tables/referencing.h"
+#include "executor/rows/table_writer.h"
+#include "session/catalog_functions/list.h"
+#include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
+
+namespace aerolith {
+namespace {
+
+Result<bool> has_ledger_field(std::string_view fields, const LedgerField& wanted) {
+    const std::vector<LedgerField> split = TRY(split_ledger_fields(fields));
+    const auto field = std::ranges::find(split, wanted.number, &LedgerField::number);
+    return field != split.end() && field->text == wanted.text;
+}
+
+/// Only sealed entries can be erased, and only committed ones can be sealed.
+Status prepare_erasure(Backend& session) {
+    if (TRY(session.transaction().ledger_log())->flags & ChangeHead::kHasLedgerRows)
+        return Error(
+            SqlState::kActiveSqlTransaction,
+            "cannot erase from the ledger in a transaction that has written to a ledger table");
+    return seal_ledger(session);
+}
+
+Status delete_erased_rows(const RelationPtr& table, const LedgerField& wanted, Backend& session) {
+    // An ordinary deletion would record the values again.
+    const auto unrecorded = std::make_shared<RelationDescriptor>(*table);
+    std::erase_if(unrecorded->options,
+                  [](const std::string& option) { return option.starts_with("ledger"); });
+    const bool is_referenced = !references_to_rows(*table, session.catalog(), true).empty();
+    const ScopedRoleSwitch owner(table->owner, session);  // index expressions are evaluated
+    const std::unique_ptr<ExecContext> exec = session.make_exec_context();
+    const UnreadValues none;
+    TableWriter writer(unrecorded, *exec);
+    writer.begin_dml(none);
+    writer.count_in(exec->session.changes);
+    return scan_rows(
+        table, session, [&](const Chunk& rows, const std::string_view* keys) -> Status {
+            for (std::size_t row = 0; row < rows.size; ++row) {
+                std::string fields;
+                append_ledger_row(*table, rows, row, fields);
+                if (!TRY(has_ledger_field(fields, wanted))) continue;
+                if (is_referenced)
+                    return not_supported(
+                               "erasing a current row of a table that a foreign key references")
+                        .hint("Delete the row first, or drop the foreign key.");
+                TRY(session.transaction().lock_row(keys[row], RowLockMode::kUpdate));
+                TRY(writer.erase(keys[row], rows, row));
+            }
+            return {};
+        });
+}
+
+Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const LedgerField& wanted,
+                                          std::string_view reason, Backend& session) {
+    constexpr std::size_t kMaxListBytes = 64u << 10;
+    const std::unique_ptr<ExecContext> exec = session.make_exec_context();
+    std::string positions;
+    const auto record = [&] {
+        std::string fields;
+        append_ledger_field(1, reason, fields);
+        append_ledger_field(2, std::exchange(positions, {}), fields);
+        return record_in_ledger(LedgerKind::kErase, table, fields, *exec);
+    };
+    LedgerStore ledger = newest_ledger(session);
+    std::int64_t erased = 0;
+    const auto erase = [&](const LedgerEntry& entry) -> Status {
+        if (!(begins_version(entry.kind) || ends_version(entry.kind)) ||
+            !TRY(has_ledger_field(entry.fields, wanted)))
+            return {};
+        if (entry.salt.empty())
+            return Error(SqlState::kSerializationFailure,
+                         "could not serialize access due to concurrent update");
+        const std::string key = ledger.key(LedgerRow::kEntry, table, entry.position);
+        TRY(exec->transaction.lock_row(key, RowLockMode::kUpdate));
+        TRY(exec->transaction.put(key, entry.leaf(), PutKind::kReplace));
+        positions.append(positions.empty() ? "" : " ").append(std::to_string(entry.position));
+        ++erased;
+        return positions.size() >= kMaxListBytes ? record() : Status();
+    };
+    const LatestRowsSnapshot locked(
+        session);  // SERIALIZABLE must not see the sealing as a conflict
+    TRY(ledger.scan({table}, erase));
+    if (!positions.empty()) TRY(record());
+    return erased;
+}
+
+Result<std::vector<RelationPtr>> lock_ledger_family(Oid oid, Backend& session) {
+    for (std::size_t locked = 0;;) {
+        std::vector<RelationPtr> family = TRY(ledger_family(oid, false, session.catalog()));
+        if (std::exchange(locked, family.size()) == family.size()) return family;
+        for (const RelationPtr& table : family) {
+            if (!session.claim_table_for_ddl(table->oid))
+                return error(SqlState::kObjectInUse,
+                             "cannot erase from \"{}\" because it is being used by active queries "
+                             "in this session",
+                             table->name);
+            TRY(session.transaction().lock_relation(table->oid, RelationLockMode::kExclusive));
+        }
+        TRY(session.refresh_catalog());
+    }
+}
+
+}  // namespace
+
+Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& arguments) {
+    const SessionEval::Away away = session.away();
+    const TablesInUse::DdlScope claims(session.tables_in_use());
+    const std::vector<RelationPtr> family = TRY(lock_ledger_family(oid_at(arguments, 0), session));
+    const auto name = arguments[1].as<std::string_view>();
+    const ColumnDescriptor* column = family[0]->find_column(name);
+    if (!column)
+        return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
+                     name, family[0]->name);
+    if (column->generated == 'v') return not_supported("erasing by a virtual generated column");
+    const Type type{column->type.oid, base_type(column->type).typmod};
+    const Value value =
+        TRY(parse_ledger_value(arguments[2].as<std::string_view>(), type, session.format()));
+    std::string text;
+    type_info(type.oid).print(value.datum(), ledger_format(), text);
+    TRY(prepare_erasure(session));
+    std::int64_t erased = 0;
+    for (const RelationPtr& table : family) {
+        const LedgerField wanted{table->find_column(name)->number, text};
+        TRY(delete_erased_rows(table, wanted, session));
+        erased += TRY(erase_ledger_entries(ledger_table_id(*table), wanted,
+                                           arguments[3].as<std::string_view>(), session));
+    }
+    return Value::int8(erased);
+}
+
+Result<Value> erase_dropped_ledger_rows(Backend& session, const std::vector<Value>& arguments) {
+    const SessionEval::Away away = session.away();
+    const auto id = static_cast<LedgerTableId>(arguments[0].as<std::int64_t>());
+    const auto number = arguments[1].as<std::int32_t>();
+    if (id == 0 || !std::in_range<std::int16_t>(number))
+        return Error(SqlState::kInvalidParameterValue, "table ID or column number is out of range");
+    for (const auto& [oid, table] : session.catalog().relations())
+        if (ledger_table_id(*table) == id)
+            return error(SqlState::kWrongObjectType, "ledger table \"{}\" has not been dropped",
+                         table->name)
+                .hint("Use aerolith.ledger_erase().");
+    TRY(prepare_erasure(session));
+    const LedgerField wanted{static_cast<std::int16_t>(number),
+                             arguments[2].as<std::string_view>()};
+    return Value::int8(
+        TRY(erase_ledger_entries(id, wanted, arguments[3].as<std::string_view>(), session)));
+}
+
+}  // namespace aerolith

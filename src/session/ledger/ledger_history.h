@@ -1,0 +1,13 @@
+#pragma once
+
+#include "session/ledger/ledger_access.h"
+
+namespace aerolith {
+
+/// Produces the rows of FOR SYSTEM_TIME, in the layout that planner/bind/from/system_time.h describes. The arguments are
+/// the table, ONLY, AS OF (which ignores the last time), and the first and last time.
+/// The plan checks privileges and row security.
+Status read_ledger_versions(std::span<const Value> arguments, Backend& session,
+                            LedgerResult& result);
+
+}  // namespace aerolith

@@ -1,0 +1,174 @@
+#include "session/ledger/ledger_signing.h"
+
+#include "replication/ledger/ledger_checkpoint.h"
+#include "runtime/blocking.h"
+#include "runtime/clock.h"
+#include "session/ledger/ledger_access.h"
+#include "storage/encoding/fields.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+/// Bounds the work of one signing request. A longer stretch of the ledger gets intermediate checkpoints.
+constexpr std::uint64_t kMaxEntriesPerSignature = 4096;
+
+std::uint64_t ledger_clock() {
+    return static_cast<std::uint64_t>(system_runtime().clock.wall_micros() / 1'000'000);
+}
+
+std::string ledger_key_directory(Instance::Parts& node) {
+    const std::string& data = node.options.data_directory;
+    return node.storage->cluster() ? NodeIdentity(data).directory() : data + "/ledger";
+}
+
+std::uint64_t ledger_quorum(ClusterNode* cluster) {
+    if (!cluster) return 1;
+    return quorum_of(cluster->configuration().replication.mode,
+                     count_voters(cluster->replica().status().configuration));
+}
+
+/// Checks that the stored entries lead from the previous checkpoint to `next`.
+Status check_against_entries(const LedgerCheckpoint& next, LedgerStore& ledger) {
+    MerkleFrontier tree;
+    if (const std::string text = TRY(ledger.checkpoint()); !text.empty()) {
+        const TreeHead previous = TRY(LedgerCheckpoint::parse(text)).tree;
+        tree = TRY(MerkleFrontier::read(0, previous.size, ledger.subtrees()));
+        if (tree.root() != previous.root)
+            return ledger_invalid("the stored tree does not match the previous checkpoint");
+    }
+    if (next.tree.size < tree.size() || next.tree.size - tree.size() > kMaxEntriesPerSignature)
+        return ledger_invalid("the new checkpoint does not follow the previous one");
+    while (tree.size() < next.tree.size)
+        tree.append(merkle_leaf_hash(TRY(ledger.entry(tree.size())).leaf()));
+    if (tree.root() != next.tree.root || next.ledger != TRY(ledger.subtrees()(0, 0)))
+        return ledger_invalid("the stored entries do not match the new checkpoint");
+    return {};
+}
+
+Result<std::string> check_and_sign_ledger(std::string_view request, Instance::Parts& node) {
+    constexpr std::uint64_t kMaxClockSkew = 600;
+    Oid database = kInvalidOid;
+    Timestamp sealed_at;
+    std::string line;
+    FieldReader reader(request);
+    reader(database, sealed_at, line);
+    TRY(reader.finish());
+    const LedgerCheckpoint next = TRY(LedgerCheckpoint::parse(line));
+    TransactionManager& transactions = node.storage->transactions();
+    if (transactions.visible() < sealed_at) return std::string();
+    if (next.quorum != ledger_quorum(node.storage->cluster()) ||
+        next.time > ledger_clock() + kMaxClockSkew || next.time + kMaxClockSkew < ledger_clock())
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "the checkpoint has the wrong quorum or time");
+    CancelToken never;
+    const auto session = transactions.attach_session(0);
+    const auto transaction = transactions.begin(*session, {.read_only = true});
+    LedgerStore ledger(*transaction, {transactions.visible()}, database, never);
+    TRY(check_against_entries(next, ledger));
+    if (!node.storage->cluster()) TRY(ensure_ledger_key(ledger_key_directory(node)));
+    return next.sign(ledger_key_directory(node));
+}
+
+/// Returns the verified signature line of a voter.
+Result<std::string> request_ledger_signature(RaftNode voter, const LedgerCheckpoint& next,
+                                             const std::string& request, Backend& session) {
+    constexpr std::chrono::seconds kLimit{5};
+    constexpr std::chrono::milliseconds kPause{5};
+    ClusterNode& cluster = *session.storage().cluster();
+    if (voter == cluster.configuration().node)
+        return sign_ledger_checkpoint(request, session.parts());
+    const Deadline deadline = Deadline::after(kLimit * failure_timeout_scale);
+    while (cluster.connected(voter) && !deadline.passed()) {
+        const std::string line = TRY(cluster.network().call(
+            voter, PeerService::kSessions, static_cast<char>(SessionRequest::kSignLedger) + request,
+            deadline, &session.cancel_token()));
+        if (!line.empty()) {
+            const std::string authority =
+                TRY(system_disk().read_file(ledger_key_directory(session.parts()) + "/ca.crt"));
+            if (TRY(next.signer_of(line, authority)) != voter)
+                return ledger_invalid("the signature is from another node");
+            return line;
+        }
+        Event never;
+        (void)wait(never, Deadline::after(kPause), &session.cancel_token());
+    }
+    return Error(SqlState::kCannotConnectNow, "it is unreachable or lags behind");
+}
+
+/// Returns the checkpoint with the signatures of a quorum.
+Result<std::string> collect_ledger_signatures(const LedgerCheckpoint& next, Backend& session) {
+    std::string text = next.line(), refusals;
+    FieldWriter writer;
+    writer(session.database(), session.storage().transactions().visible(), text);
+    const std::string request = writer.take();
+    ClusterNode* cluster = session.storage().cluster();
+    if (!cluster) return text + '\n' + TRY(sign_ledger_checkpoint(request, session.parts()));
+    const RaftConfiguration members = cluster->replica().status().configuration;
+    std::uint64_t signers = 0;
+    for (const RaftMember& member : members) {
+        if (!is_voter(members, member.id)) continue;
+        const Result<std::string> line =
+            request_ledger_signature(member.id, next, request, session);
+        TRY(session.cancel_token().check());
+        if (line.ok()) {
+            (text += '\n') += *line;
+            if (++signers == next.quorum) return text;
+            continue;
+        }
+        const std::string refusal =
+            fmt::format("node {} did not sign: {}", member.id, line.error().message());
+        if (line.error().state() == SqlState::kDataCorrupted)
+            static_cast<StatementContext&>(session).notice(Severity::kWarning, refusal);
+        refusals.append(refusals.empty() ? "" : "\n").append(refusal);
+    }
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "could not take a ledger checkpoint: only {} of {} required nodes signed", signers,
+                 next.quorum)
+        .detail(refusals);
+}
+
+}  // namespace
+
+Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::Parts& node) {
+    Result<std::string> line =
+        Error(SqlState::kCannotConnectNow, "the node is starting or stopping");
+    run_blocking(nullptr, [&](std::atomic<bool>&) {
+        const std::lock_guard lock(node.open_mutex);
+        if (node.is_open) line = check_and_sign_ledger(request, node);
+    });
+    return line;
+}
+
+Result<std::string> take_ledger_checkpoint(Backend& session) {
+    TRY(seal_ledger(session));
+    const auto side = ledger_side_session(session);
+    const std::string key = ledger_key(session.database(), LedgerRow::kCheckpoint);
+    for (;;) {
+        const auto transaction = session.storage().transactions().begin(*side);
+        TRY(transaction->begin_statement());
+        TRY(transaction->lock_row(key, RowLockMode::kUpdate));
+        const Snapshot locked = TRY(transaction->begin_statement());
+        LedgerStore ledger(*transaction, locked, session.database(), session.cancel_token());
+        const std::uint64_t sealed = TRY(ledger.sealed());
+        if (sealed == 0)
+            return Error(SqlState::kObjectNotInPrerequisiteState,
+                         "the ledger of this database is empty")
+                .hint("Create a ledger table and commit.");
+        const std::string previous = TRY(ledger.checkpoint());
+        const std::uint64_t covered =
+            previous.empty() ? 0 : TRY(LedgerCheckpoint::parse(previous)).tree.size;
+        LedgerCheckpoint next;
+        next.ledger = TRY(ledger.subtrees()(0, 0));
+        next.tree.size = std::min(sealed, covered + kMaxEntriesPerSignature);
+        next.tree.root = TRY(MerkleFrontier::read(0, next.tree.size, ledger.subtrees())).root();
+        next.time = ledger_clock();
+        next.quorum = ledger_quorum(session.storage().cluster());
+        std::string text = TRY(collect_ledger_signatures(next, session));
+        TRY(transaction->put(key, text, PutKind::kReplace));
+        TRY(transaction->commit());
+        if (next.tree.size == sealed) return text;
+    }
+}
+
+}  // namespace aerolith

@@ -1,0 +1,49 @@
+#pragma once
+
+#include <string>
+
+#include "common/bytes.h"
+
+// The keys of the ledgers (docs/internals/ledger-format.md). On-disk format, big endian; do not change:
+//
+//   index 24: database (u32) LedgerRow ...
+namespace aerolith {
+
+inline constexpr std::uint32_t kLedgerIndex = 24;
+inline constexpr std::string_view kLedgerIndexPrefix{"\0\0\0\x18", 4};
+
+/// The kinds of rows, each with the rest of its key and its value.
+enum class LedgerRow : char {
+    kEntry = 'e',       ///< table ID (u64), position (u64) -> a sealed entry
+    kHead = 'h',        ///< commit timestamp (u64) -> the ChangeHead of an unsealed transaction
+    kCheckpoint = 'k',  ///< -> the newest signed checkpoint
+    kNode = 'n',        ///< level (u8), index (u64) -> hash; at level 0 also the table ID
+    kChunk = 'p',       ///< ChangeHead::id, number (u32) -> bytes of an unsealed transaction
+    kSize = 's',        ///< -> the number of sealed entries (u64)
+};
+inline constexpr std::size_t kLedgerKeyPrefixBytes = 9;
+
+/// Returns a key or key prefix that ends with the integers `numbers`.
+std::string ledger_key(std::uint32_t database, LedgerRow kind, auto... numbers) {
+    std::string key(kLedgerIndexPrefix);
+    append_big(key, database);
+    key += static_cast<char>(kind);
+    (append_big(key, numbers), ...);
+    return key;
+}
+
+/// Returns the key of a chunk of the transaction whose head has `id`.
+inline std::string ledger_chunk_key(std::uint32_t database, std::string_view id,
+                                    std::uint32_t number) {
+    std::string key = ledger_key(database, LedgerRow::kChunk).append(id);
+    append_big(key, number);
+    return key;
+}
+
+/// Returns whether `key` is that of a head to which applying the write must append the commit timestamp.
+inline bool is_unstamped_ledger_head(std::string_view key) {
+    return key.size() == kLedgerKeyPrefixBytes && key.starts_with(kLedgerIndexPrefix) &&
+           key.back() == static_cast<char>(LedgerRow::kHead);
+}
+
+}  // namespace aerolith
