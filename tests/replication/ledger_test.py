@@ -1,0 +1,201 @@
+"""Proofs of ledger tables: tampering, restarts, copies and clusters. tests/sql/aerolith/ledger.slt covers the SQL."""
+
+import base64
+import os
+import random
+import sys
+from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
+
+from cryptography.exceptions import InvalidSignature
+from cryptography.hazmat.primitives.serialization import load_pem_private_key
+from servers import BINARY, PG_BIN, WORK, Cluster, Node, equal, free_port, run, run_tests
+
+EXAMPLE = Path(__file__).resolve().parents[2] / "examples/ledger"
+sys.path.append(str(EXAMPLE))
+import verify
+
+TABLE = "CREATE TABLE t (id int PRIMARY KEY, v text) WITH (ledger = 'updatable')"
+CHECKPOINT = "SELECT aerolith.ledger_checkpoint()"
+HISTORY = "SELECT *, ledger_position, ledger_from, ledger_to, ledger_role FROM t FOR SYSTEM_TIME ALL ORDER BY 3"
+# Starting `aerolith verify` takes most of the time, so it checks only every n-th document of a long series.
+STRIDE = int(os.environ.get("LEDGER_STRIDE", 23))
+
+
+def export(database):
+    return "\n".join(line for line, in database.sql("SELECT * FROM aerolith.ledger_export()"))
+
+
+def check(text, ca, since=None, valid=True, since_ca=None, with_binary=True):
+    """Checks that both verifiers accept the document, or that both reject it."""
+    earlier = since and verify.verify(since, (since_ca or ca).read_bytes())
+    try:
+        verify.verify(text, ca.read_bytes(), earlier)
+        assert valid, f"accepted:\n{text}"
+    except (ValueError, InvalidSignature):
+        assert not valid, f"rejected:\n{text}"
+    if with_binary:
+        (WORK / "document").write_text(text)
+        (WORK / "since").write_text(since or "")
+        options = ["--since", WORK / "since", "--since-ca", since_ca or ca] if since else []
+        return run(BINARY, "verify", WORK / "document", "--ca", ca, *options, status=0 if valid else 1)
+
+
+def encode(data):
+    return base64.b64encode(data).decode()
+
+
+def flip(data, rng):
+    at = rng.randrange(len(data))
+    return data[:at] + bytes([data[at] ^ 1 << rng.randrange(8)]) + data[at + 1:]
+
+
+def forge(checkpoint, entries, key):
+    """Returns a consistent export of `entries`, as an attacker with the node's key can make it."""
+    entries = [position.to_bytes(8, "big") + entry[8:] for position, entry in enumerate(entries)]
+    words = checkpoint.split()
+    words[3:5] = str(len(entries)), encode(verify.root_of([verify.read_entry(entry)[1] for entry in entries]))
+    line = " ".join(words[:7])
+    signature = f"signature {encode(key.sign(line.encode()))} {words[-1]}"
+    return "\n".join([line, signature, *(f"entry {encode(entry)}" for entry in entries)])
+
+
+def alter(entries, covered, kind, rng):
+    """Returns the entries with an alteration among the first `covered`."""
+    at = rng.randrange(1, covered - 1)
+    before, entry, after = entries[:at], entries[at], entries[at + 1:]
+    leaf, body = entry[:62 + entry[29]], entry[62 + entry[29]:]
+    other = flip(body, rng)
+    return before + {
+        "value": [leaf[:-32] + verify.sha(other) + other, *after],
+        "time": [entry[:17] + flip(entry[17:29], rng) + entry[29:], *after],
+        "removal": after,
+        "order": [after[0], entry, *after[1:]],
+        "rollback": [],
+        "fork": rng.choices(after, k=len(entries)),
+        "unrecorded erasure": [leaf, *after],
+    }[kind]
+
+
+def test_proofs_and_1000_alterations(node, ca):
+    db = node.create_database("proofs")
+    db.fails("55000", CHECKPOINT)
+    checkpoints = [db.value(TABLE, CHECKPOINT)]
+    checkpoints += [db.value(f"INSERT INTO t VALUES ({i}, 'v{i}')", CHECKPOINT) for i in range(12)]
+    proofs = []
+    for size, later in enumerate(checkpoints, 1):
+        for position, earlier in enumerate(checkpoints[:size]):
+            (inclusion, consistency), = db.sql(f"SELECT aerolith.ledger_inclusion_proof({position}, '{later}'), "
+                                               f"aerolith.ledger_consistency_proof('{earlier}', '{later}')")
+            proofs += [(inclusion, None), (consistency, earlier)]
+    for number, (proof, since) in enumerate(proofs):
+        check(proof, ca, since, with_binary=number % STRIDE == 0)
+
+    db.sql("UPDATE t SET v = 'new' WHERE id < 3", "DELETE FROM t WHERE id = 5")
+    entries = [verify.decode(line.split()[1]) for line in export(db).splitlines()[2:]]
+    key = load_pem_private_key(ca.with_name("node.key").read_bytes(), None)
+    check(forge(checkpoints[-1], entries, key), ca, checkpoints[-1])
+    rng = random.Random(1)
+    kinds = ["value", "time", "removal", "order", "rollback", "fork", "unrecorded erasure", "proof", "proof", "proof"]
+    for number, kind in enumerate(kinds * 100):
+        if kind == "proof":
+            text, since = rng.choice(proofs)
+            words = text.split()
+            word = rng.choice([words[2], words[4], words[8], *words[12 if since else 11:]])
+            text = text.replace(word, encode(flip(verify.decode(word), rng)), 1)
+        else:
+            since = checkpoints[-1]
+            text = forge(since, alter(entries, len(checkpoints), kind, rng), key)
+        check(text, ca, since, valid=False, with_binary=number % STRIDE == 0)
+
+
+def test_erasure_and_publishing(node, ca):
+    db = node.create_database("erasure")
+    db.sql(TABLE, "INSERT INTO t VALUES (1, 'secret'), (2, 'kept')", "UPDATE t SET v = v || '!'",
+           f"SELECT aerolith.ledger_checkpoint('file://{WORK}/published')")
+    published, = WORK.glob("published/*/*.checkpoint")
+    assert "secret" in check(db.value("SELECT aerolith.ledger_inclusion_proof(1)"), ca)
+    equal(db.value("SELECT aerolith.ledger_erase('t', 'id', '1', 'request 7')"), 3)
+    assert "erased" in check(db.value("SELECT aerolith.ledger_inclusion_proof(1)"), ca)
+    assert "erased      3" in check(export(db), ca, published.read_text())
+    assert not any(b"secret" in verify.decode(line.split()[1]) for line in export(db).splitlines()[2:])
+
+
+def test_concurrent_writers_and_checkpoints(node, ca):
+    db = node.create_database("concurrent")
+    since = db.value(TABLE, "INSERT INTO t VALUES (0, '')", CHECKPOINT)
+    with ThreadPoolExecutor() as pool:
+        list(pool.map(lambda statement: db.sql(*[statement] * 20), ["UPDATE t SET v = v || 'x'", CHECKPOINT] * 3))
+    equal([len(row[1]) for row in db.sql(HISTORY)], list(range(61)))
+    check(export(db), ca, since)
+
+
+def test_statement_that_waited_for_a_new_ledger(node, _):
+    db = node.create_database("waiting")
+    db.sql("CREATE TABLE t AS SELECT 1 AS id")
+    cursor = db.connect().cursor()
+    cursor.execute("BEGIN; ALTER TABLE t SET (ledger = 'append_only')")
+    with ThreadPoolExecutor() as pool:
+        waiters = [pool.submit(db.fails, "42809", sql) for sql in ("ALTER TABLE t RESET (ledger)", "DELETE FROM t")]
+        db.wait_for("SELECT count(*) FROM pg_locks WHERE NOT granted", 2)
+        cursor.execute("COMMIT")
+        for waiter in waiters:
+            waiter.result()
+
+
+def test_restart_and_copies(node, ca):
+    db = node.create_database("original")
+    since = db.value(TABLE, "INSERT INTO t VALUES (1, 'sealed')", CHECKPOINT)
+    db.sql("BEGIN", "UPDATE t SET v = 'prepared'", "PREPARE TRANSACTION 'p'")
+    db.sql("INSERT INTO t SELECT i, repeat('x', 300) FROM generate_series(2, 4500) i")
+    node.kill()
+    node.start()
+    place = f"'file://{WORK}/backup'"
+    history = db.sql(f"BACKUP CLUSTER TO {place}", "COMMIT PREPARED 'p'", f"BACKUP CLUSTER TO {place}", HISTORY)
+    equal((len(history), history[-1][1]), (4501, "prepared"))
+    equal(node.create_database("copied TEMPLATE original").database("copied").sql(HISTORY), history)
+    node.sql("DROP DATABASE original", f"RESTORE DATABASE original FROM {place}")
+    equal(db.sql(HISTORY), history)
+    other = Node()
+    other.sql(f"RESTORE CLUSTER FROM {place}")
+    equal(other.database("original").sql(HISTORY), history)
+    check(export(other.database("original")), other.data / "ledger/ca.crt", since, since_ca=ca)
+    other.kill()
+
+
+def test_dump_starts_a_new_ledger(node, _):
+    source, target = node.create_database("dumped"), node.create_database("loaded")
+    source.sql(TABLE.replace("WITH", "PARTITION BY LIST (id) WITH"), "CREATE TABLE part PARTITION OF t DEFAULT",
+               "INSERT INTO t VALUES (1, 'a')", "UPDATE t SET v = 'b'",
+               "CREATE VIEW past AS SELECT v FROM t FOR SYSTEM_TIME BETWEEN 'epoch' AND 'infinity' x")
+    run(PG_BIN / "psql", "-XvON_ERROR_STOP=1", target.conninfo, input=run(PG_BIN / "pg_dump", source.conninfo))
+    equal(target.sql("TABLE past"), [("b",)])
+
+
+def test_cluster(*_):
+    cluster = Cluster(3)
+    ca = cluster.nodes[0].data / "cluster/ca.crt"
+    cluster.wait_for("SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'", 3)
+    since = cluster.value(TABLE, "INSERT INTO t SELECT i, 'a' FROM generate_series(1, 100) i", CHECKPOINT)
+    equal(since.count("signature"), 2)
+    first, signature, _ = since.splitlines()
+    check(f"{first}\n{signature}\n{signature}", ca, valid=False)
+    cluster.sql("ALTER TABLE t SPLIT AT VALUES (50)")
+    for node in cluster.nodes:
+        node.sql("UPDATE t SET v = v || repeat('b', 300)")
+    cluster.nodes[2].sql("SELECT aerolith.ledger_erase('t', 'id', '1', '')", "DELETE FROM t WHERE id = 2")
+    cluster.leader().kill()
+    cluster.wait_for(CHECKPOINT + " IS NOT NULL")
+    for node in cluster.nodes:
+        if node.process:
+            equal(len(node.sql(HISTORY)), 396)
+            check(export(node), ca, since)
+    cluster.kill()
+
+
+def test_example(*_):
+    assert "history before the earlier checkpoint has changed" in run(EXAMPLE / "run.sh", BINARY, free_port())
+
+
+standalone = Node("--write-memory", "1MB")
+run_tests(standalone, standalone.data / "ledger/ca.crt")
