@@ -373,8 +373,9 @@ double Estimator::rows(const LogicalOp& op) const {
         case LogicalKind::kRecursive:
             return rows(op.child(0)) * 10;
         case LogicalKind::kCteScan: {
-            auto known = ctes_.find(static_cast<const LogicalCteScan&>(op).cte);
-            return known == ctes_.end() ? 100 : known->second.rows;
+            const auto& scan = static_cast<const LogicalCteScan&>(op);
+            auto known = ctes_.find(scan.cte);
+            return known == ctes_.end() ? scan.estimated_rows : known->second.rows;
         }
         default:
             return op.children.empty() ? 1 : rows(op.child());
