@@ -1,5 +1,6 @@
 #include "catalog/descriptors.h"
 
+#include "catalog/incremental_view.h"
 #include "common/assert.h"
 
 namespace aerolith {
@@ -13,6 +14,7 @@ std::span<const std::int16_t> RelationDescriptor::hashed_columns() const {
 std::vector<IndexId> RelationDescriptor::storages() const {
     std::vector<IndexId> all{storage};
     if (overflow != 0) all.push_back(overflow);
+    if (const IndexId state = view_state_storage(*this)) all.push_back(state);
     for (const IndexDescriptor& index : indexes)
         if (index.storage != storage) all.push_back(index.storage);
     return all;

@@ -1,0 +1,62 @@
+#pragma once
+
+#include "executor/operators/key_table.h"
+#include "replication/views/spooled_cte.h"
+#include "replication/views/tallies.h"
+
+// The maintenance state of an incremental view, under view_state_storage(). On-disk format; do not change:
+//   'h'                                             ViewHeader
+//   'g' group                                       StoredViewGroup
+//   'g' group 'v' aggregate(u32) sort key, value    the value and its count, for min and max
+//   'g' group 'r' number(u64)                       a row link: the storage key of one of the view's rows
+// `group` and `value` are a length byte and the bytes or, if these are long, their SHA-256 digest.
+namespace aerolith {
+
+/// Maintains the groups of a view with the counting algorithm (Gupta, Mumick and Subrahmanian, "Maintaining Views
+/// Incrementally", 1993). REQUIRES: the transaction has locked the view's header, which protects the whole state.
+class ViewGroups {
+  public:
+    ViewGroups(IndexId storage, const IncrementalQuery& query, ExecContext& context);
+
+    /// Adds rows of IncrementalQuery::input or of a delta plan.
+    Status add(const Chunk& rows);
+    /// Stores the changed groups, and passes the links of their outdated rows to `handle`, in batches. `results` is
+    /// the input of IncrementalQuery::output for the new rows, which are tagged with their links. Fails with XX001 if
+    /// a row was removed that the state does not have.
+    using BatchHandler = std::function<Status(std::set<std::string> outdated, SpooledCte& results)>;
+    Status finish(const BatchHandler& handle);
+
+  private:
+    struct PendingGroup {
+        std::map<std::string, std::int64_t> spellings;
+        std::vector<Tallies> tallies;
+    };
+    struct CountedValue {
+        std::int64_t count = 0;
+        std::string value;
+
+        void fields(auto& archive) { archive(count, value); }
+    };
+
+    PendingGroup& pending_group(const std::string& key);
+    void add_value(const std::string& group, std::size_t aggregate, const Value& value, int weight);
+    Status store_pending();
+    Status store_group(const std::string& key, PendingGroup& change);
+    Status finish_group(const std::string& key, std::set<std::string>& outdated,
+                        SpooledCte& results, const BatchHandler& handle);
+    Result<Value> first_value(const std::string& group, std::size_t aggregate);
+    template <class Record>
+    Result<Record> load(std::string_view key);
+
+    const std::string prefix_;
+    const IncrementalQuery& query_;
+    ExecContext& context_;
+    const KeyEncoder group_encoder_;
+    Snapshot snapshot_;  // includes the state written so far
+    std::map<std::string, PendingGroup> groups_;
+    std::map<std::string, CountedValue> values_;
+    std::size_t pending_bytes_ = 0;
+    SpooledCte changed_keys_;
+};
+
+}  // namespace aerolith
