@@ -36,6 +36,8 @@ class Client {
     virtual Status begin_copy_out(bool binary, std::size_t columns) = 0;
     virtual Status send_copy_data(std::string_view data) = 0;
     virtual Status end_copy_out() = 0;
+    /// Sends the buffered output, for a statement that runs until it is cancelled.
+    virtual Status flush_output() { return {}; }
 };
 
 }  // namespace aerolith

@@ -33,6 +33,7 @@ class ForwardingClient : public Client {
     }
     Status send_copy_data(std::string_view data) override { return to().send_copy_data(data); }
     Status end_copy_out() override { return to().end_copy_out(); }
+    Status flush_output() override { return to().flush_output(); }
 
   protected:
     /// Returns the target. Called once for each forwarded call, so subclasses can use it as a hook.

@@ -113,6 +113,10 @@ class PortalClient final : public ForwardingClient {
         portal_.tag = tag;
         return {};
     }
+    Status flush_output() override {
+        if (portal_.rows) return not_supported("a row limit for a result without an end");
+        return client_.flush_output();
+    }
 
   private:
     Portal& portal_;

@@ -160,4 +160,8 @@ Status ConnectionClient::end_copy_out() {
     return {};
 }
 
+Status ConnectionClient::flush_output() {
+    return channel_.send(&session_.cancel_token());
+}
+
 }  // namespace aerolith

@@ -32,6 +32,7 @@ class ConnectionClient final : public Client {
     Status begin_copy_out(bool binary, std::size_t columns) override;
     Status send_copy_data(std::string_view data) override;
     Status end_copy_out() override;
+    Status flush_output() override;
 
   private:
     /// A result's output is first sent at this many bytes, earlier than usual, because the rest may take long to

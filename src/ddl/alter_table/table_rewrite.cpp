@@ -1,5 +1,6 @@
 #include "ddl/alter_table/table_rewrite.h"
 
+#include "catalog/incremental_view.h"
 #include "catalog/key_forms.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/indexes/index_build.h"
@@ -148,6 +149,7 @@ Status allocate_new_storage(RelationDescriptor& table, StatementContext& context
         if (column.dropped) column.storage = 'p';  // the new rows have NULL there
     table.overflow = 0;
     TRY(ensure_overflow_storage(table, context));
+    if (view_state_storage(table) != 0) set_view_state_storage(table, TRY(context.new_oid()));
     table.copy.reset();
     table.was_copied = false;
     return shard_rewritten_table(table, old, context);

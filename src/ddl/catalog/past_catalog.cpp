@@ -1,5 +1,7 @@
 #include "ddl/catalog/past_catalog.h"
 
+#include "catalog/incremental_view.h"
+
 #include <algorithm>
 
 namespace aerolith {
@@ -39,6 +41,7 @@ RelationPtr as_it_was(const RelationDescriptor& newest, const RelationDescriptor
     auto past = std::make_shared<RelationDescriptor>(newest);
     past->storage = then->storage;
     past->overflow = then->overflow;
+    if (view_state_storage(newest) != 0) set_view_state_storage(*past, view_state_storage(*then));
     past->too_new = false;
     past->key_columns = then->key_columns;
     past->sharding = then->sharding;

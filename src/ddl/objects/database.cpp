@@ -1,5 +1,6 @@
 #include "ddl/objects/database.h"
 
+#include "catalog/incremental_view.h"
 #include "catalog/system_domains.h"
 #include "ddl/access/authorize.h"
 #include "ddl/drop/drop_plan.h"
@@ -14,6 +15,7 @@
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/ledger_tables.h"
 #include "ddl/tables/storage_clauses.h"
+#include "jobs/job_table.h"
 #include "txn/cleanup/slot_holds.h"
 #include "txn/node/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -56,9 +58,24 @@ Result<DatabasePtr> find_template(std::string_view name, StatementContext& conte
     return context.catalog().databases().at(model->oid);
 }
 
+/// Cancels the jobs that the server starts again by itself. Each stops before its next batch.
+Status cancel_automatic_jobs(Oid database, StatementContext& context) {
+    const JobTable table(context.storage().transactions());
+    const auto cancel = [](std::optional<StoredJob>& job) {
+        if (job && !job->record.has_ended()) job->record.state = JobState::kCancelling;
+        return Status();
+    };
+    for (const StoredJob& job : TRY(table.list()))
+        if ((job.record.kind == kExpiryJob || job.record.kind == kIncrementalViewJob) &&
+            job.origin.database == database && !job.record.has_ended() &&
+            job.record.state != JobState::kCancelling)
+            TRY(table.change(job.record.number, cancel, &context.cancel_token()));
+    return {};
+}
+
 Status await_no_sessions(const DatabaseDescriptor& database, StatementContext& context) {
     const auto count_sessions = [&]() -> Result<int> {
-        TRY(cancel_expiry_jobs(database.oid, context));
+        TRY(cancel_automatic_jobs(database.oid, context));
         return context.sessions_in(database.oid);
     };
     return await_unused(database, "database", count_sessions, context);

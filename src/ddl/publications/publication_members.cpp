@@ -22,36 +22,6 @@ std::string_view row_filter_fault(const Expr& node) {
     return {};
 }
 
-Result<StoredTree> define_row_filter(const ast::Expr& syntax, const RelationDescriptor& table,
-                                     StatementContext& context) {
-    BindEnvironment environment = context.bind_environment();
-    environment.purpose = BindPurpose::kDescribe;
-    ParameterTypes parameters({}, false);
-    const ExprPtr bound =
-        TRY(Binder(environment, parameters)
-                .bind_table_expression(syntax, &table, table_columns(table), ExprPlace::kCheck));
-    const StoredTree tree =
-        TRY(define_expression(syntax, BoundTree::Kind::kCheck, &table, environment));
-    std::string_view fault;
-    constexpr std::string_view kFunctions =
-        "User-defined or built-in mutable functions are not allowed.";
-    walk(*bound, [&](const Expr& node) {
-        if (fault.empty()) fault = row_filter_fault(node);
-    });
-    if (volatility_of(*bound) != Volatility::kImmutable) fault = kFunctions;
-    for (const ObjectUse& use : tree->uses) {
-        const Oid listed_in = context.catalog().catalog_of(use.object);
-        if (listed_in == FunctionDescriptor::kCatalog) fault = kFunctions;
-        if (listed_in == CollationDescriptor::kCatalog)
-            fault = "User-defined collations are not allowed.";
-        if (listed_in == OperatorDescriptor::kCatalog)
-            fault = "User-defined operators are not allowed.";
-    }
-    if (fault.empty()) return tree;
-    return Error(SqlState::kFeatureNotSupported, "invalid publication WHERE expression")
-        .detail(std::string(fault));
-}
-
 Result<std::vector<std::int16_t>> published_columns(ast::List<ast::Identifier> names,
                                                     const RelationDescriptor& table) {
     constexpr SqlState kInvalid = SqlState::kInvalidColumnReference;
@@ -294,6 +264,36 @@ SchemaObject publication_member(const auto& entry, const std::string& member,
 }
 
 }  // namespace
+
+Result<StoredTree> define_row_filter(const ast::Expr& syntax, const RelationDescriptor& table,
+                                     StatementContext& context, std::string_view object) {
+    BindEnvironment environment = context.bind_environment();
+    environment.purpose = BindPurpose::kDescribe;
+    ParameterTypes parameters({}, false);
+    const ExprPtr bound =
+        TRY(Binder(environment, parameters)
+                .bind_table_expression(syntax, &table, table_columns(table), ExprPlace::kCheck));
+    const StoredTree tree =
+        TRY(define_expression(syntax, BoundTree::Kind::kCheck, &table, environment));
+    std::string_view fault;
+    constexpr std::string_view kFunctions =
+        "User-defined or built-in mutable functions are not allowed.";
+    walk(*bound, [&](const Expr& node) {
+        if (fault.empty()) fault = row_filter_fault(node);
+    });
+    if (volatility_of(*bound) != Volatility::kImmutable) fault = kFunctions;
+    for (const ObjectUse& use : tree->uses) {
+        const Oid listed_in = context.catalog().catalog_of(use.object);
+        if (listed_in == FunctionDescriptor::kCatalog) fault = kFunctions;
+        if (listed_in == CollationDescriptor::kCatalog)
+            fault = "User-defined collations are not allowed.";
+        if (listed_in == OperatorDescriptor::kCatalog)
+            fault = "User-defined operators are not allowed.";
+    }
+    if (fault.empty()) return tree;
+    return error(SqlState::kFeatureNotSupported, "invalid {} WHERE expression", object)
+        .detail(std::string(fault));
+}
 
 std::vector<ObjectKind> kinds_of(std::type_identity<PublicationTableDescriptor>) {
     return {};

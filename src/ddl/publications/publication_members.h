@@ -13,4 +13,10 @@ Status change_publication_members(const PublicationDescriptor& publication,
                                   const ast::PublicationObjects& objects,
                                   StatementContext& context);
 
+/// Returns the stored form of a row filter. Fails with 0A000, naming the kind of `object`, unless the filter uses only
+/// columns and immutable built-in functions.
+Result<StoredTree> define_row_filter(const ast::Expr& syntax, const RelationDescriptor& table,
+                                     StatementContext& context,
+                                     std::string_view object = "publication");
+
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/tables/expiry_options.h"
+#include "ddl/tables/incremental_options.h"
 #include "ddl/tables/storage_clauses.h"
 #include "executor/rows/table_format.h"
 #include "txn/node/cluster_node.h"
@@ -136,6 +137,8 @@ Status TableAlteration::set_options(const ast::AlterTableCommand& command) {
         std::ranges::move(TRY(table_storage({parameters}, context_)),
                           std::back_inserter(changed.options));
     TRY(change_expiry(parameters, resets, changed, context_));
+    TRY(change_incremental_options(parameters, changed, context_));
+    if (changed.storages() != table_->storages()) TRY(place_table_replicas(changed, context_));
     if (parameters.size() == command.options.size()) return save(changed);
     if (table_->temporary)
         return Error(SqlState::kWrongObjectType,

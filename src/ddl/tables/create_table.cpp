@@ -11,6 +11,7 @@
 #include "ddl/sharding/sharding.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/filled_table.h"
+#include "ddl/tables/incremental_options.h"
 #include "ddl/tables/materialized_view.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/partition_parts.h"
@@ -141,6 +142,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(check_hash_columns(table));
     if (is_foreign) TRY(make_foreign_table(table, statement, context));
     TRY(change_expiry(statement.options, false, table, context));
+    TRY(change_incremental_options(statement.options, table, context));
     TRY(ensure_overflow_storage(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
@@ -197,6 +199,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     TRY(claim_relation_name(table.schema, table.name, table.oid, context));
     TRY(adopt_colocation(table, context));
     TRY(change_expiry(into.options, false, table, context));
+    TRY(change_incremental_options(into.options, table, context));
     TRY(ensure_overflow_storage(table, context));
     TRY(context.store().put(table));
     TRY(context.catalog_changed());
@@ -207,6 +210,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     TRY(require_unused(*made, tag, context));
     std::optional<ScopedRoleSwitch> restricted;  // as in REFRESH, so that both fail alike
     if (statement.materialized_view) restricted.emplace(made->owner, context);
+    TRY(use_view_time_zone(*made, context));
     return fmt::format("SELECT {}", TRY(fill_table(made, std::move(bound), context)));
 }
 

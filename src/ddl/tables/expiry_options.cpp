@@ -4,7 +4,6 @@
 
 #include "ddl/dependency_lock.h"
 #include "ddl/tables/storage_clauses.h"
-#include "jobs/job_table.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/define.h"
 #include "planner/bind/stored/stored_trees.h"
@@ -108,19 +107,6 @@ Status change_expiry(ast::List<ast::Option> options, bool resets, RelationDescri
         return error(SqlState::kInvalidParameterValue, "row expiry options require \"{}\"",
                      kExpirationExpression);
     TRY(ExpiryOptions::of(table));
-    return {};
-}
-
-Status cancel_expiry_jobs(Oid database, StatementContext& context) {
-    const JobTable table(context.storage().transactions());
-    const auto cancel = [](std::optional<StoredJob>& job) {
-        if (job && !job->record.has_ended()) job->record.state = JobState::kCancelling;
-        return Status();
-    };
-    for (const StoredJob& job : TRY(table.list()))
-        if (job.record.kind == kExpiryJob && job.origin.database == database &&
-            !job.record.has_ended() && job.record.state != JobState::kCancelling)
-            TRY(table.change(job.record.number, cancel, &context.cancel_token()));
     return {};
 }
 

@@ -31,7 +31,4 @@ bool is_expiry_option(std::string_view option);
 Status change_expiry(ast::List<ast::Option> options, bool resets, RelationDescriptor& table,
                      StatementContext& context);
 
-/// Marks the unfinished expiry jobs of a database as cancelled. Each stops before its next batch.
-Status cancel_expiry_jobs(Oid database, StatementContext& context);
-
 }  // namespace aerolith

@@ -9,6 +9,7 @@
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
 #include "ddl/tables/filled_table.h"
+#include "ddl/tables/incremental_options.h"
 #include "ddl/tables/stored_expressions.h"
 #include "executor/context.h"
 #include "executor/foreign_keys/foreign_keys.h"
@@ -57,6 +58,7 @@ Result<RelationPtr> lock_view(const ast::RelationName& name, RelationLockMode mo
 
 Result<BoundStatement> prepare_view_query(const RelationDescriptor& view,
                                           StatementContext& context) {
+    TRY(use_view_time_zone(view, context));
     const auto bind = [&] {
         BindEnvironment environment = context.bind_environment();
         return bind_stored_statement(*view.query, environment);
@@ -109,6 +111,7 @@ Status refresh_concurrently(const RelationPtr& view, bool with_data, StatementCo
             return use.table->oid == view->oid;
         }))
         bound = TRY(stage_view_rows(*view, std::move(bound), context));
+    TRY(invalidate_view_state(*view, context));
     TRY(context.internal_queries().run_as_owner(*view, "DELETE FROM " + name, {}));
     TRY(fill_table(view, std::move(bound), context));
     return {};

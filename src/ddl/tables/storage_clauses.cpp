@@ -6,6 +6,7 @@
 #include <optional>
 
 #include "catalog/conflict_resolution.h"
+#include "catalog/incremental_view.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/objects/tablespace.h"
@@ -30,6 +31,7 @@ struct Parameter {
         kLedger,
         kAssigned,  // appears in dumps, but the server chooses a new value
         kExpiry,    // validated by change_expiry()
+        kTimeZone,  // validated by change_incremental_options()
         kOther
     };
     std::string_view name;
@@ -73,6 +75,8 @@ constexpr Parameter kTableParameters[] = {
     {"retention", Parameter::Kind::kRetention},
     {"ledger", Parameter::Kind::kLedger},
     {"ledger_id", Parameter::Kind::kAssigned},
+    {"incremental", Parameter::Kind::kBoolean, 0, 1, 0, true},
+    {"timezone", Parameter::Kind::kTimeZone},
     {"ttl", Parameter::Kind::kExpiry},
     {"ttl_expiration_expression", Parameter::Kind::kExpiry},
     {"ttl_expire_after", Parameter::Kind::kExpiry},
@@ -165,6 +169,7 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
         case Parameter::Kind::kName:
         case Parameter::Kind::kSharding:
         case Parameter::Kind::kExpiry:
+        case Parameter::Kind::kTimeZone:
             return true;
         case Parameter::Kind::kOther:
             return false;
@@ -252,6 +257,9 @@ Status check_reset(ast::List<ast::Option> options) {
     for (const ast::Option& option : options) {
         if (option.type != ast::Option::Type::kNone)
             return Error(SqlState::kSyntaxError, "RESET must not include values for parameters");
+        if (stored_option_key(option).starts_with(kViewStateOption))
+            return Error(SqlState::kInvalidParameterValue,
+                         "unrecognized parameter namespace \"incremental\"");
     }
     return {};
 }

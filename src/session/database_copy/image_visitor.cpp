@@ -2,6 +2,7 @@
 // copy refer to its source.
 #include <charconv>
 
+#include "catalog/incremental_view.h"
 #include "session/database_copy/database_image.h"
 
 namespace aerolith {
@@ -142,6 +143,10 @@ class ImageWalker {
         walk(d.row_type, d.row_array, d.columns, d.indexes, d.constraints, d.triggers, d.policies,
              d.rules, d.storage, d.overflow, d.sharding.colocated_with, d.copy, d.query, d.expiry,
              d.sequence, d.parents, d.server, d.partition_key, d.identity_index, d.of_type);
+        if (IndexId state = view_state_storage(d)) {
+            walk(state);
+            set_view_state_storage(d, state);
+        }
         if (visitor_.value && d.partition_bound) walk_bound(*d.partition_bound, d.parents.front());
     }
 

@@ -1,10 +1,13 @@
+#include "catalog/incremental_view.h"
 #include "ddl/alter_table/online_alter_table.h"
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/analyze.h"
 #include "ddl/maintenance/sampled_expressions.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
+#include "session/changefeeds/feed_job.h"
 #include "session/expiry/row_expiry.h"
+#include "session/incremental_views/view_job.h"
 #include "session/jobs/job_session.h"
 #include "session/jobs/repository_jobs.h"
 #include "session/subscriptions/subscription_job.h"
@@ -48,6 +51,8 @@ constexpr JobKind kJobKinds[] = {
     {OnlineAlterTable::kJob, resume_alteration},
     {AutoAnalyzer::kJob, resume_analysis},
     {kSubscriptionJob, resume_subscription},
+    {kChangefeedJob, resume_changefeed},
+    {kIncrementalViewJob, maintain_incremental_view},
     {BackupTask::kJob, resume_backup},
     {RestoreTask::kJob, resume_restore},
     {kExpiryJob, resume_expiry},

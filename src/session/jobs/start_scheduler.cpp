@@ -4,6 +4,7 @@
 #include "session/expiry/expiry_scheduler.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
+#include "session/jobs/stream_job_scheduler.h"
 #include "session/subscriptions/subscription_job.h"
 
 namespace aerolith {
@@ -17,10 +18,12 @@ std::shared_ptr<JobScheduler> start_job_scheduler(
         run_in_session(job, parts);
     };
     const auto due_jobs = [&parts, expiry = std::make_shared<ExpiryScheduler>(parts),
+                           streams = std::make_shared<StreamJobScheduler>(parts),
                            cron = std::make_shared<CronScheduler>(instance)](
                               std::span<const StoredJob> stored, CancelToken& cancel) {
         auto due = expiry->due_jobs(stored, cancel);
         if (due.ok()) (void)add_subscription_jobs(stored, parts, *due);  // the next step retries
+        if (due.ok()) (void)streams->add_due_jobs(stored, *due, cancel);
         if (due.ok()) cron->add_due_jobs(*due, cancel);
         if (due.ok()) parts.analyzer->add_due_jobs(stored, *due);
         return due;

@@ -1,3 +1,4 @@
+#include "session/changefeeds/create_changefeed.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {
@@ -36,6 +37,7 @@ constexpr SessionStatementEntry kSessionStatements[] = {
     {ast::StatementKind::kCopy, execute_copy},
     {ast::StatementKind::kExplain, execute_explain},
     {ast::StatementKind::kBackup, execute_backup},
+    {ast::StatementKind::kCreateChangefeed, execute_create_changefeed},
     {ast::StatementKind::kCreateDatabase, execute_create_database},
     {ast::StatementKind::kCreateSubscription, execute_subscription},
     {ast::StatementKind::kAlterSubscription, execute_subscription},

@@ -5,6 +5,7 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/setting.h"
+#include "session/changefeeds/create_changefeed.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
 #include "session/statements/transaction_statements.h"
@@ -242,6 +243,9 @@ void describe_session_statement(const ast::Statement& statement, Backend& sessio
     } else if (statement.kind == ast::StatementKind::kBackup) {
         description.returns_rows = true;
         description.fields = backup_fields();
+    } else if (statement.kind == ast::StatementKind::kCreateChangefeed) {
+        description.fields = changefeed_fields(statement);
+        description.returns_rows = !description.fields.empty();
     } else if (statement.kind == ast::StatementKind::kExplain) {
         description.returns_rows = true;
         description.fields = {text_field("QUERY PLAN")};

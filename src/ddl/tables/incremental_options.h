@@ -1,0 +1,19 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+#include "parser/ast/option.h"
+
+namespace aerolith {
+
+/// Applies the options `incremental` and `timezone` if `changed` names one: checks the view's query, and allocates or
+/// drops its maintenance state. REQUIRES: `relation` already has its query and its new `options`.
+Status change_incremental_options(ast::List<ast::Option> changed, RelationDescriptor& relation,
+                                  StatementContext& context);
+
+/// Sets the view's time zone, if it has one. REQUIRES: a ScopedRoleSwitch is active, which restores the setting.
+Status use_view_time_zone(const RelationDescriptor& view, StatementContext& context);
+
+/// Makes the job of an incremental view rebuild it, because the caller replaces its rows. Ignores other relations.
+Status invalidate_view_state(const RelationDescriptor& view, StatementContext& context);
+
+}  // namespace aerolith

@@ -1,0 +1,40 @@
+#pragma once
+
+#include <map>
+
+#include "catalog/catalog.h"
+#include "jobs/durable_job.h"
+#include "session/instance.h"
+
+namespace aerolith {
+
+/// Starts a job for each incremental view, and removes the jobs and slots that views and changefeeds no longer need.
+/// Runs on the leader. Not thread-safe: only the JobScheduler's thread uses it.
+class StreamJobScheduler {
+  public:
+    explicit StreamJobScheduler(Instance::Parts& node) : node_(node) {}
+
+    /// Appends the jobs to start to `due`. After an error, the next call does the remaining work.
+    Status add_due_jobs(std::span<const StoredJob> stored,
+                        std::vector<std::unique_ptr<DurableJob>>& due, CancelToken& cancel);
+
+  private:
+    struct Database {
+        std::uint64_t catalog_number = 0;
+        std::map<Oid, RelationPtr> views;
+    };
+
+    Status refresh_views();
+    /// Ends a paused job whose view or database has been dropped. A running job ends by itself.
+    Status end_if_obsolete(const StoredJob& job, CancelToken& cancel);
+    Status drop_unused_slots(CancelToken& cancel);
+
+    Instance::Parts& node_;
+    std::map<Oid, Database> databases_;
+    std::map<Oid, Deadline> next_start_;    // by view
+    std::map<Oid, std::uint64_t> started_;  // by view: a job that may not be stored yet
+    std::map<std::string, std::chrono::nanoseconds> unused_since_;  // by slot
+    Deadline next_sweep_ = Deadline::after(std::chrono::seconds(0));
+};
+
+}  // namespace aerolith

@@ -1,0 +1,204 @@
+"""Compares incremental materialized views with their queries, at the timestamps that the views report.
+
+AEROLITH_SEED and AEROLITH_ROUNDS select other generated queries and longer runs.
+"""
+
+import collections
+import contextlib
+import os
+import random
+
+import psycopg2
+from servers import PG_BIN, Cluster, Node, equal, is_failover_error, run, run_tests, wait_until
+
+SEED = int(os.environ.get("AEROLITH_SEED", 1))
+ROUNDS = int(os.environ.get("AEROLITH_ROUNDS", 4))
+
+COLUMNS = "id int, k int, n numeric, f float8, s text COLLATE \"en-x-icu\", at timestamptz, i interval, j jsonb"
+# The floats add up exactly in any order, so that the results can be compared as text.
+VALUES = dict(k="0|1|2|3|4", n="1|1.50|-2.125|1e40|7|0.0|-3|NaN|Infinity", f="0.5|-3|1024.25|0|7|-Infinity",
+              s="a|B|b|é|" + "long" * 700, at="2026-01-01 10:10Z|2026-01-01 10:50Z|2026-01-01 23:30Z",
+              i="1 day|-90 min|2 mons 1s", j='{"a": 1}|{"a": "x"}|[]')
+GROUPS = ["@.k", "@.k % 2", "@.s", "@.n", "@.j->>'a'", "date_trunc('hour', @.at)", "@.at::date",
+          "date_bin('30 min', @.at, '2026-01-01Z')"]
+AGGREGATES = ["count(*)", "count(@.s)", "sum(@.k) FILTER (WHERE @.f > 0)", "max(@.k) - min(@.id)", "min(@.s)",
+              "max(@.s)", "max(@.at)", *(f"{f}(@.{c})" for f in ("sum", "avg", "min", "max") for c in "knfi")]
+FILTERS = ["true", "true", "@.k > 1", "@.s IS NOT NULL", "@.n BETWEEN -3 AND 5 OR @.k IN (0, 4)"]
+TABLES = ["keyed", "keyless", "parted"]
+
+
+def create_tables(db, options=""):
+    db.sql(f"CREATE TABLE keyed ({COLUMNS}, PRIMARY KEY (id)) {options}", f"CREATE TABLE keyless ({COLUMNS})",
+           f"CREATE TABLE parted ({COLUMNS}) PARTITION BY LIST (k)", "CREATE INDEX ON keyless (k)",
+           "CREATE TABLE part1 PARTITION OF parted FOR VALUES IN (0, 1)", f"CREATE TABLE part2 (gone int, {COLUMNS})",
+           "ALTER TABLE part2 DROP gone", "ALTER TABLE parted ATTACH PARTITION part2 DEFAULT",
+           "CREATE VIEW united AS SELECT * FROM keyed WHERE k <> 2 UNION ALL SELECT * FROM parted")
+
+
+def random_query(dice):
+    aliases = "abc"[:dice.randint(1, 3)]
+
+    def some(choices, least, most):
+        return [each.replace("@", dice.choice(aliases)) for each in dice.sample(choices, dice.randint(least, most))]
+
+    source = f"{dice.choice([*TABLES, 'united'])} a"
+    for left, right in zip(aliases, aliases[1:]):
+        source += f" JOIN {dice.choice([*TABLES, 'united'])} {right} ON {right}.id = {left}.{dice.choice(['k', 'id'])}"
+    source += f" WHERE {some(FILTERS, 1, 1)[0]}"
+    if dice.random() < 0.25:
+        items = some([*GROUPS, "@.j", "@.f"], 1, 3)
+    else:
+        groups = some(GROUPS, 0, 2)
+        items = groups + some(AGGREGATES, 2, 7)
+        source += f" GROUP BY {', '.join(groups)}" * bool(groups) + dice.choice(["", "", " HAVING count(*) % 3 > 0"])
+    return f"SELECT {', '.join(f'{item} AS c{n}' for n, item in enumerate(items))} FROM {source}"
+
+
+def random_write(dice):
+    def value(column):
+        return "NULL" if dice.random() < 0.1 else f"'{dice.choice(VALUES[column].split('|'))}'"
+
+    table, column = dice.choice(TABLES), dice.choice([*VALUES])
+    rows = ", ".join(f"({dice.randrange(12)}, {', '.join(map(value, VALUES))})" for _ in range(3))
+    return dice.choice([f"INSERT INTO {table} VALUES {rows} ON CONFLICT DO NOTHING",
+                        f"UPDATE {table} SET {column} = {value(column)} WHERE id % 5 = {dice.randrange(5)}",
+                        f"DELETE FROM {table} WHERE id % 6 = {dice.randrange(6)}"])
+
+
+def create(db, name, query):
+    db.sql(f"CREATE MATERIALIZED VIEW {name} WITH (incremental) AS {query}")
+
+
+def status(column, name):
+    return f"SELECT {column} FROM aerolith.incremental_views WHERE view = '{name}'::regclass"
+
+
+def catch_up(db):
+    now = db.value("SELECT (pg_current_wal_lsn() - '0/0') / 4")
+    db.wait_for(f"SELECT view, error FROM aerolith.incremental_views WHERE coalesce(exact_at, 0) < {now}", [])
+
+
+def compare(db, name, query):
+    (exact_at, rows), = db.sql(status(f"exact_at, ARRAY(SELECT v::text FROM {name} v)", name))
+    expected = collections.Counter(
+        row for row, in db.sql(f"SELECT q::text FROM ({query}) q AS OF SYSTEM TIME {exact_at}"))
+    actual = collections.Counter(rows)
+    assert actual == expected, f"seed {SEED}: {query}\nlacks {expected - actual}\nhas extra {actual - expected}"
+
+
+def check_generated(db, dice, count, rounds, interrupt):
+    views = {f"v{n}": random_query(dice) for n in range(count)}
+    for name, query in views.items():
+        db.sql(*(random_write(dice) for _ in range(4)))
+        create(db, name, query)
+    catch_up(db)
+    for number in range(rounds):
+        for name, query in views.items():
+            try:
+                db.sql("BEGIN", *(random_write(dice) for _ in range(3)), dice.choice(["COMMIT"] * 5 + ["ROLLBACK"]))
+                compare(db, name, query)
+            except psycopg2.Error as error:
+                assert is_failover_error(error), error
+        if number == rounds // 2:
+            interrupt()
+            catch_up(db)
+    catch_up(db)
+    for name, query in views.items():
+        compare(db, name, query)
+        assert db.value(status("rebuilds", name)) == 1, f"seed {SEED}: {query} was rebuilt"
+
+
+@contextlib.contextmanager
+def database(node, name):
+    yield node.create_database(name)
+    node.sql(f"DROP DATABASE {name} WITH (FORCE)")
+
+
+def test_generated_queries_and_crash(node):
+    with database(node, "generated") as db:
+        create_tables(db)
+        check_generated(db, random.Random(SEED), 8, ROUNDS, lambda: (node.kill(), node.start()))
+
+
+def test_work_follows_the_changes(node):
+    with database(node, "work") as db:
+        query = "SELECT name, count(*), min(x), sum(x) FROM fact JOIN dim ON dim.id = x % 1000 GROUP BY name"
+        db.sql("ALTER DATABASE work SET work_mem = '64kB'", "CREATE TABLE fact (x int PRIMARY KEY)",
+               "CREATE TABLE dim (id int PRIMARY KEY, name text)")
+        create(db, "v", query)
+        db.sql("CREATE UNIQUE INDEX ON v (name)")
+        catch_up(db)
+        db.sql("INSERT INTO dim SELECT g, g % 500 FROM generate_series(0, 999) g;"
+               "INSERT INTO fact SELECT generate_series(1, 4000)", "ANALYZE")
+        catch_up(db)
+        read = "SELECT sum(seq_tup_read + coalesce(idx_tup_fetch, 0)) FROM pg_stat_user_tables"
+        before = db.value(read)
+        db.sql("DELETE FROM fact WHERE x = 7")
+        catch_up(db)
+        assert db.value(read) - before < 10
+        compare(db, "v", query)
+        create(db, "duplicates", "SELECT x > 0 FROM fact")
+        catch_up(db)
+        db.sql("DELETE FROM fact WHERE x > 2")
+        db.wait_for("TABLE duplicates", [(True,), (True,)])
+        equal(db.value("SELECT max(rebuilds) FROM aerolith.incremental_views"), 1)
+
+
+def test_schema_changes(node):
+    with database(node, "changes") as db:
+        create_tables(db)
+        query = "SELECT date_trunc('day', at, 'Asia/Tokyo'), sum(k) FROM united GROUP BY 1"
+        db.sql("SET timezone = 'Asia/Tokyo'", "CREATE MATERIALIZED VIEW v WITH (incremental) AS "
+               "SELECT date_trunc('day', at), sum(k) FROM united GROUP BY 1")
+        insert = "INSERT INTO parted (k, at) VALUES (1, '2026-01-01 23:30Z'), (3, '2026-01-01 10:00Z')"
+        for change in ["SELECT", "ALTER TABLE parted ADD extra int", "TRUNCATE part1", "VACUUM FULL v",
+                       "REFRESH MATERIALIZED VIEW v", "ALTER TABLE parted DETACH PARTITION part1",
+                       "CREATE UNIQUE INDEX ON v (date_trunc); REFRESH MATERIALIZED VIEW CONCURRENTLY v",
+                       "CREATE OR REPLACE VIEW united AS SELECT * FROM parted WHERE k = 3"]:
+            db.sql(change, insert)
+            catch_up(db)
+            compare(db, "v", query)
+        with database(node, "dumped") as dumped:
+            run(PG_BIN / "psql", "-XvON_ERROR_STOP=1", dumped.conninfo, input=run(PG_BIN / "pg_dump", db.conninfo))
+            node.sql("CREATE DATABASE copied TEMPLATE changes")
+            for other in (dumped, node.database("copied")):
+                other.sql(insert)
+                catch_up(other)
+                compare(other, "v", query)
+        db.sql("DROP MATERIALIZED VIEW v")
+        node.sql("DROP DATABASE copied WITH (FORCE)")
+        node.wait_for("SELECT count(*) FROM pg_replication_slots", 0)
+
+
+def test_errors_and_privileges(node):
+    with database(node, "errors") as db:
+        db.sql("CREATE ROLE analyst", "CREATE TABLE t (x int)", "GRANT SELECT ON t TO analyst",
+               "GRANT CREATE ON SCHEMA public TO analyst", "SET ROLE analyst",
+               "CREATE MATERIALIZED VIEW v WITH (incremental) AS SELECT 12 / x FROM t")
+        for fault, message, repair in [
+                ("INSERT INTO t VALUES (0)", "division by zero", "DELETE FROM t WHERE x = 0"),
+                ("REVOKE SELECT ON t FROM analyst", "permission denied", "GRANT SELECT ON t TO analyst"),
+                ("ALTER TABLE t ENABLE ROW LEVEL SECURITY", "row-level security", "ALTER ROLE analyst BYPASSRLS")]:
+            before = db.sql("TABLE v")
+            db.sql(fault, "INSERT INTO t VALUES (4)")
+            wait_until(lambda: message in (db.value(status("error", "v")) or ""), message)
+            equal(db.sql("TABLE v"), before)
+            db.sql(repair)
+            db.wait_for("TABLE v", before + [(3,)])
+        job = db.value(status("job", "v"))
+        db.sql(f"PAUSE JOB {job}", "DELETE FROM t", f"RESUME JOB {job}")
+        db.wait_for("TABLE v", [])
+
+
+def test_failover(_):
+    cluster = Cluster()
+    create_tables(cluster, "WITH (sharding = 'hash', shards = 3)")
+
+    def fail_over():
+        cluster.leader().kill()
+        cluster.leader()
+
+    check_generated(cluster, random.Random(SEED + 1), 3, ROUNDS, fail_over)
+
+
+run_tests(Node())
