@@ -47,7 +47,25 @@ class SharedFileHandle final : public File {
 }  // namespace
 
 EncryptedDisk::EncryptedDisk(Disk& raw, const std::string& data_directory)
-    : raw_(raw), root_(normal_path(data_directory + "/")) {}
+    : raw_(raw),
+      root_(normal_path(data_directory + "/")),
+      folder_mutexes_(std::size(kEncryptedFolders) + 1) {}
+
+std::recursive_mutex& EncryptedDisk::folder_mutex(const std::string& path) {
+    const std::string name = normal_path(path);
+    if (name.starts_with(root_))
+        for (std::size_t i = 0; i < std::size(kEncryptedFolders); ++i)
+            if (std::string_view(name).substr(root_.size()).starts_with(kEncryptedFolders[i]))
+                return folder_mutexes_[i];
+    return folder_mutexes_.back();
+}
+
+std::pair<EncryptedDisk::NameLock, EncryptedDisk::NameLock> EncryptedDisk::lock_names(
+    const std::string& from, const std::string& to) {
+    const auto [first, second] = std::minmax({&folder_mutex(from), &folder_mutex(to)});
+    NameLock lock(*first);
+    return {std::move(lock), NameLock(*second)};
+}
 
 bool EncryptedDisk::covers(const std::string& path) const {
     std::string name = normal_path(path);
@@ -66,17 +84,25 @@ Result<std::unique_ptr<File>> EncryptedDisk::open(const std::string& path, OpenM
 
 Result<std::shared_ptr<SharedFile>> EncryptedDisk::open_shared(const std::string& path,
                                                                OpenMode mode) {
-    const auto lock = lock_names();
+    const auto lock = lock_names(path);
     std::shared_ptr<SharedFile> file = track(path);
-    if (file->image()) return file;
-    const std::shared_ptr<File> raw =
-        TRY(raw_.open(path, mode == OpenMode::kRead ? OpenMode::kReadWrite : mode));
-    if (keys_.empty()) {
+    if (file->image()) {
+        if (mode == OpenMode::kRead || !file->is_read_only_) return file;
+        return error(SqlState::kInsufficientPrivilege, "file \"{}\" is read-only", path);
+    }
+    // Later writers share the descriptor, so a reader also asks for write access at first.
+    auto opened = raw_.open(path, mode == OpenMode::kRead ? OpenMode::kReadWrite : mode);
+    file->is_read_only_ = mode == OpenMode::kRead && !opened.ok() &&
+                          opened.error().state() == SqlState::kInsufficientPrivilege;
+    if (file->is_read_only_) opened = raw_.open(path, mode);
+    const std::shared_ptr<File> raw = TRY(std::move(opened));
+    const DataKeys data_keys = keys();
+    if (data_keys.empty()) {
         file->set_image(FileImage(raw));
     } else if (mode != OpenMode::kCreate || TRY(raw->size()) > 0) {
-        file->set_image(TRY(FileImage::open(raw, keys_, path)));
+        file->set_image(TRY(FileImage::open(raw, data_keys, path)));
     } else {
-        Result<FileImage> created = FileImage::create(raw, keys_);
+        Result<FileImage> created = FileImage::create(raw, data_keys);
         if (!created.ok()) (void)raw_.remove(path);
         file->set_image(TRY(std::move(created)));
         file->unused_from_ = 0;
@@ -85,6 +111,7 @@ Result<std::shared_ptr<SharedFile>> EncryptedDisk::open_shared(const std::string
 }
 
 std::shared_ptr<SharedFile> EncryptedDisk::track(const std::string& path) {
+    const std::lock_guard lock(mutex_);
     if (open_.size() > sweep_at_) {
         std::erase_if(open_, [](const auto& entry) { return entry.second.expired(); });
         sweep_at_ = 2 * open_.size();
@@ -96,6 +123,7 @@ std::shared_ptr<SharedFile> EncryptedDisk::track(const std::string& path) {
 }
 
 std::shared_ptr<SharedFile> EncryptedDisk::untrack(const std::string& path) {
+    const std::lock_guard lock(mutex_);
     const auto entry = open_.extract(normal_path(path));
     std::shared_ptr<SharedFile> file = entry ? entry.mapped().lock() : nullptr;
     if (file) file->path_.clear();
@@ -104,17 +132,20 @@ std::shared_ptr<SharedFile> EncryptedDisk::untrack(const std::string& path) {
 
 void EncryptedDisk::note_link(const std::string& from, const std::string& to) {
     const std::string name = normal_path(from);
-    if (name == converting_ || pending_.contains(name)) pending_.insert(normal_path(to));
+    const std::lock_guard lock(mutex_);
+    if (is_listing_ || name == converting_ || pending_.contains(name))
+        pending_.insert(normal_path(to));
 }
 
 Status EncryptedDisk::rename(const std::string& from, const std::string& to) {
     if (!covers(to)) return raw_.rename(from, to);
     const auto replaced = raw_.open(to, OpenMode::kRead);  // see remove()
-    const auto lock = lock_names();
+    const auto locks = lock_names(from, to);
     TRY(raw_.rename(from, to));
     note_link(from, to);
     untrack(to);
     if (const std::shared_ptr<SharedFile> file = untrack(from)) {
+        const std::lock_guard lock(mutex_);
         file->path_ = normal_path(to);
         open_[file->path_] = file;
     }
@@ -125,7 +156,7 @@ Status EncryptedDisk::remove(const std::string& path) {
     if (!covers(path)) return raw_.remove(path);
     // Freeing the blocks of a large file is slow. This handle defers it until the lock is released.
     const auto removed = raw_.open(path, OpenMode::kRead);
-    const auto lock = lock_names();
+    const auto lock = lock_names(path);
     TRY(raw_.remove(path));
     untrack(path);
     return {};
@@ -138,12 +169,12 @@ Result<std::vector<std::string>> EncryptedDisk::list(const std::string& director
 }
 
 DataKeys EncryptedDisk::keys() const {
-    const auto lock = lock_names();
+    const std::lock_guard lock(mutex_);
     return keys_;
 }
 
 void EncryptedDisk::set_keys(DataKeys keys) {
-    const auto lock = lock_names();
+    const std::lock_guard lock(mutex_);
     keys_ = std::move(keys);
     newest_key_ = keys_.rbegin()->first;
 }
@@ -169,19 +200,32 @@ Status EncryptedDisk::remove_leftovers() {
 }
 
 std::string EncryptedDisk::temporary_path(const SharedFile& file) {
-    const auto lock = lock_names();
+    const std::lock_guard lock(mutex_);
     const std::string folder = file.path_.empty()
                                    ? root_ + "store"
                                    : file.path_.substr(0, file.path_.find('/', root_.size()));
     return fmt::format("{}/copy-{}{}", folder, ++temporaries_, kCopySuffix);
 }
 
-Result<std::string> EncryptedDisk::replace(const SharedFile& file, const std::string& temporary) {
-    const auto lock = lock_names();
-    // The folder of a bulk load is removed as a whole, without this class.
-    if (file.path_.empty() || !TRY(raw_.exists(file.path_))) return std::string();
-    TRY(raw_.rename(temporary, file.path_));
+std::string EncryptedDisk::path_of(const SharedFile& file) const {
+    const std::lock_guard lock(mutex_);
     return file.path_;
+}
+
+Result<std::unique_ptr<File>> EncryptedDisk::replace(const SharedFile& file,
+                                                     const std::string& temporary) {
+    for (;;) {
+        const std::string path = path_of(file);
+        const auto lock = lock_names(path);
+        if (path != path_of(file)) continue;
+        // The folder of a bulk load is removed as a whole, without this class.
+        if (path.empty() || !TRY(raw_.exists(path))) return std::unique_ptr<File>();
+        // After the rename, a lack of descriptors would leave the file impossible to sync.
+        std::unique_ptr<File> directory =
+            TRY(raw_.open(std::filesystem::path(path).parent_path(), OpenMode::kRead));
+        TRY(raw_.rename(temporary, path));
+        return directory;
+    }
 }
 
 Result<std::set<std::string>> EncryptedDisk::find_files(const std::string& directory,
@@ -203,31 +247,57 @@ Result<std::set<std::string>> EncryptedDisk::find_files(const std::string& direc
     return paths;
 }
 
+Status EncryptedDisk::find_pending(std::vector<std::string>& folders) {
+    {
+        const std::lock_guard lock(mutex_);
+        pending_.clear();
+        is_listing_ = true;
+    }
+    Status outcome;
+    for (const std::string_view name : kEncryptedFolders) {
+        const std::string folder = root_ + std::string(name);
+        const auto names = lock_names(folder);  // also waits for a creation under an older key
+        auto paths = find_files(folder, folders);
+        const std::lock_guard lock(mutex_);
+        if (paths.ok())
+            pending_.merge(*paths);
+        else if (outcome.ok())
+            outcome = paths.take_error();
+    }
+    const std::lock_guard lock(mutex_);
+    is_listing_ = false;
+    return outcome;
+}
+
 Status EncryptedDisk::reencrypt_all(const Progress& progress) {
     // One listing suffices: new files have the newest key, and note_link() follows old files to their new names.
     std::vector<std::string> folders;
-    auto lock = lock_names();
-    pending_.clear();
-    for (const std::string_view folder : kEncryptedFolders)
-        pending_.merge(TRY(find_files(root_ + std::string(folder), folders)));
-    std::uint64_t done = 0;
-    for (; !pending_.empty(); ++done, lock.lock()) {
-        const auto checkpoint = std::bind_front(progress, done, done + pending_.size());
+    Status outcome = find_pending(folders);
+    std::uint64_t done = 0, failed = 0;
+    std::unique_lock lock(mutex_);
+    for (; !pending_.empty(); lock.lock()) {
+        const auto checkpoint = std::bind_front(progress, done, done + failed + pending_.size());
         const std::string path = converting_ = pending_.extract(pending_.begin()).value();
-        auto file = open_shared(path, OpenMode::kReadWrite);
         lock.unlock();
         TRY(checkpoint());
+        auto file = open_shared(path, OpenMode::kRead);
         Status converted = file.ok() ? (*file)->reencrypt(checkpoint) : Status(file.take_error());
-        if (!converted.ok() && (!is_missing_file(converted) || TRY(raw_.exists(path))))
-            return converted;
+        if (converted.ok() || (is_missing_file(converted) && !TRY(raw_.exists(path)))) {
+            ++done;
+        } else {
+            ++failed;
+            if (outcome.ok()) outcome = std::move(converted);
+        }
     }
     converting_.clear();
     lock.unlock();
     // A removed file must not reappear after its key has been destroyed.
     for (const std::string& folder : folders)
-        if (Status synced = raw_.sync_directory(folder); !synced.ok() && !is_missing_file(synced))
-            return synced;
-    return progress(done, done);
+        if (Status synced = raw_.sync_directory(folder);
+            !synced.ok() && !is_missing_file(synced) && outcome.ok())
+            outcome = std::move(synced);
+    TRY(progress(done, done + failed));
+    return outcome;
 }
 
 }  // namespace aerolith

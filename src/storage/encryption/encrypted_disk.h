@@ -30,8 +30,12 @@ class EncryptedDisk final : public Disk {
     bool covers(const std::string& path) const;
     /// Like open(). REQUIRES: covers(path).
     Result<std::shared_ptr<SharedFile>> open_shared(const std::string& path, OpenMode mode);
-    /// Blocks changes of keys and of file names, for a caller that accesses the file system directly.
-    std::unique_lock<std::recursive_mutex> lock_names() const { return std::unique_lock(mutex_); }
+    using NameLock = std::unique_lock<std::recursive_mutex>;
+    /// Blocks changes of file names, and re-encryption, in the top-level folder of `path`. For a caller that accesses
+    /// the file system directly.
+    NameLock lock_names(const std::string& path) { return NameLock(folder_mutex(path)); }
+    /// Locks the folders of both paths. REQUIRES: the caller holds no NameLock.
+    std::pair<NameLock, NameLock> lock_names(const std::string& from, const std::string& to);
     /// Returns the state of `path` without opening the file. REQUIRES: lock_names().
     std::shared_ptr<SharedFile> track(const std::string& path);
     /// Records that `to` is a new name of the file `from`. REQUIRES: lock_names().
@@ -47,22 +51,28 @@ class EncryptedDisk final : public Disk {
     /// Removes the copies that a crash interrupted. REQUIRES: no file is open.
     Status remove_leftovers();
 
-    /// Receives the numbers of finished and of all files. An error stops the work.
+    /// Receives the numbers of finished and of all files. To stop the work, it fails this and all later calls.
     using Progress = std::function<Status(std::uint64_t done, std::uint64_t total)>;
     /// Re-encrypts files, one at a time. After success, no file is plaintext or needs a key older than newest_key() was
-    /// at the call, even after a power failure. Only one thread may call it at a time.
+    /// at the call, even after a power failure. Continues after a file fails, and returns the first error.
+    /// Only one thread may call it at a time.
     Status reencrypt_all(const Progress& progress);
 
   private:
     friend class SharedFile;
 
+    std::recursive_mutex& folder_mutex(const std::string& path);
+    /// Fills pending_ and `folders`. Continues after a top-level folder fails, and returns the first error.
+    Status find_pending(std::vector<std::string>& folders);
+    /// Returns the current path of `file`, or "" if it has been removed.
+    std::string path_of(const SharedFile& file) const;
     /// Returns the paths of the covered files below `directory`, and adds the visited folders to `folders`.
     Result<std::set<std::string>> find_files(const std::string& directory,
                                              std::vector<std::string>& folders);
     /// Returns an unused path on the file system of `file`.
     std::string temporary_path(const SharedFile& file);
-    /// Renames `temporary` to the path of `file` and returns that path, or returns "" if `file` has been removed.
-    Result<std::string> replace(const SharedFile& file, const std::string& temporary);
+    /// Renames `temporary` to the path of `file`. Returns the directory to sync, or nullptr if `file` has been removed.
+    Result<std::unique_ptr<File>> replace(const SharedFile& file, const std::string& temporary);
     /// Dissociates `path` from its open file, and returns that file or nullptr. REQUIRES: lock_names().
     std::shared_ptr<SharedFile> untrack(const std::string& path);
 
@@ -70,12 +80,16 @@ class EncryptedDisk final : public Disk {
     const std::string root_;  // ends with a slash
     std::atomic<std::uint64_t> newest_key_ = 0;
 
-    mutable std::recursive_mutex mutex_;
+    // One per top-level folder, so that the log does not wait for the files of a query or a compaction.
+    std::vector<std::recursive_mutex> folder_mutexes_;
+    mutable std::mutex
+        mutex_;  // guards the rest; acquired after the folders, and never held during I/O
     DataKeys keys_;
     std::map<std::string, std::weak_ptr<SharedFile>> open_;
     std::size_t sweep_at_ = 0;       // size of open_ at which closed files are erased
     std::set<std::string> pending_;  // files that reencrypt_all() has yet to begin
     std::string converting_;         // the file that it is working on
+    bool is_listing_ = false;        // pending_ is still incomplete
     std::uint64_t temporaries_ = 0;
 };
 

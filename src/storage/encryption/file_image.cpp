@@ -17,10 +17,19 @@ Result<FileImage> FileImage::open(std::shared_ptr<File> raw, const DataKeys& key
     FileImage image(std::move(raw));
     std::string header(kImageCheckOffset + 32, '\0');
     const std::size_t size = TRY(image.raw_->pread(header.data(), header.size(), 0));
-    if (size < header.size() || !header.starts_with(kImageMagic)) return image;
+    if (size < header.size()) return image;
+    const std::string salt = header.substr(kImageSaltOffset, kImageSaltBytes);
+    if (!header.starts_with(kImageMagic)) {
+        // Plaintext cannot contain a valid check value. The key ID may be damaged too.
+        for (const auto& [id, key] : keys)
+            if (header.ends_with(FileCipher(key, salt).check_value()))
+                return error(SqlState::kDataCorrupted,
+                             "the header of encrypted file \"{}\" is corrupt", path);
+        return image;
+    }
     image.key_id_ = load_little<std::uint64_t>(header.data() + kImageMagic.size());
     if (const auto key = keys.find(image.key_id_); key != keys.end()) {
-        image.cipher_.emplace(key->second, header.substr(kImageSaltOffset, kImageSaltBytes));
+        image.cipher_.emplace(key->second, salt);
         if (header.ends_with(image.cipher_->check_value())) return image;
     }
     return error(SqlState::kDataCorrupted,

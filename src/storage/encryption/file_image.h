@@ -22,7 +22,7 @@ class FileImage {
   public:
     /// Treats `raw` as plaintext.
     explicit FileImage(std::shared_ptr<File> raw) : raw_(std::move(raw)) {}
-    /// Reads the header, if `raw` has one. Fails with XX001 if it matches none of the `keys`.
+    /// Reads the header, if `raw` has one. Fails with XX001 if its magic is damaged or it matches none of the `keys`.
     static Result<FileImage> open(std::shared_ptr<File> raw, const DataKeys& keys,
                                   const std::string& path);
     /// Writes a header with a new salt and the newest of the `keys`. Any earlier content becomes unreadable.

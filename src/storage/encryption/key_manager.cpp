@@ -93,7 +93,13 @@ Result<std::uint64_t> KeyManager::set_master_key(const std::string& source) {
     const std::lock_guard lock(change_mutex_);
     const DataKeys keys = with_new_data_key();
     Keyring keyring = TRY(with_new_master_key(source, keys));
-    return publish_new_key(std::move(keyring), keys);
+    Result<std::uint64_t> key = publish_new_key(std::move(keyring), keys);
+    if (key.ok()) return key;
+    return key.take_error()
+        .detail("The keyring on disk may already need the new master key.")
+        .hint(
+            "Keep both the new and any previous master key until aerolith.set_master_key() "
+            "succeeds.");
 }
 
 Result<std::uint64_t> KeyManager::rotate() {
@@ -120,7 +126,8 @@ Result<std::uint64_t> KeyManager::publish_new_key(Keyring keyring, DataKeys keys
 }
 
 Status KeyManager::save(Keyring keyring) {
-    TRY(keyring.write(disk_, directory_));
+    // A failure after the rename leaves either keyring on disk. A second write settles which; a second sync would not.
+    if (!keyring.write(disk_, directory_).ok()) TRY(keyring.write(disk_, directory_));
     const std::lock_guard lock(mutex_);
     status_.keyring = std::move(keyring);
     return {};

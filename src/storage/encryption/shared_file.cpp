@@ -93,18 +93,21 @@ Status SharedFile::recycle() {
     const auto lock = lock_writes();
     const DataKeys keys = disk_.keys();
     if (keys.empty()) return {};
-    // A new header alone would hide plaintext, or content under an old key, from the rotation.
-    if (image()->key_id() != keys.rbegin()->first) return rewrite(0);
-    set_image(TRY(FileImage::create(image()->raw(), keys)));
+    // A header with the newest key would hide the earlier content from the rotation. So plaintext is replaced, and an
+    // encrypted file keeps its key until the rotation reaches it.
+    const auto key = keys.find(image()->key_id());
+    if (key == keys.end()) return rewrite(0);
+    set_image(TRY(FileImage::create(image()->raw(), DataKeys{*key})));
     unused_from_ = 0;
     return {};
 }
 
 Status SharedFile::sync() {
+    const auto current = image();  // before the flag, because install() sets the flag first
     if (!is_name_durable_)
         return Error(SqlState::kIoError,
                      "could not synchronize the directory of a re-encrypted file");
-    return image()->raw()->sync_data();
+    return current->raw()->sync_data();
 }
 
 Status SharedFile::rewrite(std::uint64_t keep) {
@@ -114,11 +117,12 @@ Status SharedFile::rewrite(std::uint64_t keep) {
 }
 
 Status SharedFile::install(Copy& copy) {
-    const std::filesystem::path path = TRY(disk_.replace(*this, copy.path));
+    const std::unique_ptr<File> directory = TRY(disk_.replace(*this, copy.path));
     // Until the new name is durable, sync() must apply to the old file, which a power failure would bring back.
-    Status synced = path.empty() ? Status() : disk_.sync_directory(path.parent_path());
+    Status synced = directory ? directory->sync_data() : Status();
     is_name_durable_ = synced.ok();
     set_image(*copy.image);
+    is_read_only_ = false;
     unused_from_ = copy.copied;
     return synced;
 }

@@ -57,8 +57,9 @@ class SharedFile {
     EncryptedDisk& disk_;
     std::string path_;  // under the disk's mutex; empty once the file is removed
     std::atomic<bool> is_name_durable_ = true;
+    std::atomic<bool> is_read_only_ = false;  // the file system denied write access
 
-    std::recursive_mutex write_mutex_;  // acquired before the disk's mutex
+    std::recursive_mutex write_mutex_;  // acquired before the disk's mutexes
     std::uint64_t unused_from_ =
         UINT64_MAX;  // no content and no used keystream from this offset on
     std::uint64_t resizes_ = 0;

@@ -38,7 +38,7 @@ struct LogRecord {
 
 struct LogStatistics {
     std::uint64_t segments = 0;
-    std::uint64_t bytes = 0;  ///< total size of the retained log segments
+    std::uint64_t bytes = 0;           ///< total size of the retained log segments
     std::uint64_t appended_bytes = 0;  ///< bytes appended since the log was opened
     std::uint64_t syncs = 0;
 };
@@ -71,6 +71,9 @@ struct SegmentLogOptions {
     std::size_t segment_bytes = 16u << 20;
     /// Called when the log on disk is in an unknown state; must not return.
     std::function<void(const Error&)> on_fatal;
+    /// Returns whether the disk encrypts. Appending to a reopened segment would then copy it, so the log keeps a spare
+    /// segment at all times and continues in that after a restart.
+    std::function<bool()> is_encrypted = [] { return false; };
 };
 
 /// Opens or creates a log made of segment files in `directory`. See log_segment.h for the format.

@@ -74,7 +74,7 @@ class SegmentLog final : public LogStore {
     std::uint64_t durable_sequence_ = 0;
     bool spare_ready_ = false;
     /// Forces the next append to start a new segment. Set if unacknowledged batches follow the end of the log, because
-    /// appending in front of them could make them valid again.
+    /// appending in front of them could make them valid again. See also SegmentLogOptions::is_encrypted.
     std::atomic<bool> start_segment_ = false;
     std::uint64_t syncs_ = 0;
     std::uint64_t appended_bytes_ = 0;
@@ -129,7 +129,8 @@ Status SegmentLog::replay(const std::function<Status(const LogRecord&)>& each) {
     }
     if (!segments_.empty()) {
         TRY(check_gap(segments_.size() - 1, std::max<std::uint64_t>(sequence, 1)));
-        start_segment_ = TRY(segments_.back()->durable_after_end()).has_value();
+        start_segment_ = TRY(segments_.back()->durable_after_end()).has_value() ||
+                         (spare_ready_ && options_.is_encrypted());
         for (const SegmentPointer& segment : segments_) segment->release_content();
     }
     next_sequence_ = std::max<std::uint64_t>(sequence, 1);
@@ -168,6 +169,9 @@ Result<std::uint64_t> SegmentLog::write_batch(std::span<const LogRecord> records
     if (!segment || start_segment_ || !segment->fits(bytes)) {
         TRY(sync());
         target = TRY(new_segment(bytes));
+        // Otherwise each restart would keep the space of a whole segment. A failure wastes only that space.
+        if (segment && start_segment_ && options_.is_encrypted())
+            (void)segment->file().truncate(segment->end());
         start_segment_ = false;
     }
     const std::string_view rest = target->encode_batch(records, next_sequence_, durable, buffer_);
@@ -283,7 +287,7 @@ Status SegmentLog::make_spare() {
 }
 
 Status SegmentLog::prepare() {
-    {
+    if (!options_.is_encrypted()) {
         std::lock_guard lock(mutex_);
         if (!segments_.empty() && segments_.back()->end() < segments_.back()->size() / 2 &&
             !start_segment_)
@@ -321,7 +325,7 @@ Status SegmentLog::drop_below(const std::map<std::uint64_t, std::uint64_t>& inde
             }
             segments_.pop_front();
         }
-        TRY(retire(oldest->name(), oldest->size()));
+        TRY(retire(oldest->name(), TRY(oldest->file().size())));
     }
 }
 

@@ -220,7 +220,7 @@ class EncryptingFileSystem final : public rocksdb::FileSystemWrapper {
     }
     IOStatus LinkFile(const std::string& from, const std::string& to, const IOOptions& options,
                       IODebugContext* debug) override {
-        const auto lock = disk_.lock_names();
+        const auto locks = disk_.lock_names(from, to);
         disk_.note_link(from, to);
         return target()->LinkFile(from, to, options, debug);
     }
@@ -231,7 +231,7 @@ class EncryptingFileSystem final : public rocksdb::FileSystemWrapper {
     /// `open_plain` opens the file into `result` with RocksDB's own file system.
     template <class Adapter>
     IOStatus open(const std::string& path, OpenMode mode, auto& result, const auto& open_plain) {
-        const auto lock = disk_.lock_names();
+        const auto lock = disk_.lock_names(path);
         if (is_off()) {
             IOStatus status = open_plain();
             if (status.ok())

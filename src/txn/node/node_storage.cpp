@@ -104,7 +104,9 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
         runtime.disk, directory->spill_path(), options.write_memory_bytes,
         [this](std::uint64_t bytes) { return disk_space->check_room(bytes); });
     TRY(spill->prepare());
-    log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}}, runtime));
+    const auto is_encrypted = [this] { return encryption && encryption->disk().newest_key() != 0; };
+    log = TRY(open_segment_log(directory->log_path(), {options.log_segment_bytes, {}, is_encrypted},
+                               runtime));
     store = std::make_unique<MvccStore>(
         std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
     disk_space->watch_store([this] { return store->engine().health(); });
@@ -260,9 +262,9 @@ Result<std::unique_ptr<NodeStorage>> NodeStorage::open(const std::string& direct
                        fmt::format("this node's store was corrupt and will be restored from "
                                    "another node; remove {}.damaged once the node has recovered",
                                    store));
-    std::unique_ptr<OrderedStore> engine = TRY(open_rocks_store(
-        store, {options.memtable_bytes, options.write_buffer_bytes, options.block_cache_bytes,
-                &parts.encryption->disk()}));
+    std::unique_ptr<OrderedStore> engine =
+        TRY(open_rocks_store(store, {options.memtable_bytes, options.write_buffer_bytes,
+                                     options.block_cache_bytes, &parts.encryption->disk()}));
     TRY(parts.wire(std::move(engine), directory, options));
     return node;
 }
