@@ -170,6 +170,18 @@ def test_schema_changes(node):
         node.wait_for("SELECT count(*) FROM pg_replication_slots", 0)
 
 
+def test_schema_changes_without_a_rewrite(node):
+    with database(node, "unwritten") as db:
+        db.sql("CREATE TABLE p (a int)", "CREATE TABLE c (a int, b int GENERATED ALWAYS AS (a * 2) VIRTUAL)",
+               "INSERT INTO c VALUES (1)")
+        create(db, "v", "SELECT a FROM p UNION ALL SELECT b FROM c")
+        catch_up(db)
+        db.sql("ALTER TABLE c ALTER b SET EXPRESSION AS (a * 3)")
+        db.wait_for("TABLE v", [(3,)])
+        db.sql("ALTER TABLE c INHERIT p")
+        db.wait_for("TABLE v ORDER BY a", [(1,), (3,)])
+
+
 def test_errors_and_privileges(node):
     with database(node, "errors") as db:
         db.sql("CREATE ROLE analyst", "CREATE TABLE t (x int)", "GRANT SELECT ON t TO analyst",

@@ -15,12 +15,30 @@
 namespace aerolith {
 namespace {
 
+/// Writes the table of each scan, because INHERIT can add a second scan of a table that is a source already.
+void write_scanned_tables(const LogicalOp& op, FieldWriter& writer) {
+    if (op.kind == LogicalKind::kScan) writer(static_cast<const LogicalScan&>(op).table->oid);
+    for (const LogicalPtr& child : op.children) write_scanned_tables(*child, writer);
+}
+
+/// Writes the virtual generated columns, whose expressions change without a rewrite.
+void write_virtual_columns(const RelationDescriptor& table, FieldWriter& writer) {
+    RelationDescriptor definition;
+    for (const ColumnDescriptor& column : table.columns)
+        if (column.generated == 'v' && !column.dropped) definition.columns.push_back(column);
+    if (!definition.columns.empty()) writer(encode_descriptor(definition));
+}
+
 /// Covers the changes that the stream has no rows for: rewrites, attached partitions, replaced views and functions.
 std::string view_fingerprint(std::uint64_t job, const BoundStatement& bound,
                              const IncrementalQuery& query, const Catalog& catalog) {
     FieldWriter writer;
     writer(job);
-    for (const auto& [oid, source] : query.sources) writer(source.table->storage, source.columns);
+    for (const auto& [oid, source] : query.sources) {
+        writer(source.table->storage, source.columns);
+        write_virtual_columns(*source.table, writer);
+    }
+    write_scanned_tables(*query.input, writer);
     for (const TableUse& use : bound.tables) {
         if (!use.table->query) continue;
         RelationDescriptor definition;
