@@ -120,6 +120,17 @@ def test_files_and_privileges(node):
     node.sql(f"CANCEL JOB {job}")
 
 
+def test_filter_error_after_revoke(node):
+    node.sql("CREATE ROLE revoked IN ROLE pg_read_history, pg_write_server_files", "CREATE TABLE r (v text)",
+             "GRANT SELECT ON r TO revoked")
+    job = node.value("SET ROLE revoked", f"""CREATE CHANGEFEED FOR TABLE r WHERE (v::int > 0)
+                                            INTO 'file://{WORK}/feed' WITH (initial_scan = false)""")
+    node.sql("REVOKE SELECT ON r FROM revoked; INSERT INTO r VALUES ('secret')")
+    node.wait_for(status("state", job), "paused")
+    equal(node.value(status("error", job)), "permission denied for table r")
+    node.sql(f"CANCEL JOB {job}")
+
+
 def test_s3_export_of_partitions(node):
     node.sql("CREATE TABLE p (id int PRIMARY KEY, v text) PARTITION BY RANGE (id)", "CREATE TABLE p2 (v text, id int NOT NULL)",
              "CREATE TABLE p1 PARTITION OF p FOR VALUES FROM (0) TO (100)", "ALTER TABLE p ATTACH PARTITION p2 DEFAULT",

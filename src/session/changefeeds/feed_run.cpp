@@ -13,6 +13,19 @@ constexpr std::chrono::milliseconds kFeedRound{1000}, kFeedPoll{50};
 /// A consumer that fails may not have processed the newest resolved timestamps, so older ones stay valid as cursors.
 constexpr std::chrono::seconds kFeedCursorDelay{30};
 
+Status check_current_feed_access(const FeedDefinition& feed, Backend& session) {
+    // The new snapshot includes every REVOKE that committed before one of the changes.
+    TRY(session.transaction().begin_statement());
+    TRY(session.refresh_catalog());
+    return check_feed_access(feed, session);
+}
+
+/// The error of a filter can quote a row, so it needs the same privileges as a message.
+Status guard_feed_error(Status encoded, const FeedDefinition& feed, Backend& session) {
+    if (!encoded.ok()) TRY(check_current_feed_access(feed, session));
+    return encoded;
+}
+
 }  // namespace
 
 Status FeedRun::run() {
@@ -59,7 +72,8 @@ Status FeedRun::scan_at(const Snapshot& snapshot) {
         if (span.contains(*progress_.scan_from)) span.start = *progress_.scan_from;
         TRY(scan_rows(leaf, std::move(span), snapshot, session_.transaction(), session_.eval(),
                       [&](const Chunk& rows, const std::string_view* keys) -> Status {
-                          TRY(encoder.encode_scanned(leaf, rows, catalog));
+                          TRY(guard_feed_error(encoder.encode_scanned(leaf, rows, catalog), feed_,
+                                               session_));
                           if (!next_save_.passed()) return {};
                           TRY(deliver());
                           progress_.scan_table = leaf->oid;
@@ -103,7 +117,7 @@ Status FeedRun::encode_transaction(const StreamTransaction& transaction, FeedEnc
     encoder.begin(transaction.commit, transaction.xid);
     while (const StreamChange* change = TRY(reader_->next_change())) {
         TRY(session_.eval().check_interrupts());
-        TRY(encoder.encode(*change, reader_->catalog()));
+        TRY(guard_feed_error(encoder.encode(*change, reader_->catalog()), feed_, session_));
     }
     if (!transaction.changed_catalog) return {};
     TRY(feed_leaves(feed_, *reader_->catalog()));
@@ -126,10 +140,7 @@ Status FeedRun::add(FeedMessage message) {
 }
 
 Status FeedRun::deliver() {
-    // The new snapshot includes every REVOKE that committed before one of the changes.
-    TRY(session_.transaction().begin_statement());
-    TRY(session_.refresh_catalog());
-    TRY(check_feed_access(feed_, session_));
+    TRY(check_current_feed_access(feed_, session_));
     if (batch_.empty()) return {};
     if (job_) TRY(check_job_runs(*job_, session_));
     TRY(sink_.write(batch_));
