@@ -1,12 +1,9 @@
 #!/usr/bin/python3
-"""Verifies a ledger checkpoint, proof or export, as docs/internals/ledger-format.md specifies.
+"""Verifies a ledger checkpoint, proof or export, as docs/internals/ledger-format.md specifies."""
 
-Usage: verify.py FILE CA_CERTIFICATE [EARLIER_CHECKPOINT]
-"""
-
+import argparse
 import base64
 import hashlib
-import sys
 from pathlib import Path
 
 from cryptography import x509
@@ -57,7 +54,7 @@ def read_entry(data):
     return int.from_bytes(leaf[:8], "big"), sha(b"\0" + leaf), body[16:] if body else None
 
 
-def verify(text, authority, earlier=None):
+def verify(text, authority, earlier=None, min_signers=1):
     """Returns (ledger, size, root) or raises an exception. `earlier` is the result for an earlier checkpoint."""
     first, *lines = text.splitlines()
     magic, version, ledger, size, root, _, quorum = first.split(" ")
@@ -65,6 +62,7 @@ def verify(text, authority, earlier=None):
     require((magic, version) == ("aerolith-ledger", "1"), "unknown format")
     require(not earlier or (earlier[0] == ledger and earlier[1] <= size), "another ledger, or a rollback")
     signers, leaves, erased, extends = set(), [], set(), False
+    commits = []
     for line in lines:
         kind, subject, *rest = line.split(" ")
         rest = [decode(word) for word in rest]
@@ -87,12 +85,14 @@ def verify(text, authority, earlier=None):
             position, leaf, fields = read_entry(decode(subject))
             require(kind == "entry" and position == len(leaves), "an entry is missing or out of order")
             leaves.append(leaf)
+            commits.append(decode(subject)[17:25])
             if fields is None:
                 erased.add(position)
             elif decode(subject)[16] == ord("E"):
                 erased -= set(map(int, fields[12 + int.from_bytes(fields[2:6], "big"):].split()))
-    require(len(signers) >= max(int(quorum), 1), "too few signatures")
+    require(len(signers) >= max(int(quorum), min_signers, 1), "too few signatures")
     require(not erased, "values are missing without a recorded erasure")
+    require(commits == sorted(commits), "an entry is older than the entry before it")
     if leaves:
         require(len(leaves) == size and root_of(leaves) == root, "the entries do not match the checkpoint")
         extends = earlier and root_of(leaves[:earlier[1]]) == earlier[2]
@@ -101,8 +101,12 @@ def verify(text, authority, earlier=None):
 
 
 if __name__ == "__main__":
-    if len(sys.argv) not in (3, 4):
-        sys.exit(__doc__)
-    ca = Path(sys.argv[2]).read_bytes()
-    since = verify(Path(sys.argv[3]).read_text(), ca) if sys.argv[3:] else None
-    print("valid: ledger %s with %d entries" % verify(Path(sys.argv[1]).read_text(), ca, since)[:2])
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("file", type=Path)
+    parser.add_argument("ca_certificate", type=Path)
+    parser.add_argument("earlier_checkpoint", type=Path, nargs="?")
+    parser.add_argument("--quorum", type=int, default=1, help="the minimum number of signers")
+    args = parser.parse_args()
+    ca = args.ca_certificate.read_bytes()
+    since = args.earlier_checkpoint and verify(args.earlier_checkpoint.read_text(), ca)
+    print("valid: ledger %s with %d entries" % verify(args.file.read_text(), ca, since, args.quorum)[:2])

@@ -20,11 +20,16 @@ Result<VerifiedLedger> verify_ledger_file(const std::string& file, const std::st
     return verify_ledger_document(document, trust);
 }
 
+std::string ledger_time_text(std::int64_t time) {
+    std::string text;
+    type_info(type_oid::kTimestamptz).print(Datum::of(time), ledger_format(), text);
+    return text;
+}
+
 Status print_ledger_entry(std::string_view bytes) {
     const LedgerEntry entry = TRY(LedgerEntry::decode(bytes));
     const std::string values = entry.is_erased ? "erased or withheld" : TRY(entry.fields_as_json());
-    std::string time;
-    type_info(type_oid::kTimestamptz).print(Datum::of(entry.time()), ledger_format(), time);
+    const std::string time = ledger_time_text(entry.time());
     fmt::print(
         "entry       {}: {} in table {}\ncommitted   {} by {} in transaction {}\nvalues      {}\n",
         entry.position, entry.operation(), entry.table, time, entry.role, entry.xid, values);
@@ -50,6 +55,8 @@ Status run_verify_ledger(const VerifyOptions& options) {
         base64_encode(bytes_of(valid.checkpoint.ledger)), valid.checkpoint.tree.size,
         fmt::join(valid.signers, ", "));
     if (trust.earlier) fmt::print("unchanged   the first {} entries\n", trust.earlier->tree.size);
+    if (valid.first_new_time)
+        fmt::print("new since   {}\n", ledger_time_text(*valid.first_new_time));
     if (valid.exported > 0) fmt::print("erased      {} entries\n", valid.erased);
     return valid.included.empty() ? Status() : print_ledger_entry(valid.included);
 }

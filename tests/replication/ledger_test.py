@@ -109,6 +109,36 @@ def test_proofs_and_1000_alterations(node, ca):
         check(text, ca, since, valid=False, with_binary=number % STRIDE == 0)
 
 
+def test_backdating_and_quorum(node, ca):
+    db = node.create_database("backdating")
+    since = db.value(TABLE, "INSERT INTO t VALUES (1, 'a')", CHECKPOINT)
+    db.sql("INSERT INTO t VALUES (2, 'b')")
+    assert "new since" in check(export(db), ca, since)
+    run(sys.executable, EXAMPLE / "verify.py", WORK / "document", ca, WORK / "since")
+    run(sys.executable, EXAMPLE / "verify.py", WORK / "document", ca, "--quorum", "2", status=1)
+    entries = [verify.decode(line.split()[1]) for line in export(db).splitlines()[2:]]
+    entries[2] = entries[2][:17] + entries[0][17:25] + entries[2][25:]
+    key = load_pem_private_key(ca.with_name("node.key").read_bytes(), None)
+    check(forge(since, entries, key), ca, since, valid=False)
+
+
+def test_backup_before_sealing(node, ca):
+    db = node.create_database("unsealed")
+    place = f"'file://{WORK}/unsealed'"
+    since = db.value(TABLE, "INSERT INTO t VALUES (1, 'a'), (2, 'a')", f"BACKUP CLUSTER TO {place}", CHECKPOINT)
+    node.sql("DROP DATABASE unsealed", f"RESTORE DATABASE unsealed FROM {place}")
+    check(export(db), ca, since)
+    entries = [verify.decode(line.split()[1]) for line in export(db).splitlines()[2:]]
+    equal(len({entry[62 + entry[29]:][:16] for entry in entries}), 3)
+
+
+def test_row_wider_than_a_signing_request(node, ca):
+    db = node.create_database("wide")
+    checkpoint = db.value(TABLE, "INSERT INTO t VALUES (1, repeat('x', 9000000)), (2, '')", CHECKPOINT)
+    equal(verify.verify(checkpoint, ca.read_bytes())[1], 3)
+    node.sql("DROP DATABASE wide")
+
+
 def test_erasure_and_publishing(node, ca):
     db = node.create_database("erasure")
     db.sql(TABLE, "INSERT INTO t VALUES (1, 'secret'), (2, 'kept')", "UPDATE t SET v = v || '!'",

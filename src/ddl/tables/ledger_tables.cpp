@@ -64,16 +64,20 @@ Status check_ledger_change(const RelationDescriptor& old, const RelationDescript
             return ledger_forbids("drop a column of", old);
         // Earlier versions would show the new expression's values.
         if (!now.dropped && column.generated == 'v' && now.generated == 'v' &&
-            column.default_value->nodes != now.default_value->nodes)
+            (column.type != now.type || column.default_value->nodes != now.default_value->nodes))
             return ledger_forbids("change a virtual generated column of", old);
     }
+    for (const ColumnDescriptor& column : table->columns)
+        if (column.number >= old.next_column && !column.dropped && column.generated == 'v')
+            return ledger_forbids("add a virtual generated column to", old);
     return {};
 }
 
 class LedgerDefinitions {
   public:
-    LedgerDefinitions(const FinishedDefinition& statement, StatementContext& context)
-        : statement_(statement), context_(context) {}
+    LedgerDefinitions(const FinishedDefinition& statement, const LedgerVersionProbe& has_versions,
+                      StatementContext& context)
+        : statement_(statement), has_versions_(has_versions), context_(context) {}
 
     Status run() {
         std::set<std::string> keys;
@@ -110,10 +114,25 @@ class LedgerDefinitions {
             table = std::make_shared<const RelationDescriptor>(TRY(decode_relation(after.view())));
         TRY(check_ledger_change(*old, table.get(), context_.catalog()));
         if (!table) return record(LedgerKind::kDrop, *old);
+        for (const Oid oid : table->parents)
+            if (const RelationPtr parent = context_.catalog().relation(oid);
+                parent && ledger_table_id(*parent) && std::ranges::count(old->parents, oid) == 0)
+                TRY(check_no_history(*table, *parent));
         if (statement_.kind == ast::StatementKind::kTruncate)
             return {};  // see record_ledger_truncate()
         TRY(record(LedgerKind::kDefine, *table));
         return record_rewritten_rows(old, statement_.first_command, table, context_);
+    }
+
+    /// Earlier versions in `table` or its descendants would appear in the past of `parent`. A ledger table without any
+    /// is allowed, because pg_dump creates partitions before it attaches them.
+    Status check_no_history(const RelationDescriptor& table, const RelationDescriptor& parent) {
+        std::set<LedgerTableId> ids{ledger_table_id(table)};
+        for (const RelationPtr& child : descendants_of(table.oid, context_.catalog()))
+            ids.insert(ledger_table_id(*child));
+        ids.erase(0);
+        if (ids.empty() || !TRY(has_versions_(ids))) return {};
+        return ledger_forbids("add a partition or child with its own history to", parent);
     }
 
     Status apply_mode(const RelationDescriptor& table) {
@@ -143,6 +162,7 @@ class LedgerDefinitions {
                 SqlState::kObjectInUse,
                 "cannot make \"{}\" a ledger table while another statement on it is unfinished",
                 table->name);
+        TRY(check_no_history(*table, *table));
         const auto changed = std::make_shared<RelationDescriptor>(*table);
         if (table->option("ledger").empty())
             changed->options.push_back(fmt::format("ledger={}", mode));
@@ -180,13 +200,16 @@ class LedgerDefinitions {
     }
 
     const FinishedDefinition& statement_;
+    const LedgerVersionProbe& has_versions_;
     StatementContext& context_;
 };
 
 }  // namespace
 
-Status record_ledger_definitions(const FinishedDefinition& statement, StatementContext& context) {
-    return LedgerDefinitions(statement, context).run();
+Status record_ledger_definitions(const FinishedDefinition& statement,
+                                 const LedgerVersionProbe& has_versions,
+                                 StatementContext& context) {
+    return LedgerDefinitions(statement, has_versions, context).run();
 }
 
 Status record_ledger_truncate(const RelationDescriptor& table, StatementContext& context) {

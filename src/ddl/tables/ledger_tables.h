@@ -1,5 +1,8 @@
 #pragma once
 
+#include <functional>
+#include <set>
+
 #include "catalog/ledger_options.h"
 #include "ddl/statement_context.h"
 
@@ -13,9 +16,13 @@ struct FinishedDefinition {
     CommandId first_command = 0;   ///< Snapshot::visible_before at its start
 };
 
+/// Returns whether the ledger has a committed row version of one of the tables with these ledger IDs.
+using LedgerVersionProbe = std::function<Result<bool>(const std::set<std::uint64_t>&)>;
+
 /// Checks the statement's changes to ledger tables and records them in the ledger. Compares the descriptors before and
 /// after, so that no kind of statement can bypass it. After an error, the caller must undo the statement.
-Status record_ledger_definitions(const FinishedDefinition& statement, StatementContext& context);
+Status record_ledger_definitions(const FinishedDefinition& statement,
+                                 const LedgerVersionProbe& has_versions, StatementContext& context);
 /// Records the TRUNCATE of a table if it is a ledger table. Fails with 42809 if it is append-only.
 Status record_ledger_truncate(const RelationDescriptor& table, StatementContext& context);
 /// Fails with 42809 if a ledger table stores values of `type`, whose text form the caller is about to change.

@@ -1,5 +1,6 @@
 #include "executor/rows/ledger_capture.h"
 
+#include "security/secure_random.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -43,6 +44,7 @@ Status record_in_ledger(LedgerKind kind, LedgerTableId table, std::string_view f
         return error(SqlState::kUndefinedObject, "role {} was concurrently dropped",
                      context.session.role);
     ChangeLog& log = *TRY(context.transaction.ledger_log());
+    if (log.empty()) TRY(log.append(secure_random_bytes(kLedgerSeedBytes)));
     if (begins_version(kind) || ends_version(kind)) log.flags |= ChangeHead::kHasLedgerRows;
     char length[sizeof(std::uint32_t)];
     char head[1 + sizeof table + sizeof length] = {static_cast<char>(kind)};

@@ -7,8 +7,13 @@
 
 // Appends records to Transaction::ledger_log(). On-disk format, little endian; do not change:
 //
+//   log    = seed record...
 //   record = kind (u8) table (u64) role (string) fields (string)        string = length (u32) bytes
 namespace aerolith {
+
+/// The size of the random seed from which sealing derives a transaction's salts. A backup from before the sealing thus
+/// yields the same entries. Sealing deletes the seed, so the salt of an erased entry cannot be derived again.
+inline constexpr std::size_t kLedgerSeedBytes = 16;
 
 /// The kind of a ledger entry; see docs/internals/ledger-format.md.
 enum class LedgerKind : char {

@@ -33,7 +33,7 @@ constexpr FunctionSpec kLedgerFunctions[] = {
                      "Erases the rows and row versions that have a value in a column.")),
     in_turn(internal(15738, "aerolith.ledger_erase_dropped(bigint, integer, text, text) -> bigint",
                      strict_catalog_kernel<"ledger_erase_dropped">,
-                     "Erases row versions of a dropped ledger table.")),
+                     "Erases row versions of a dropped table, or by a dropped column.")),
 };
 
 template <FunctionName name>

@@ -1,7 +1,6 @@
 #include "replication/ledger/ledger_store.h"
 
 #include "backup/cluster_contents.h"
-#include "security/secure_random.h"
 #include "storage/encoding/fields.h"
 #include "txn/transaction_manager.h"
 
@@ -66,7 +65,8 @@ Result<LedgerEntry> LedgerStore::entry(std::uint64_t position) {
 }
 
 Status LedgerStore::scan_transaction(std::string_view head_key, const ChangeHead& head,
-                                     std::uint64_t& position, const Visitor& each) {
+                                     std::uint64_t& position, std::string& seed,
+                                     const Visitor& each) {
     LedgerEntry entry;
     entry.commit = ledger_head_commit(head_key);
     entry.xid = head.xid;
@@ -75,6 +75,11 @@ Status LedgerStore::scan_transaction(std::string_view head_key, const ChangeHead
         buffer += chunk == head.chunks ? head.tail
                                        : TRY(read(ledger_chunk_key(database_, head.id, chunk), 1));
         std::string_view rest = buffer;
+        if (chunk == 0) {
+            if (rest.size() < kLedgerSeedBytes) break;
+            seed = rest.substr(0, kLedgerSeedBytes);
+            rest.remove_prefix(kLedgerSeedBytes);
+        }
         while (!rest.empty() && take_ledger_record(rest, entry).ok()) {
             entry.position = position++;
             TRY(each(entry));
@@ -106,13 +111,17 @@ Status LedgerStore::scan(const std::set<LedgerTableId>& tables, const Visitor& e
     return scan_prefix(key(LedgerRow::kHead),
                        [&](std::string_view at, std::string_view row) -> Result<bool> {
                            const ChangeHead head = TRY(decode_ledger_head(at, row));
-                           TRY(scan_transaction(at, head, size, filtered));
+                           std::string seed;
+                           TRY(scan_transaction(at, head, size, seed, filtered));
                            return true;
                        });
 }
 
-Status LedgerStore::seal_entry(LedgerEntry entry, MerkleFrontier& tree) {
-    const std::string salted = secure_random_bytes(LedgerEntry::kSaltBytes).append(entry.fields);
+Status LedgerStore::seal_entry(LedgerEntry entry, std::string seed, MerkleFrontier& tree) {
+    append_big(seed, entry.position);
+    const Digest salt = digest_of(seed);
+    std::string salted(bytes_of(salt).substr(0, LedgerEntry::kSaltBytes));
+    salted += entry.fields;
     entry.commitment = digest_of(salted);
     const std::string leaf = entry.leaf();
     TRY(transaction_.put(key(LedgerRow::kEntry, entry.table, entry.position), leaf + salted,
@@ -136,8 +145,10 @@ Result<bool> LedgerStore::seal_batch(Timestamp until) {
     bool is_full = false;
     const auto seal_transaction = [&](std::string_view at, std::string_view row) -> Result<bool> {
         const ChangeHead head = TRY(decode_ledger_head(at, row));
-        TRY(scan_transaction(at, head, size,
-                             [&](const LedgerEntry& entry) { return seal_entry(entry, tree); }));
+        std::string seed;
+        TRY(scan_transaction(at, head, size, seed, [&](const LedgerEntry& entry) {
+            return seal_entry(entry, seed, tree);
+        }));
         consumed.emplace_back(at);
         for (std::uint32_t chunk = 0; chunk < head.chunks; ++chunk)
             consumed.push_back(ledger_chunk_key(database_, head.id, chunk));

@@ -35,9 +35,10 @@ class LedgerStore {
   private:
     Result<std::string_view> read(const std::string& key, std::size_t min_bytes);
     /// Visits the entries of the unsealed transaction with this head, numbering them from `position` on.
+    /// Sets `seed` before the first visit.
     Status scan_transaction(std::string_view head_key, const ChangeHead& head,
-                            std::uint64_t& position, const Visitor& each);
-    Status seal_entry(LedgerEntry entry, MerkleFrontier& tree);
+                            std::uint64_t& position, std::string& seed, const Visitor& each);
+    Status seal_entry(LedgerEntry entry, std::string seed, MerkleFrontier& tree);
     /// Seals some transactions. Returns false if none that committed by `until` is left.
     Result<bool> seal_batch(Timestamp until);
 

@@ -65,6 +65,10 @@ class LedgerVerifier {
             return ledger_invalid(
                 fmt::format("entry {} is missing or out of order", exported_.size()));
         exported_.append(merkle_leaf_hash(entry.leaf()));
+        if (entry.commit < last_commit_ && !backdated_) backdated_ = entry.position;
+        last_commit_ = entry.commit;
+        if (trust_.earlier && trust_.earlier->tree.size == entry.position)
+            result_.first_new_time = entry.time();
         result_.erased += entry.is_erased;
         if (entry.is_erased) unexplained_.insert(entry.position);
         if (entry.kind == LedgerKind::kErase) {
@@ -85,6 +89,9 @@ class LedgerVerifier {
         if (exported_.size() > 0 &&
             (exported_.size() != tree().size || exported_.root() != tree().root))
             return ledger_invalid("the entries do not match the checkpoint");
+        if (backdated_)
+            return ledger_invalid(
+                fmt::format("entry {} is older than the entry before it", *backdated_));
         if (!unexplained_.empty())
             return ledger_invalid(fmt::format(
                 "entry {} has lost its values without a recorded erasure", *unexplained_.begin()));
@@ -98,6 +105,8 @@ class LedgerVerifier {
     VerifiedLedger result_;
     MerkleFrontier exported_;
     std::set<std::uint64_t> unexplained_;  // erased entries whose erasure has not been seen yet
+    Timestamp last_commit_{};
+    std::optional<std::uint64_t> backdated_;
     bool extends_ = false;
 };
 

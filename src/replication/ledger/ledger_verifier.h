@@ -22,6 +22,8 @@ struct VerifiedLedger {
     std::set<std::uint64_t> signers;
     std::string included;                    ///< the encoded entry of an inclusion proof, or empty
     std::uint64_t exported = 0, erased = 0;  ///< the entries of an export
+    /// The commit time, as a timestamptz, of the first exported entry after the earlier checkpoint.
+    std::optional<std::int64_t> first_new_time;
 };
 
 /// Verifies a checkpoint, proof or export offline. Safe for untrusted input. The error names the check that failed.

@@ -1,6 +1,7 @@
 #include "session/ledger/ledger_access.h"
 
 #include "catalog/inheritance.h"
+#include "ddl/alter_table/table_rewrite.h"
 #include "txn/transaction_manager.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -19,6 +20,20 @@ LedgerStore newest_ledger(Backend& session) {
             {transaction.visible(), transaction.advance_command().visible_before},
             session.database(),
             session.cancel_token()};
+}
+
+LedgerVersionProbe ledger_version_probe(Backend& session) {
+    return [&session](const std::set<LedgerTableId>& tables) -> Result<bool> {
+        TRY(session.storage().transactions().catch_up(session.cancel_token()));
+        const LatestRowsSnapshot newest(session);
+        bool found = false;
+        const auto note = [&](const LedgerEntry& entry) {
+            found |= begins_version(entry.kind);
+            return Status();
+        };
+        TRY(newest_ledger(session).scan(tables, note));
+        return found;
+    };
 }
 
 std::unique_ptr<SessionSlot> ledger_side_session(Backend& session) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "ddl/tables/ledger_tables.h"
 #include "functions/spec.h"
 #include "replication/ledger/ledger_store.h"
 #include "session/backend/backend.h"
@@ -10,6 +11,8 @@ namespace aerolith {
 LedgerStore statement_ledger(Backend& session);
 /// Returns the ledger with all commits that this node has applied, and with the transaction's erasures.
 LedgerStore newest_ledger(Backend& session);
+/// Returns a probe that reads the newest commits. It must not outlive `session`.
+LedgerVersionProbe ledger_version_probe(Backend& session);
 /// Returns a slot for transactions that commit independently of the session's.
 std::unique_ptr<SessionSlot> ledger_side_session(Backend& session);
 /// Runs LedgerStore::seal() for the session's database.

@@ -11,10 +11,49 @@
 namespace aerolith {
 namespace {
 
-Result<bool> has_ledger_field(std::string_view fields, const LedgerField& wanted) {
+/// Selects the versions to erase. Those from before a type change have the text of the earlier type.
+struct ErasureKey {
+    std::int16_t number;
+    std::string_view text;
+    Type type{};
+    std::optional<std::string> normalized{};  // nullopt if only `text` is compared
+};
+
+Result<std::string> normalize_ledger_text(std::string_view text, Type type,
+                                          const FormatSettings& format) {
+    const Value value = TRY(parse_ledger_value(text, type, format));
+    std::string normalized;
+    type_info(type.oid).print(value.datum(), ledger_format(), normalized);
+    return normalized;
+}
+
+Result<bool> has_ledger_field(std::string_view fields, const ErasureKey& wanted) {
     const std::vector<LedgerField> split = TRY(split_ledger_fields(fields));
     const auto field = std::ranges::find(split, wanted.number, &LedgerField::number);
-    return field != split.end() && field->text == wanted.text;
+    if (field == split.end()) return false;
+    if (field->text == wanted.text) return true;
+    if (!wanted.normalized) return false;
+    const Result<std::string> text =
+        normalize_ledger_text(field->text, wanted.type, ledger_format());
+    return text.ok() && *text == *wanted.normalized;
+}
+
+/// A row that outlived the dropped column cannot be found by it, and would remain without its history.
+Status check_versions_ended(const RelationDescriptor& table, const ErasureKey& wanted,
+                            Backend& session) {
+    std::int64_t open = 0;
+    const auto count = [&](const LedgerEntry& entry) -> Status {
+        if (entry.kind == LedgerKind::kReset) open = 0;
+        if (TRY(has_ledger_field(entry.fields, wanted)))
+            open += begins_version(entry.kind) - ends_version(entry.kind);
+        return {};
+    };
+    const LatestRowsSnapshot newest(session);
+    TRY(newest_ledger(session).scan({ledger_table_id(table)}, count));
+    if (open <= 0) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "a matching row of \"{}\" still existed when the column was dropped", table.name)
+        .hint("Erase that row by another column first.");
 }
 
 /// Only sealed entries can be erased, and only committed ones can be sealed.
@@ -26,7 +65,7 @@ Status prepare_erasure(Backend& session) {
     return seal_ledger(session);
 }
 
-Status delete_erased_rows(const RelationPtr& table, const LedgerField& wanted, Backend& session) {
+Status delete_erased_rows(const RelationPtr& table, const ErasureKey& wanted, Backend& session) {
     // An ordinary deletion would record the values again.
     const auto unrecorded = std::make_shared<RelationDescriptor>(*table);
     std::erase_if(unrecorded->options,
@@ -55,7 +94,7 @@ Status delete_erased_rows(const RelationPtr& table, const LedgerField& wanted, B
         });
 }
 
-Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const LedgerField& wanted,
+Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureKey& wanted,
                                           std::string_view reason, Backend& session) {
     constexpr std::size_t kMaxListBytes = 64u << 10;
     const std::unique_ptr<ExecContext> exec = session.make_exec_context();
@@ -118,18 +157,18 @@ Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& argu
                      name, family[0]->name);
     if (column->generated == 'v') return not_supported("erasing by a virtual generated column");
     const Type type{column->type.oid, base_type(column->type).typmod};
-    const Value value =
-        TRY(parse_ledger_value(arguments[2].as<std::string_view>(), type, session.format()));
-    std::string text;
-    type_info(type.oid).print(value.datum(), ledger_format(), text);
+    ErasureKey wanted{column->number, arguments[2].as<std::string_view>(), type};
+    Result<std::string> normalized = normalize_ledger_text(wanted.text, type, session.format());
+    if (normalized.ok()) wanted.normalized = *normalized;
     TRY(prepare_erasure(session));
     std::int64_t erased = 0;
     for (const RelationPtr& table : family) {
-        const LedgerField wanted{table->find_column(name)->number, text};
+        wanted.number = table->find_column(name)->number;
         TRY(delete_erased_rows(table, wanted, session));
         erased += TRY(erase_ledger_entries(ledger_table_id(*table), wanted,
                                            arguments[3].as<std::string_view>(), session));
     }
+    if (erased == 0 && !normalized.ok()) return normalized.take_error();
     return Value::int8(erased);
 }
 
@@ -139,14 +178,16 @@ Result<Value> erase_dropped_ledger_rows(Backend& session, const std::vector<Valu
     const auto number = arguments[1].as<std::int32_t>();
     if (id == 0 || !std::in_range<std::int16_t>(number))
         return Error(SqlState::kInvalidParameterValue, "table ID or column number is out of range");
+    const ErasureKey wanted{static_cast<std::int16_t>(number), arguments[2].as<std::string_view>()};
+    RelationPtr live;
     for (const auto& [oid, table] : session.catalog().relations())
-        if (ledger_table_id(*table) == id)
-            return error(SqlState::kWrongObjectType, "ledger table \"{}\" has not been dropped",
-                         table->name)
-                .hint("Use aerolith.ledger_erase().");
+        if (ledger_table_id(*table) == id) live = table;
+    if (live && (number < 1 || number >= live->next_column || !live->column(wanted.number).dropped))
+        return error(SqlState::kWrongObjectType,
+                     "column {} of ledger table \"{}\" has not been dropped", number, live->name)
+            .hint("Use aerolith.ledger_erase().");
     TRY(prepare_erasure(session));
-    const LedgerField wanted{static_cast<std::int16_t>(number),
-                             arguments[2].as<std::string_view>()};
+    if (live) TRY(check_versions_ended(*live, wanted, session));
     return Value::int8(
         TRY(erase_ledger_entries(id, wanted, arguments[3].as<std::string_view>(), session)));
 }

@@ -12,6 +12,7 @@ namespace {
 
 /// Bounds the work of one signing request. A longer stretch of the ledger gets intermediate checkpoints.
 constexpr std::uint64_t kMaxEntriesPerSignature = 4096;
+constexpr std::size_t kMaxBytesPerSignature = 8u << 20;
 
 std::uint64_t ledger_clock() {
     return static_cast<std::uint64_t>(system_runtime().clock.wall_micros() / 1'000'000);
@@ -26,6 +27,17 @@ std::uint64_t ledger_quorum(ClusterNode* cluster) {
     if (!cluster) return 1;
     return quorum_of(cluster->configuration().replication.mode,
                      count_voters(cluster->replica().status().configuration));
+}
+
+/// Returns the size of the checkpoint after one of size `covered`. Its last entry may exceed the limit on bytes.
+Result<std::uint64_t> next_checkpoint_size(std::uint64_t covered, std::uint64_t sealed,
+                                           LedgerStore& ledger) {
+    const std::uint64_t end = std::min(sealed, covered + kMaxEntriesPerSignature);
+    for (std::size_t bytes = 0; covered < end; ++covered) {
+        if (bytes >= kMaxBytesPerSignature) return covered;
+        bytes += TRY(ledger.entry(covered)).fields.size();
+    }
+    return end;
 }
 
 /// Checks that the stored entries lead from the previous checkpoint to `next`.
@@ -160,7 +172,7 @@ Result<std::string> take_ledger_checkpoint(Backend& session) {
             previous.empty() ? 0 : TRY(LedgerCheckpoint::parse(previous)).tree.size;
         LedgerCheckpoint next;
         next.ledger = TRY(ledger.subtrees()(0, 0));
-        next.tree.size = std::min(sealed, covered + kMaxEntriesPerSignature);
+        next.tree.size = TRY(next_checkpoint_size(covered, sealed, ledger));
         next.tree.root = TRY(MerkleFrontier::read(0, next.tree.size, ledger.subtrees())).root();
         next.time = ledger_clock();
         next.quorum = ledger_quorum(session.storage().cluster());

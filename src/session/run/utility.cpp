@@ -12,6 +12,7 @@
 #include "runtime/fiber.h"
 #include "session/backend/dependency_guard.h"
 #include "session/event_triggers/event_triggers.h"
+#include "session/ledger/ledger_access.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/full_disk.h"
 #include "session/run/local_reads.h"
@@ -98,12 +99,15 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
         Result<std::string> tag = handler(statement, backend);
         if (!transactions.is_open()) return tag;
         if (transactions.count() != first) {
-            if (tag.ok()) TRY(record_ledger_definitions({finished.kind, finished.text}, backend));
+            if (tag.ok())
+                TRY(record_ledger_definitions({finished.kind, finished.text},
+                                              ledger_version_probe(backend), backend));
             if (tag.ok()) TRY(hold_all_dependencies(backend));
             return tag;
         }
         if (tag.ok()) {
-            Status recorded = record_ledger_definitions(finished, backend);
+            Status recorded =
+                record_ledger_definitions(finished, ledger_version_probe(backend), backend);
             if (!recorded.ok()) tag = recorded.take_error();
         }
         std::optional<Timestamp> conflict = backend.store().take_conflict();
