@@ -89,6 +89,34 @@ def test_out_of_line_values_are_complete(node):
     node.sql(DROP)
 
 
+def test_types_that_no_committed_catalog_has(node):
+    cases = [("x.e", "a"), ("x.e[]", "{a}"), ("x.d", "{a}"), ("x.c", "({a},t)"), ("x.v", "(a)"), ("x.r", "[a,b)"),
+             ("x.m", "{[a,b)}"), ("lasting", "(1,a)")]
+    node.sql("CREATE TABLE holder (); CREATE PUBLICATION everything FOR ALL TABLES; CREATE TYPE lasting AS (i int)", CREATE)
+    for name, value in cases:
+        node.sql(f"""CREATE SCHEMA x; CREATE TYPE x.e AS ENUM ('a', 'b'); CREATE DOMAIN x.d AS x.e[];
+            CREATE COLLATION x.o FROM "C"; CREATE TYPE x.c AS (d x.d, t text COLLATE x.o);
+            CREATE VIEW x.v AS SELECT 'a'::x.e; CREATE TYPE x.r AS RANGE (subtype = x.e, multirange_type_name = x.m);
+            ALTER TYPE lasting ADD ATTRIBUTE e x.e; ALTER TABLE holder ADD v {name} DEFAULT '{value}'::{name};
+            INSERT INTO holder DEFAULT VALUES;
+            ALTER TABLE holder DROP v; ALTER TYPE lasting DROP ATTRIBUTE e; DROP SCHEMA x CASCADE""")
+    node.kill()  # The writer's process still knows the types.
+    node.start()
+    for plugin, options in (("pgoutput", "proto_version,1,publication_names,everything,binary,on"),
+                            ("wal2json", "include-default,on")):
+        assert node.sql(f"SELECT pg_copy_logical_replication_slot('s', 'copy', false, '{plugin}')",
+                        f"SELECT pg_logical_slot_get_binary_changes('copy', NULL, NULL, VARIADIC '{{{options}}}')")
+        node.sql(DROP.replace("'s'", "'copy'"))
+    equal([data.split("'")[1] for data in changes(node) if "INSERT" in data], [value for _, value in cases])
+    node.sql(DROP, "DROP PUBLICATION everything")
+
+
+def test_binary_message_does_not_stop_a_text_consumer(node):
+    node.sql(CREATE, r"SELECT pg_logical_emit_message(false, 'p', '\xff6100c3a9e2'::bytea)")
+    equal(changes(node), ["message: transactional: 0 prefix: p, sz: 6 content:\ufffda\ufffd\xe9\ufffd"])
+    node.sql(DROP)
+
+
 def check_creation_waits(writer, creator):
     """A transaction that began to write before the slot existed must not appear in part."""
     writer.sql("CREATE TABLE known (id int)", "INSERT INTO known VALUES (0)")

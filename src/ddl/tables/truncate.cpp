@@ -112,7 +112,7 @@ Result<std::string> execute_truncate(const ast::Statement& syntax, StatementCont
         tables,
         (statement.behavior == ast::DropBehavior::kCascade ? kTruncateCascades : 0) |
             (statement.restart_identity ? kTruncateRestartsIdentity : 0),
-        context.transaction()));
+        context.catalog(), context.transaction()));
     for (const RelationPtr& locked : tables) {
         // A trigger can have renamed the table or changed its privileges.
         const RelationPtr table = context.catalog().relation(locked->oid);

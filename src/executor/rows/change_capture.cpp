@@ -1,7 +1,9 @@
 #include "executor/rows/change_capture.h"
 
 #include "catalog/descriptor_codec.h"
+#include "executor/foreign_keys/foreign_keys.h"
 #include "executor/overflow/overflow_reader.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
@@ -21,8 +23,36 @@ Status log_string(std::string_view bytes, ChangeLog& log) {
     return log.append(bytes);
 }
 
-Status log_definition(const RelationDescriptor& table, ChangeLog& log) {
-    if (!log.needs_definition(table.oid)) return {};
+Status log_type(Oid oid, const Catalog& catalog, ChangeLog& log);
+
+Status log_column_types(const std::vector<ColumnDescriptor>& columns, const Catalog& catalog,
+                        ChangeLog& log) {
+    for (const ColumnDescriptor& column : columns)
+        if (!column.dropped) TRY(log_type(column.type.oid, catalog, log));
+    return {};
+}
+
+/// Appends a user-defined type after the types that it contains. If the transaction both creates and drops a type, no
+/// committed catalog describes it.
+Status log_type(Oid oid, const Catalog& catalog, ChangeLog& log) {
+    if (oid < kFirstUserOid || !log.needs_definition(oid)) return {};
+    if (const TypePtr type = catalog.types().find(oid)) {
+        TRY(log_type(type->base.oid, catalog, log));
+        if (const auto& range = type->range)
+            TRY(log_type(oid == range->range ? range->subtype : range->range, catalog, log));
+        TRY(log_column_types(type->attributes, catalog, log));
+        TRY(log_record(ChangeRecordKind::kType, oid, log));
+        return log_string(encode_descriptor(*type), log);
+    }
+    const RelationPtr relation = catalog.relation_of_type(oid);
+    if (!relation) return log_type(type_info(oid).element, catalog, log);
+    TRY(log_column_types(relation->columns, catalog, log));
+    TRY(log_record(ChangeRecordKind::kRowType, oid, log));
+    return log_string(encode_descriptor(*relation), log);
+}
+
+Status log_definition(const RelationDescriptor& table, const Catalog& catalog, ChangeLog& log) {
+    TRY(log_column_types(table.columns, catalog, log));
     TRY(log_record(ChangeRecordKind::kDefinition, table.oid, log));
     return log_string(encode_descriptor(table), log);
 }
@@ -60,10 +90,12 @@ Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const 
 }
 
 Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,
-                   const UnreadValues& unread, Transaction& transaction) {
+                   const UnreadValues& unread, ExecContext& context) {
     using enum ChangeRecordKind;
+    Transaction& transaction = context.transaction;
     ChangeLog& log = transaction.change_log();
-    TRY(log_definition(format.table(), log));
+    if (log.needs_definition(format.table().oid))
+        TRY(log_definition(format.table(), context.session.internal->catalog(), log));
     TRY(log_record(!before ? kInsert : after ? kUpdate : kDelete, format.table().oid, log));
     if (!before) return log_row(format, *after, {}, transaction);
     TRY(log_row(format, *before, unread.in_old_rows, transaction));
@@ -71,14 +103,15 @@ Status capture_row(const TableFormat& format, const IndexedRow* before, const In
 }
 
 Status capture_truncate(const std::vector<RelationPtr>& tables, std::uint32_t flags,
-                        Transaction& transaction) {
+                        const Catalog& catalog, Transaction& transaction) {
     std::string oids;
     std::set<Oid> listed;
     for (const RelationPtr& table : tables) {
         if (!is_streamed(*table) || !TRY(transaction.records_changes(table->oid)) ||
             !listed.insert(table->oid).second)
             continue;
-        TRY(log_definition(*table, transaction.change_log()));
+        ChangeLog& log = transaction.change_log();
+        if (log.needs_definition(table->oid)) TRY(log_definition(*table, catalog, log));
         append_little(oids, table->oid);
     }
     if (oids.empty()) return {};

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/catalog.h"
 #include "executor/overflow/unread_values.h"
 #include "executor/rows/index_writer.h"
 
@@ -16,6 +17,8 @@ enum class ChangeRecordKind : char {
     kTruncate = 'T',    ///< kTruncate* flags; the table OIDs (u32 each)
     kMessage = 'M',     ///< 0; the prefix, the content
     kDefinition = 'R',  ///< table OID; the descriptor that applies to the following records
+    kType = 'Y',        ///< type OID; the descriptor of a type that the next definition uses
+    kRowType = 'W',     ///< type OID; like kType, with the descriptor of the type's relation
 };
 inline constexpr std::uint32_t kTruncateCascades = 1, kTruncateRestartsIdentity = 2;
 
@@ -31,10 +34,10 @@ Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const 
 /// Records the change of a row; `before` is null for an insert, `after` for a delete.
 /// REQUIRES: Transaction::records_changes() returned true, and the stored row has not been changed yet.
 Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,
-                   const UnreadValues& unread, Transaction& transaction);
+                   const UnreadValues& unread, ExecContext& context);
 /// Records a TRUNCATE of the locked `tables` if the database has a slot.
 Status capture_truncate(const std::vector<RelationPtr>& tables, std::uint32_t flags,
-                        Transaction& transaction);
+                        const Catalog& catalog, Transaction& transaction);
 /// Records a logical message if the database has a slot.
 Status capture_message(std::string_view prefix, std::string_view content, Transaction& transaction);
 

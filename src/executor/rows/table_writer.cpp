@@ -391,7 +391,7 @@ Status TableWriter::capture(const IndexedRow* before, const IndexedRow* after) {
     if (const LedgerTableId id = ledger_table_id(table))
         TRY(record_ledger_change(id, *format_, before, after, *unread, context_));
     if (!is_streamed(table) || !TRY(context_.transaction.records_changes(table.oid))) return {};
-    return capture_row(*format_, before, after, *unread, context_.transaction);
+    return capture_row(*format_, before, after, *unread, context_);
 }
 
 void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {

@@ -11,13 +11,11 @@ Result<ChangeRowDecoder> ChangeRowDecoder::of(RelationPtr table) {
     ChangeRowDecoder decoder;
     for (const ColumnDescriptor& column : table->columns) {
         const TypeInfo* type = find_type(column.type.oid);
-        if (!type && !column.dropped)
-            return error(SqlState::kFeatureNotSupported,
-                         "cannot decode column \"{}\" of table \"{}\": its type was created and "
-                         "dropped in one transaction",
-                         column.name, table->name)
-                .hint("Skip the transaction with pg_replication_slot_advance().");
-        decoder.physical_.push_back(type ? type->physical : Physical::kBytes);
+        if (!type)
+            return error(SqlState::kDataCorrupted,
+                         "change stream lacks the type of column \"{}\" of table \"{}\"",
+                         column.name, table->name);
+        decoder.physical_.push_back(type->physical);
     }
     decoder.shape_ = table_format(table)->shape();
     decoder.table_ = std::move(table);

@@ -8,7 +8,7 @@ namespace aerolith {
 /// Decodes the recorded rows of one definition of a table.
 class ChangeRowDecoder {
   public:
-    /// Fails with 0A000 if a column's type is unknown, because the transaction that created the type also dropped it.
+    /// Fails with XX001 if a column's type is not registered.
     static Result<ChangeRowDecoder> of(RelationPtr table);
 
     const RelationPtr& table() const { return table_; }

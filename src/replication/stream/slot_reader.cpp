@@ -1,6 +1,7 @@
 #include "replication/stream/slot_reader.h"
 
 #include "catalog/descriptor_codec.h"
+#include "catalog/published_types.h"
 #include "executor/rows/change_capture.h"
 #include "replication/stream/catalog_history.h"
 #include "replication/stream/head_scan.h"
@@ -48,7 +49,11 @@ class SlotReader final : public ChangeReader {
     Result<bool> read_record();
     Result<bool> read_rows(StreamChange::Kind kind, Oid table);
     Result<bool> read_truncate(std::uint32_t flags);
+    /// Switches to the catalog as of the commit, and returns the descriptor in the current record.
+    Result<std::string_view> take_descriptor();
     Status read_definition(Oid table);
+    /// Registers a type that the transaction both created and dropped.
+    Status read_type(ChangeRecordKind kind, Oid type);
     /// Returns nullptr for a table that the transaction both created and dropped.
     Result<const ChangeRowDecoder*> decoder_of(Oid table);
     bool is_hidden(const RelationDescriptor& table) const {
@@ -216,7 +221,7 @@ Result<bool> SlotReader::read_record() {
     const std::string_view start = TRY(take(1 + sizeof(std::uint32_t)));
     const auto number = load_little<std::uint32_t>(start.data() + 1);
     uses_older_catalog_ = false;
-    switch (static_cast<ChangeRecordKind>(start[0])) {
+    switch (const auto kind = static_cast<ChangeRecordKind>(start[0])) {
         case ChangeRecordKind::kInsert:
             return read_rows(StreamChange::Kind::kInsert, number);
         case ChangeRecordKind::kUpdate:
@@ -232,6 +237,10 @@ Result<bool> SlotReader::read_record() {
             return true;
         case ChangeRecordKind::kDefinition:
             TRY(read_definition(number));
+            return false;
+        case ChangeRecordKind::kType:
+        case ChangeRecordKind::kRowType:
+            TRY(read_type(kind, number));
             return false;
     }
     return corrupt();
@@ -272,10 +281,27 @@ Result<bool> SlotReader::read_truncate(std::uint32_t flags) {
     return !change_.truncated.empty();
 }
 
-Status SlotReader::read_definition(Oid table) {
-    const std::string_view bytes = TRY(take_string());
+Result<std::string_view> SlotReader::take_descriptor() {
     if (!catalog_before_) catalog_before_ = catalogs_.current();
     TRY(use_catalog(transaction_.commit));
+    return take_string();
+}
+
+Status SlotReader::read_type(ChangeRecordKind kind, Oid type) {
+    const std::string_view bytes = TRY(take_descriptor());
+    for (const CatalogPtr& catalog : {catalog_before_, catalogs_.current()})
+        if (catalog->types().find(type) || catalog->relation_of_type(type)) return {};
+    Catalog recorded;
+    if (kind == ChangeRecordKind::kType)
+        recorded.add(TRY(decode_object<TypeDescriptor>(bytes)));
+    else
+        recorded.add(std::make_shared<const RelationDescriptor>(TRY(decode_relation(bytes))));
+    publish_types(recorded, false);
+    return {};
+}
+
+Status SlotReader::read_definition(Oid table) {
+    const std::string_view bytes = TRY(take_descriptor());
     const Catalog& catalog =
         catalogs_.current()->relation(table) ? *catalogs_.current() : *catalog_before_;
     RelationPtr known = catalog.relation(table);

@@ -38,9 +38,9 @@ void ChangeLog::undo_after(const Mark& mark) {
     defined_at_.clear();
 }
 
-bool ChangeLog::needs_definition(Oid table) {
+bool ChangeLog::needs_definition(Oid object) {
     const std::uint64_t written = transaction_.catalog_write_bytes();
-    return written != 0 && std::exchange(defined_at_[table], written) != written;
+    return written != 0 && std::exchange(defined_at_[object], written) != written;
 }
 
 std::string ChangeLog::id() const {

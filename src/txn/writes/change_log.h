@@ -55,9 +55,9 @@ class ChangeLog {
     Mark mark() const { return {tail_, tail_ ? tail_->size() : 0, chunks_}; }
     /// Returns to `mark`. The caller undoes the transaction's writes since then.
     void undo_after(const Mark& mark);
-    /// Returns true if the definition of `table` must be appended before its next change, because the transaction has
-    /// changed the catalog since the previous call for that table.
-    bool needs_definition(Oid table);
+    /// Returns true if the definition of a table or type must be appended before its next use, because the
+    /// transaction has changed the catalog since the previous call for that object.
+    bool needs_definition(Oid object);
     /// Returns the encoded ChangeHead.
     std::string head() const;
 

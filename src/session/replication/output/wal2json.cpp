@@ -44,10 +44,13 @@ Result<Wal2Json::Column> Wal2Json::describe(const PluginColumn& source,
     column.number = std::to_string(descriptor.number);
     column.optional = descriptor.not_null ? "false" : "true";
     column.default_value = "null";
-    if (options_.defaults && descriptor.default_value && !descriptor.generated &&
-        !descriptor.identity)
-        column.default_value = json_string(
-            TRY(shown_expression(context_.session, descriptor.default_value, &relation)));
+    if (!options_.defaults || !descriptor.default_value || descriptor.generated ||
+        descriptor.identity)
+        return column;
+    auto shown = shown_expression(context_.session, descriptor.default_value, &relation);
+    // A definition from the middle of a transaction can refer to objects that are gone at its commit.
+    if (shown.ok() || context_.session.catalog().relation(relation.oid).get() == &relation)
+        column.default_value = json_string(TRY(std::move(shown)));
     return column;
 }
 

@@ -1,4 +1,5 @@
 // pg_logical_slot_get_changes() and its variants.
+#include "runtime/statement_cancel.h"
 #include "session/backend/backend.h"
 #include "session/replication/sender/client_slots.h"
 #include "session/replication/sender/slot_decoder.h"
@@ -31,6 +32,20 @@ Result<OutputOptions> options_of_array(const Value& array) {
     return options;
 }
 
+/// Replaces each byte that a text value cannot hold with U+FFFD. Any role can put such bytes in a logical message, so
+/// an error would let that role stop the slot.
+Result<std::string> output_as_valid_text(std::string_view bytes) {
+    std::string text;
+    while (!bytes.empty()) {
+        TRY(statement_cancel_token().check());
+        const std::string_view character = bytes.substr(0, utf8_length(bytes[0]));
+        const bool is_valid = check_utf8(character).ok();
+        text += is_valid ? character : "\uFFFD";
+        bytes.remove_prefix(is_valid ? character.size() : 1);
+    }
+    return text;
+}
+
 /// Stores a plugin's output, and returns it as rows after finish().
 class SlotChangeRows final : public OutputSink, public SetSource {
   public:
@@ -42,13 +57,15 @@ class SlotChangeRows final : public OutputSink, public SetSource {
     }
 
     Status write(const OutputMessage& message) override {
-        if (!binary_) TRY(check_utf8(message.data));  // pg_logical_emit_message() accepts any bytes
+        std::string_view data = message.data;
+        std::string repaired;
+        if (!binary_ && !check_utf8(data).ok()) data = repaired = TRY(output_as_valid_text(data));
         batch_.columns[0].data<std::int64_t>()[batch_.size] =
             static_cast<std::int64_t>(message.position);
         batch_.columns[1].data<std::int32_t>()[batch_.size] =
             static_cast<std::int32_t>(message.xid);
-        batch_.columns[2].set(batch_.size++, Datum::of(message.data));
-        batch_bytes_ += message.data.size();
+        batch_.columns[2].set(batch_.size++, Datum::of(data));
+        batch_bytes_ += data.size();
         ++count_;
         return batch_.size == kVectorSize || batch_bytes_ >= kVectorBytes ? store_batch()
                                                                           : Status();
