@@ -59,12 +59,13 @@ def cpu_micros(pid):
 class Cluster:
     """The processes of `aerolith demo`. Nodes are numbered from 1."""
 
-    def __init__(self, binary, size, folder):
+    def __init__(self, binary, size, folder, groups):
         self.nodes, self.folder, self.port = range(1, size + 1), folder, random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
         with open(folder / "log", "w") as log:
             self.demo = subprocess.Popen(
                 [binary, "demo", f"--nodes={size}", f"--data-dir={folder}/data", f"--port={self.port}", "--",
+                 *[f"--commit-groups={groups}"] * (groups > 0),
                  "--timeout-scale=5", "--digest-interval=0", "-c", "aerolith.disabled_fast_paths=polling"],
                 stdout=log, stderr=log)
 
@@ -191,13 +192,14 @@ def measure_statement(cluster, layout, text):
 
 def measure(build, binary, size, options, loads, statements):
     """Adds the figures of one cluster to loads[title][build, size] and statements[title][build, size]."""
+    groups = size // 3 if build == "groups" else 0
     with tempfile.TemporaryDirectory(prefix="aerolith-bench.") as folder, \
-            contextlib.closing(Cluster(binary, size, Path(folder))) as cluster:
+            contextlib.closing(Cluster(binary, size, Path(folder), groups)) as cluster:
         cluster.connect()
-        for layout in LAYOUTS:
+        for layout in ["default"] if options.commit_groups else LAYOUTS:
             print(f"measuring {build}, {size} nodes, {layout} tables", file=sys.stderr)
             create_tables(cluster, layout)
-            if layout == "default" or cluster.settle(35 if options.short else 300):
+            if (layout == "default" and not groups) or cluster.settle(35 if options.short else 300):
                 cluster.measure_idle()
             else:  # Subtracting work that then ends would look like a speed-up.
                 print(f"note: {build}, {size} nodes: the sharded figures include moves of replicas or leaders")
@@ -267,10 +269,14 @@ def main():
     parser.add_argument("baseline", nargs="?", help="an earlier binary to compare with")
     parser.add_argument("--short", action="store_true", help="run one short round instead of five long ones")
     parser.add_argument("--nodes", type=int, nargs="+", default=[3, 9], choices=range(3, 10), help="cluster sizes")
+    parser.add_argument("--commit-groups", action="store_true",
+                        help="also measure with one commit group per three nodes, and omit the sharded tables")
     parser.add_argument("--clients", type=int, default=16, help="clients per node")
     parser.add_argument("--plot", type=Path, default=Path("build/bench/scale-out.svg"), help="file for the picture")
     options = parser.parse_intermixed_args()
     builds = {name: path for name, path in (("baseline", options.baseline), ("current", options.binary)) if path}
+    if options.commit_groups:
+        builds["groups"] = options.binary
     versions = [f"{name}: {subprocess.check_output([path, 'version'], text=True).splitlines()[0]}"
                 for name, path in builds.items()]
     print(*versions, f"{options.clients} clients per node, {ROWS:,} rows per table", sep="\n")

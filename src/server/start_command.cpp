@@ -7,6 +7,7 @@
 #include "server/commands.h"
 #include "server/report.h"
 #include "server/server.h"
+#include "txn/groups/group_layout.h"
 
 namespace aerolith {
 
@@ -118,6 +119,10 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
     command.add_option("--timeout-scale", failure_timeout_scale)
         ->envname("AEROLITH_TIMEOUT_SCALE")
         ->check(CLI::Range(1, 1000))
+        ->group("");
+    command.add_option("--commit-groups", configured_commit_groups)
+        ->envname("AEROLITH_COMMIT_GROUPS")
+        ->check(CLI::Range(0, 64))
         ->group("");
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
     command.add_flag_callback("--simulate-next-release", simulate_next_release)->group("");

@@ -10,6 +10,7 @@
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
 #include "txn/commit/running_readers.h"
+#include "txn/groups/group_locks.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/rows/locked_row_cache.h"
 #include "txn/transaction_manager.h"
@@ -348,6 +349,9 @@ Result<bool> Transaction::changed_since(const Snapshot& snapshot, std::string_vi
     if (manager_.visible() <= snapshot.timestamp ||
         !manager_.rows_.may_have_changed(key, snapshot.timestamp))
         return false;
+    if (const Timestamp version = group_locks_ ? group_locks_->locked_version(key) : Timestamp();
+        version != Timestamp())
+        return version > snapshot.timestamp;
     // A key without a version may have been read from a replica whose history begins after `snapshot`.
     if (const auto* locked = locked_rows_ ? locked_rows_->find(key, snapshot.timestamp) : nullptr;
         locked && locked->found)
@@ -452,7 +456,8 @@ SavepointId Transaction::savepoint() {
                            session_.locks_.position(), dropped_indexes_.size(),
                            basis_ ? basis_->position() : 0, options_.read_only,
                            change_log_ ? change_log_->mark() : ChangeLog::Mark(),
-                           ledger_log_ ? ledger_log_->mark() : ChangeLog::Mark()});
+                           ledger_log_ ? ledger_log_->mark() : ChangeLog::Mark(),
+                           group_locks_ ? group_locks_->position() : 0});
     return next_savepoint_++;
 }
 
@@ -467,6 +472,10 @@ void Transaction::rollback_to(SavepointId savepoint) {
     auto mark = find_savepoint(savepoint);
     if (write_set_) write_set_->undo_after(mark->undo_position);
     manager_.locks_.release_after(session_.locks_, mark->lock_position);
+    if (group_locks_) {
+        group_locks_->release_after(mark->group_lock_position);
+        locked_rows_.reset();
+    }
     if (locked_rows_) locked_rows_->on_release_after(mark->lock_position);
     if (basis_) basis_->undo_after(mark->basis_position);
     if (change_log_) change_log_->undo_after(mark->changes);
@@ -508,6 +517,7 @@ void Transaction::finish() {
     unregister_reads();
     if (serializable_since_)
         manager_.commits_.end_serializable(session_.locks_, *serializable_since_);
+    group_locks_.reset();
     manager_.locks_.end_transaction(session_.locks_);
     session_.locks_.set_transaction_id(0);
     session_.oldest_snapshot_.store(SessionSlot::kNoSnapshot, std::memory_order_release);

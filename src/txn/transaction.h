@@ -73,6 +73,7 @@ struct LatestVersion {
 };
 
 class CommitBasis;
+class GroupLocks;
 class LockedRowCache;
 struct LockName;
 struct PreparedHold;
@@ -347,6 +348,7 @@ class Transaction {
         std::size_t basis_position;
         bool read_only;  // restored when the savepoint ends
         ChangeLog::Mark changes, ledger;
+        std::size_t group_lock_position;
     };
 
     Status take_snapshot(bool recent, std::optional<Timestamp> newest);
@@ -359,6 +361,8 @@ class Transaction {
     /// locks.
     Status before_row_locks();
     Status ensure_writable();
+    /// REQUIRES: the cluster has commit groups.
+    GroupLocks& group_locks();
     bool locked_for_update(std::string_view key) const;
     /// Records the newest version of a row that was just locked, for the commit checks of byzantine mode (CommitBasis).
     Status note_locked_row(std::string_view key);
@@ -425,6 +429,7 @@ class Transaction {
     std::string change_head_;
     std::unique_ptr<ChangeLog> ledger_log_;
     std::string ledger_head_;
+    std::unique_ptr<GroupLocks> group_locks_;  // null until a commit group is involved
 };
 
 }  // namespace aerolith

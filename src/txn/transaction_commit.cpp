@@ -10,6 +10,7 @@
 #include "txn/commit/read_spans.h"
 #include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
+#include "txn/groups/commit_coordinator.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"
@@ -151,6 +152,8 @@ Status Transaction::propose_writes(const CommitOptions& options) {
                                             session_.cancel_));
         request.conditions = &*conditions;
     }
+    if (CommitGroups* groups = manager_.rows_.groups())
+        return commit_across_groups(*groups, group_locks(), session_.locks_, std::move(request));
     return manager_.commits_.commit(session_.locks_, std::move(request));
 }
 

@@ -1,6 +1,7 @@
 #include "cluster/commands/write_transaction.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
+#include "txn/groups/group_locks.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/rows/locked_row_cache.h"
@@ -30,6 +31,13 @@ Status commit_barrier(CommitConditions conditions, LockManager& locks, CommitMan
 
 }  // namespace
 
+GroupLocks& Transaction::group_locks() {
+    if (!group_locks_)
+        group_locks_ = std::make_unique<GroupLocks>(*manager_.rows_.groups(), session_.locks_,
+                                                    session_.cancel_);
+    return *group_locks_;
+}
+
 // Locks spill only here, so the lock that a writer has just taken is still in memory when put() looks for it.
 Status Transaction::before_row_locks() {
     ASSERT(active_);
@@ -42,6 +50,8 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
                                           WaitPolicy policy) {
     TRY(before_row_locks());
     if (locked_rows_ && mode > RowLockMode::kKeyShare) locked_rows_->on_stronger_lock(key);
+    if (manager_.rows_.is_in_group(key))
+        return group_locks().acquire({std::string(key), mode, {}}, policy);
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
                                     static_cast<std::uint8_t>(mode), policy, session_.cancel_));
@@ -74,6 +84,16 @@ bool Transaction::locks_are_remote() const {
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
     if (!before_row_locks().ok()) return 0;
+    if (manager_.rows_.groups()) {
+        std::vector<KeyLock> wanted;
+        for (const RowToLock& row : rows) {
+            if (!GroupLayout::is_data(row.key)) break;
+            wanted.push_back({std::string(row.key), row.mode, {}});
+        }
+        const std::size_t locked = group_locks().acquire_available(wanted);
+        if (locked > 1) cache_locked_rows(rows.first(locked));
+        return locked;
+    }
     std::vector<LockManager::Wanted> locks;
     locks.reserve(rows.size());
     for (const RowToLock& row : rows)
@@ -98,6 +118,12 @@ void Transaction::cache_locked_rows(std::span<const RowToLock> rows) {
 
 bool Transaction::claim_rows(std::span<const std::string_view> keys) {
     if (!before_row_locks().ok()) return false;
+    if (!keys.empty() && manager_.rows_.is_in_group(keys.front())) {
+        std::vector<KeyLock> wanted;
+        for (const std::string_view key : keys)
+            wanted.push_back({std::string(key), RowLockMode::kUpdate, {}});
+        return group_locks().acquire_available(wanted) == keys.size();
+    }
     std::vector<LockTag> tags;
     tags.reserve(keys.size());
     for (std::string_view key : keys) tags.push_back(LockManager::row_tag(key));
@@ -149,6 +175,7 @@ Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t
 }
 
 bool Transaction::has_locked(std::string_view key) const {
+    if (group_locks_ && group_locks_->holds(key, RowLockMode::kKeyShare)) return true;
     const LockTag row = LockManager::row_tag(key);
     for (const RowLockMode mode : {RowLockMode::kUpdate, RowLockMode::kNoKeyUpdate,
                                    RowLockMode::kShare, RowLockMode::kKeyShare}) {
@@ -159,6 +186,7 @@ bool Transaction::has_locked(std::string_view key) const {
 }
 
 bool Transaction::locked_for_update(std::string_view key) const {
+    if (group_locks_ && group_locks_->holds(key, RowLockMode::kUpdate)) return true;
     return manager_.locks_.holds(session_.locks_, LockManager::row_tag(key),
                                  static_cast<std::uint8_t>(RowLockMode::kUpdate));
 }

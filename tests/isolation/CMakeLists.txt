@@ -20,3 +20,8 @@ foreach(kind aerolith cluster)
   aerolith_suite(isolation.spilling.${kind} isolation_runner --server ${kind} --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR}/many_row_locks.spec
     --option=--write-memory=16KB LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 endforeach()
+# Neighbouring keys in different commit groups.
+set(group_specs deadlock lost_update nowait_skip_locked savepoint_locks serialization_failures write_skew)
+list(TRANSFORM group_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")
+aerolith_suite(cluster.isolation.groups isolation_runner --server cluster --binary ${server} ${group_specs}
+  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3)

@@ -48,6 +48,8 @@ enum class CommandKind : std::uint16_t {
     kCheckedCommit = 24,
     kCommitStaged = 25,
     kPrepareParts = 26,
+    kCreateCommitGroups = 27,
+    kGroupCommit = 28,
 };
 
 class PartIngester;
@@ -92,6 +94,7 @@ class ApplyContext {
         batch_.put_watched_state(name, value, newest_commit());
     }
     void erase_state(std::string_view name) { batch_.erase_state(name); }
+    void erase_states(std::string_view prefix) { batch_.erase_states(prefix); }
     void reclaim_erased_states() { batch_.reclaim_erased_states(); }
     /// Returns the value of a key in the `state` column family as it was before this batch, or `nullopt` if there is
     /// none. The view is valid until the batch is written.

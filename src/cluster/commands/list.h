@@ -4,6 +4,7 @@
 #include "cluster/commands/digests.h"
 #include "cluster/commands/drop_index.h"
 #include "cluster/commands/drop_locks.h"
+#include "cluster/commands/group_commit.h"
 #include "cluster/commands/notify.h"
 #include "cluster/commands/originated.h"
 #include "cluster/commands/parts.h"
@@ -30,7 +31,8 @@ using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests,
-                PlaceRows, SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts>;
+                PlaceRows, SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts,
+                CreateCommitGroups, GroupCommit>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

@@ -1,4 +1,5 @@
 // Starting digest rounds and evaluating their results.
+#include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_round_monitor.h"
 #include "cluster/digests/digest_service.h"
@@ -78,6 +79,7 @@ bool DigestService::has_changed() const {
 }
 
 Result<RaftIndex> DigestService::begin_round(CancelToken& cancel) {
+    TRY(refuse_with_commit_groups(store_, "taking digests"));
     const RaftNode leader = options_.leadership().leader;
     if (leader != options_.self) {
         if (leader == 0 || !options_.network)

@@ -54,16 +54,17 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     options.founder = options.founder && group == kSystemGroup;
     options.retain_after = [this, group] { return options_.retain_after(group); };
     if (group == kSystemGroup && !options_.system_quiesces) options.quiesce_after = 0;
+    if (options_.has_commit_groups) options.quiesce_after = 0;  // reads need the leader lease
     options.last_contact = [this](RaftNode node) { return pulse_.part_at(node); };
     options.need_state = [this] { takeover_->begin(); };
-    if (group != kSystemGroup)
+    if (group != kSystemGroup && !options_.has_commit_groups)
         options.need_parts = [this, group](RaftIndex last) { parts_->want_all(group, last); };
     options.on_conviction = [this, group](const Evidence& evidence) { share(group, evidence); };
     if (group == kSystemGroup)
         options.ready = [this](RaftIndex index, std::string_view entry) {
             return has_parts_of(index, entry);
         };
-    else
+    else if (!options_.has_commit_groups)
         options.on_applied = [this] { system_->look_again(); };
     auto send = [this, group](RaftNode to, const std::string& frame) {
         stepper_of(group).send(to, group, frame);
@@ -193,7 +194,8 @@ void ReplicaGroups::start() {
 }
 
 ReplicaStepper& ReplicaGroups::stepper_of(std::uint64_t group) {
-    if (group == kSystemGroup) return *steppers_.front();
+    // The caches of the store allow only one thread to apply rows.
+    if (group == kSystemGroup || options_.has_commit_groups) return *steppers_.front();
     return *steppers_[1 + group % (kSteppers - 1)];
 }
 

@@ -22,6 +22,8 @@ struct ReplicaGroupsOptions {
     std::function<void()> before_install;
     /// Whether the system group is also quiesced when idle. A quiesced leader has no lease.
     bool system_quiesces = false;
+    /// Whether the other groups apply rows; see docs/internals/cross-group-commit.md.
+    bool has_commit_groups = false;
     /// Returns an index after which a group's log must not be truncated, regardless of its size.
     std::function<RaftIndex(std::uint64_t group)> retain_after = [](std::uint64_t) {
         return UINT64_MAX;

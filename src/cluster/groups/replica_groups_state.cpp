@@ -31,7 +31,8 @@ void ReplicaGroups::find_entry(std::uint64_t group, RaftIndex index,
                group));
 }
 
-/// Holding the system group suffices, because only it writes to several column families. The store is flushed first:
+/// Only the groups that apply rows are held, because the others write to one column family.
+/// The store is flushed first:
 /// the receiver erases its own data, so a crash here must not lose what it had. The placement is checked on this node,
 /// which has applied more of the log.
 Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
@@ -48,6 +49,10 @@ Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
     TRY(check_applied(store_, least));
     const auto applied = least.find(kSystemGroup);
     TRY(options_.may_lose_rows(to, applied == least.end() ? 0 : applied->second));
+    std::vector<std::unique_lock<std::mutex>> held_groups;
+    for (const auto& replica : all())
+        if (options_.has_commit_groups && replica.get() != system_)
+            held_groups.push_back(replica->hold());
     return std::make_unique<SnapshotExport>(store_);
 }
 
@@ -62,7 +67,9 @@ SnapshotInstallerHost ReplicaGroups::installer_host() {
     host.sources = [this] { return sources(); };
     host.is_needed = [this] {
         std::lock_guard creating(create_mutex_);
-        return without_state_ || system_->needs_state();
+        return without_state_ || system_->needs_state() ||
+               (options_.has_commit_groups &&
+                std::ranges::any_of(all(), &RaftReplica::needs_state));
     };
     host.ask_for_log = [this](RaftNode source) {
         parts_->ask_for_log(source, system_->applied_index());
@@ -80,7 +87,13 @@ MinAppliedIndexes ReplicaGroups::min_state() {
         least = log->second.persisted.first_index - 1;
     if (!without_state_) least = system_->min_state();
     const Result<RaftIndex> had = applied_before_install(store_);
-    return {{kSystemGroup, std::max(least, had.ok() ? *had : 0)}};
+    MinAppliedIndexes indexes;
+    if (options_.has_commit_groups) {  // their logs continue from the snapshot too
+        for (const auto& [group, log] : logs_) indexes[group] = log.persisted.first_index - 1;
+        for (const auto& replica : all()) indexes[replica->group()] = replica->min_state();
+    }
+    indexes[kSystemGroup] = std::max(least, had.ok() ? *had : 0);
+    return indexes;
 }
 
 /// Puts the leader first, because its state is certain to reach the start of its log.

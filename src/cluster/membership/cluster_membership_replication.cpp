@@ -1,4 +1,5 @@
 // Changing the replication mode; see replication_mode_change.h.
+#include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/membership/cluster_membership.h"
 
@@ -47,6 +48,7 @@ Status ClusterMembership::replicate(ReplicationMode mode) {
 /// Every node must store the change durably before it takes effect: a node that missed it would reject the messages of
 /// the others.
 Status ClusterMembership::change_replication(ReplicationMode mode) {
+    TRY(refuse_with_commit_groups(store_, "changing the replication mode"));
     ReplicationModeChange order{mode, configuration_.replication.changes + 1, true};
     if (TRY(read_mode_change(store_)) == order) return {};  // a repeated request
     order.in_force = false;

@@ -22,6 +22,15 @@ bool add_holders(const KeySpan& span, const PlacedRanges& ranges, std::set<RaftN
     return covered >= span.end;
 }
 
+std::set<RaftNode> node_set_of(std::uint64_t group, const std::set<RaftNode>& nodes) {
+    const std::size_t sets = std::max<std::size_t>(nodes.size() / kMinGroupVoters, 1);
+    std::set<RaftNode> members;
+    std::size_t position = 0;
+    for (const RaftNode node : nodes)
+        if (std::min(position++ / kMinGroupVoters, sets - 1) == group % sets) members.insert(node);
+    return members;
+}
+
 /// Prefers eligible nodes, then current voters. Ties rotate by group id, to spread the groups.
 RaftNode best_other(std::uint64_t group, const LogNeeds& needs, const RaftConfiguration& present,
                     const std::set<RaftNode>& chosen) {
@@ -52,6 +61,7 @@ std::optional<std::set<RaftNode>> nodes_needing_log(std::uint64_t group,
 
 std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
                                   const RaftConfiguration& present) {
+    if (needs.has_commit_groups && group != kSystemGroup) return node_set_of(group, needs.nodes);
     if (!needs.ranges) return needs.nodes;
     std::optional<std::set<RaftNode>> in_need =
         nodes_needing_log(group, *needs.shards, *needs.ranges);
@@ -87,7 +97,7 @@ std::optional<MemberChange> next_change(const RaftConfiguration& present, RaftNo
         if (with_log.contains(member.id) || !needs.nodes.contains(member.id) || member.id == self)
             continue;
         if (member.role == RaftRole::kVoter) return MemberChange{Kind::kDemote, member.id};
-        if (member.role == RaftRole::kStandby && may_retire(member.id))
+        if (member.role == RaftRole::kStandby && (needs.has_commit_groups || may_retire(member.id)))
             return MemberChange{Kind::kRetire, member.id};
     }
     return std::nullopt;

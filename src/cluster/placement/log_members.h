@@ -19,6 +19,8 @@ struct LogNeeds {
     /// logs.
     std::shared_ptr<const PlacedRanges> ranges;
     std::shared_ptr<const std::vector<Shard>> shards;
+    /// If set, the nodes form sets of at least three, and each group has the members of one set.
+    bool has_commit_groups = false;
 };
 
 /// Returns the nodes that store, or are receiving, rows of the group's shards. Returns `nullopt` if all nodes do.

@@ -13,16 +13,16 @@ namespace aerolith {
 
 /// Selects the handler of a message or request. Sent between nodes: never change or reuse a value.
 enum class PeerService : std::uint8_t {
-    kRaft = 1,       ///< Raft messages of all groups
-    kLeader = 2,     ///< requests to the leader: snapshots, locks, commits, sequences
-    kMembers = 3,    ///< membership changes and snapshot transfer
-    kSessions = 4,   ///< listing and cancelling sessions on other nodes
-    kFragments = 5,  ///< query plan fragments that run on other nodes
-    kParts = 6,      ///< transaction parts sent to the leaders of their groups
-    kDigests = 7,    ///< row digests sent to the leader
-    kRows = 8,       ///< access to rows that only some nodes store
-    kReadQuorum =
-        9  ///< byzantine mode: asks up to which index a node's log has a quorum certificate
+    kRaft = 1,        ///< Raft messages of all groups
+    kLeader = 2,      ///< requests to the leader: snapshots, locks, commits, sequences
+    kMembers = 3,     ///< membership changes and snapshot transfer
+    kSessions = 4,    ///< listing and cancelling sessions on other nodes
+    kFragments = 5,   ///< query plan fragments that run on other nodes
+    kParts = 6,       ///< transaction parts sent to the leaders of their groups
+    kDigests = 7,     ///< row digests sent to the leader
+    kRows = 8,        ///< access to rows that only some nodes store
+    kReadQuorum = 9,  ///< byzantine mode: the certified index of a node's log
+    kGroups = 10,     ///< locks, reads and commits in commit groups
 };
 
 /// The reason why a node rejects a peer. Sent between nodes: never change or reuse a value.

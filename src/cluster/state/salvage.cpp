@@ -1,5 +1,6 @@
 #include "cluster/state/salvage.h"
 
+#include "cluster/commands/group_commit.h"
 #include "cluster/commands/parts.h"
 #include "cluster/replica/raft_storage.h"
 #include "cluster/state/state_machine.h"
@@ -68,6 +69,7 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
 }  // namespace
 
 Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log) {
+    TRY(refuse_with_commit_groups(store, "salvaging a node"));
     if (std::string had; TRY(store.get_state(state_names::kTakeover, had)))
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot salvage this node: it was installing a snapshot and its data is "

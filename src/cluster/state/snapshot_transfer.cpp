@@ -13,7 +13,7 @@ constexpr std::uint8_t kVersion = 2;
 constexpr Family kFamilies[] = {Family::kRows, Family::kHistory, Family::kIntents, Family::kState};
 /// Greater than every key in the store.
 // NOLINTNEXTLINE(bugprone-throwing-static-initialization): one small allocation at startup
-const std::string kEndOfKeys(16, '\xff');
+const std::string kAboveAllKeys(16, '\xff');
 
 Error bad_transfer() {
     return Error(SqlState::kProtocolViolation, "invalid snapshot transfer message");
@@ -125,7 +125,7 @@ Status SnapshotImport::wipe() {
     append_little(had, TRY(applied_before_install(store_)));
     auto batch = store_.engine().new_batch();
     for (Family family : kFamilies) {
-        if (family != Family::kState) batch->erase_range(family, {}, kEndOfKeys);
+        if (family != Family::kState) batch->erase_range(family, {}, kAboveAllKeys);
     }
     const std::string first_group = state_names::applied(kSystemGroup);
     std::string from;
@@ -137,7 +137,7 @@ Status SnapshotImport::wipe() {
         batch->erase_range(Family::kState, from, kept.start);
         from = kept.end;
     }
-    batch->erase_range(Family::kState, from, kEndOfKeys);
+    batch->erase_range(Family::kState, from, kAboveAllKeys);
     batch->put(Family::kState, state_names::kTakeover, had);
     TRY(store_.engine().write(*batch));
     return store_.engine().flush();
@@ -182,7 +182,10 @@ Status SnapshotImport::take_state(StoreBatch& batch, std::string_view name,
                                   std::string_view value) {
     const bool is_of_group =
         name.starts_with(state_names::kAppliedPrefix) && name != state_names::applied(kSystemGroup);
-    if (!is_of_group) {
+    // The rows of a commit group come with the snapshot, so the group replays its log from the snapshot's position.
+    static_assert(state_names::kCommitGroups < state_names::kAppliedPrefix);
+    if (name == state_names::kCommitGroups) has_commit_groups_ = true;
+    if (!is_of_group || has_commit_groups_) {
         batch.put(Family::kState, name, value);
         return {};
     }

@@ -121,6 +121,7 @@ class SnapshotImport : public std::enable_shared_from_this<SnapshotImport> {
     std::uint32_t part_ = 0;
     std::uint64_t transfer_ = 0;
     std::unique_ptr<StoreLoad> load_;
+    bool has_commit_groups_ = false;
 };
 
 }  // namespace aerolith

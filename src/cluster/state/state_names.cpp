@@ -17,6 +17,12 @@ std::string part(std::uint64_t group, std::uint64_t index) {
     return name;
 }
 
+std::string group_record(std::uint64_t group, std::string_view record) {
+    std::string name("group ");
+    append_big(name, group);
+    return name.append(record);
+}
+
 std::string digest_plan(std::uint64_t index) {
     std::string name(kDigestsPrefix);
     append_big(name, index);

@@ -31,12 +31,15 @@ namespace aerolith::state_names {
 //   commit slot node(u64) slot(u32)     -> index(u64), see CommitTicket
 //   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
 //   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
+//   active commit groups                -> count(u32), see CreateCommitGroups
+//   group group(u64) name               -> see GroupCommit
 //   lost rows                           -> index(u64) at which this node installed a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
 inline constexpr std::string_view kShardMap = "shards";
 inline constexpr std::string_view kAppliedPrefix = "applied ";
 inline constexpr std::string_view kSequencePrefix = "sequence ";
+inline constexpr std::string_view kCommitGroups = "active commit groups";
 inline constexpr std::string_view kTakeover = "takeover";
 inline constexpr std::string_view kDroppedIndexPrefix = "dropped ";
 inline constexpr std::string_view kMemberPrefix = "member ";
@@ -57,6 +60,7 @@ inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 
 std::string applied(std::uint64_t group);
 std::string part(std::uint64_t group, std::uint64_t index);
+std::string group_record(std::uint64_t group, std::string_view record);
 std::string digest_plan(std::uint64_t index);
 std::string digests(std::uint64_t index, std::uint64_t node);
 std::string sequence(std::uint32_t oid, std::uint64_t generation);

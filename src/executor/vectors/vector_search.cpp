@@ -5,6 +5,7 @@
 #include "executor/distributed/fragment_run.h"
 #include "executor/distributed/messages.h"
 #include "executor/vectors/vector_cache.h"
+#include "txn/groups/group_layout.h"
 #include "txn/node/cluster_node.h"
 #include "txn/rows/node_rows.h"
 #include "txn/session_slot.h"
@@ -20,7 +21,8 @@ Result<MaybeNear> search_this_node(const SearchVectors& request, VectorCache& ca
     const auto is_stored = [&] {
         return !cluster || cluster->rows().placement().serves(request.space.span, request.query.at);
     };
-    if (!is_stored()) return MaybeNear();
+    // The cache needs all commits of an index in timestamp order.
+    if (!is_stored() || (cluster && configured_commit_groups > 0)) return MaybeNear();
     MaybeNear nearest = TRY(cache.search(request.space, request.query, check));
     if (!is_stored()) nearest.reset();
     return nearest;

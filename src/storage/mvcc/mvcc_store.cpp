@@ -140,6 +140,10 @@ void MvccStore::note_new_placement() {
     newest_writes_->invalidate();
 }
 
+void MvccStore::expect_unordered_commits() {
+    newest_writes_->disable();
+}
+
 void MvccStore::await_log() {
     if (ahead_above_.load() == kNotAhead) return;
     sync_log_();

@@ -164,6 +164,8 @@ class MvccStore {
     /// Invalidates the tracking of each index's newest write. Must be called when this node becomes a replica of rows
     /// whose writes it has skipped so far.
     void note_new_placement();
+    /// Declares that commit timestamps ascend only for each key. Call it before entries are applied concurrently.
+    void expect_unordered_commits();
     /// Returns whether the row of `key` has existed continuously since `at` without a change to any unique key.
     /// REQUIRES: a version of the row is visible at `at`.
     Result<bool> keys_kept_since(std::string_view key, Timestamp at);

@@ -39,6 +39,11 @@ class NewestWrites {
     /// Must be called when rows are added other than by a commit. may_have_changed() then returns true for every
     /// snapshot older than the next commit.
     void invalidate() { known_since_.store(kUnknown); }
+    /// Makes all queries return true from now on.
+    void disable() {
+        for (std::size_t slot = 0; slot < kSlots; ++slot)
+            newest_[slot] = newest_removal_[slot] = kUnknown;
+    }
 
   private:
     static constexpr std::uint64_t kUnknown = UINT64_MAX;

@@ -108,7 +108,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwn
     RecentCommits::Ended ended;
     if (records || request.read_spans) ended.writes = written_by(request, inner);
     if (request.read_spans) ended.overwritten_at = TRY(check_serializable(request, *ended.writes));
-    const Timestamp commit = ended.at = ended.horizon = oracle_.next();
+    const Timestamp commit = ended.at = ended.horizon = last_commit_ = oracle_.next();
     WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
     if (records) {
         // A prepared transaction's read set is discarded with its locks, so assume that it read everything.

@@ -56,6 +56,9 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
 
     Status close(Timestamp timestamp, CancelToken&) override { return close(timestamp); }
     Status close(Timestamp timestamp);
+    /// Acts as the timestamp oracle of commit groups: returns the last of `count` new, consecutive timestamps. On return,
+    /// this pipeline's earlier commits are decided, and the log keeps later leaders from using the timestamps.
+    Result<Timestamp> issue_timestamps(std::uint32_t count, CancelToken& cancel);
 
     Result<Timestamp> begin_serializable(LockOwner&, CancelToken&) override {
         return begin_serializable();
@@ -117,7 +120,10 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     std::atomic<std::uint64_t> commits_{0};
     RunningReaders running_readers_;
     XidRegistry* xids_ = nullptr;
-    UndecidedCommits undecided_;  // last, because its callbacks use the other members
+    // For issue_timestamps()
+    Timestamp last_commit_, decided_through_;
+    Timestamp reserved_, reserving_;  // the logged and the proposed high-water mark
+    UndecidedCommits undecided_;      // last, because its callbacks use the other members
 };
 
 }  // namespace aerolith

@@ -1,4 +1,5 @@
 #include "txn/leader/cluster_transactions.h"
+#include "txn/groups/commit_groups.h"
 
 namespace aerolith {
 namespace {
@@ -35,8 +36,9 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
            std::move(options.placement_members), options.rows, options.byzantine, options.spill,
            [&network](RaftNode node, const RecallMessage& recall) {
                network.send(node, PeerService::kLeader, encode_request(recall));
-           }},
-          network, std::move(options.members), options.times,
+           },
+           options.commit_groups},
+          network, options.members, options.times,
           [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
       client_(source, network, service_, replica, options.timeouts, runtime.random.next()),
       locks_(client_, snapshots_, origins_, gateway_lock_bytes(options.spill),
@@ -49,6 +51,20 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
         client_.enable_byzantine_mode(*options.byzantine, *quorum_);
         byzantine_ = std::make_unique<ByzantineCommits>(commits_, client_, locks_, origins_,
                                                         *options.byzantine, store, *quorum_);
+    }
+    if (options.commit_groups > 0) {
+        groups_ = std::make_unique<CommitGroups>(CommitGroupsHost{{options.commit_groups},
+                                                                  options.disabled_guard,
+                                                                  options.find_replica,
+                                                                  options.members,
+                                                                  store,
+                                                                  network,
+                                                                  runtime,
+                                                                  client_,
+                                                                  snapshots_,
+                                                                  locks_,
+                                                                  commits_});
+        locks_.set_groups(*groups_);
     }
     replica.set_origins(&origins_);
     source.on_change([this](const Leadership& leadership) { changed(leadership); });
@@ -75,12 +91,14 @@ void ClusterTransactions::start() {
         leader_maintenance_ = std::move(leader);
     }
     changed(now);
+    if (groups_) groups_->start();
 }
 
 void ClusterTransactions::stop() {
     service_.stop();
     client_.stop();
     if (quorum_) quorum_->stop();
+    if (groups_) groups_->stop();
     std::unique_ptr<Service> gateway, leader;
     {
         std::lock_guard lock(mutex_);
@@ -90,6 +108,7 @@ void ClusterTransactions::stop() {
 }
 
 Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, CancelToken& cancel) {
+    if (groups_) return unsupported_with_commit_groups("changing shards");
     Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(
             PlaceShardsRequest{client_.head(leader), {starts.begin(), starts.end()}});
@@ -98,6 +117,7 @@ Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, Can
 }
 
 Status ClusterTransactions::place_rows(const PlacementChange& order, CancelToken& cancel) {
+    if (groups_) return unsupported_with_commit_groups("placing rows");
     Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(PlaceRowsRequest{client_.head(leader), order});
     }));

@@ -6,6 +6,7 @@
 
 #include "runtime/random.h"
 #include "runtime/scheduler.h"
+#include "txn/groups/group_layout.h"
 #include "txn/leader/byzantine_commits.h"
 #include "txn/leader/gateway_sequences.h"
 #include "txn/leader/leader_service.h"
@@ -38,6 +39,10 @@ struct ClusterTransactionsOptions {
     SpillSpace* spill = nullptr;
     /// How many calls for the row locks of one index a transaction makes before it requests a lease (IndexLeases).
     std::uint64_t calls_before_lease = 2;
+    /// The number of groups that lock and commit the rows of user tables; 0 leaves that to the system group.
+    std::uint32_t commit_groups = 0;
+    FindReplica find_replica;  ///< required with commit groups
+    GroupGuard disabled_guard = GroupGuard::kNone;
 };
 
 /// The transaction services of a cluster node. The leader manages locks, snapshots, commits and sequences. This class
@@ -63,6 +68,8 @@ class ClusterTransactions {
     void stop();
 
     PeerHandler& handler() { return service_; }
+    /// Returns the handler for PeerService::kGroups, or nullptr without commit groups. Pass it to NodeRows too.
+    CommitGroups* groups() { return groups_.get(); }
     LockManager& locks() { return locks_; }
     /// Returns the handler for PeerService::kReadQuorum in byzantine mode, otherwise nullptr.
     PeerHandler* read_quorum() { return quorum_.get(); }
@@ -95,6 +102,7 @@ class ClusterTransactions {
     GatewaySequences sequences_;
     std::unique_ptr<ReadQuorum> quorum_;
     std::unique_ptr<ByzantineCommits> byzantine_;
+    std::unique_ptr<CommitGroups> groups_;
     std::mutex mutex_;
     std::unique_ptr<Service> gateway_maintenance_;
     std::unique_ptr<Service> leader_maintenance_;

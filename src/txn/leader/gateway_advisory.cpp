@@ -2,6 +2,7 @@
 #include <algorithm>
 
 #include "runtime/statement_cancel.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/leader/gateway_locks.h"
 #include "txn/leader/leader_errors.h"
 
@@ -65,6 +66,11 @@ std::vector<LockManager::Listed> GatewayLocks::list() {
         return encode_request(ListLocksRequest{client_.head(leader)});
     });
     std::vector<Listed> result;
+    if (groups_) {
+        for (const ListKeyLocks::Line& line : groups_->list_locks(false, statement_cancel_token()))
+            result.push_back({row_tag(line.lock.key), static_cast<std::uint8_t>(line.lock.mode),
+                              line.blockers.empty(), false, line.process_id, line.transaction_id});
+    }
     if (!reply.ok()) return result;
     Result<ListLocksAnswer> answer = reply->as<ListLocksAnswer>();
     if (!answer.ok()) return result;
@@ -77,6 +83,13 @@ std::vector<LockManager::Listed> GatewayLocks::list() {
 }
 
 std::vector<std::int32_t> GatewayLocks::blockers(std::int32_t process_id) {
+    if (groups_) {
+        for (const ListKeyLocks::Line& line : groups_->list_locks(true, statement_cancel_token())) {
+            if (line.process_id != process_id) continue;
+            const std::set<std::int32_t> distinct(line.blockers.begin(), line.blockers.end());
+            return {distinct.begin(), distinct.end()};
+        }
+    }
     Result<Reply> reply = client_.ask(statement_cancel_token(), [&](const Leadership& leader) {
         return encode_request(BlockersRequest{client_.head(leader), process_id});
     });

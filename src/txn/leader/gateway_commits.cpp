@@ -125,6 +125,7 @@ Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& sessi
     std::lock_guard lock(session.mutex);
     if (!TRY(locks_.prepare(session, leader))) return std::optional<std::string>();
     message.session = session.head();
+    if (session.system_snapshot) message.snapshot = *session.system_snapshot;
     return std::optional<std::string>(encode_request(message));
 }
 
@@ -160,7 +161,7 @@ std::optional<Timestamp> GatewayCommits::recent() const {
 
 Result<Timestamp> GatewayCommits::snapshot(CancelToken& cancel) {
     const Leadership leader = client_.current();
-    if (leader.leader != 0 && client_.leads(leader)) {
+    if (leader.leader != 0 && client_.leads(leader) && !locks_.groups()) {
         const Timestamp visible = replica_.visible();
         if (client_.source().holds_lease(leader.term)) return visible;
     }
@@ -169,7 +170,10 @@ Result<Timestamp> GatewayCommits::snapshot(CancelToken& cancel) {
 
 Status GatewayCommits::close(Timestamp timestamp, CancelToken& cancel) {
     if (timestamp <= visible()) return {};
-    return client_.await_reply(TRY(ask_to_close(timestamp, cancel)), cancel);
+    if (locks_.groups() && timestamp <= TRY(snapshot(cancel))) return {};
+    TRY(client_.await_reply(TRY(ask_to_close(timestamp, cancel)), cancel));
+    if (locks_.groups()) TRY(snapshot(cancel));
+    return {};
 }
 
 Result<Reply> GatewayCommits::ask_to_close(Timestamp timestamp, CancelToken& cancel) {
@@ -188,10 +192,11 @@ Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelTok
         },
         [&](const Reply& reply, std::uint64_t) -> Status {
             snapshot = TRY(reply.as<TimestampAnswer>()).timestamp;
+            if (locks_.groups()) session.system_snapshot = snapshot;
             session.has_begun = true;
             return {};
         }));
-    return snapshot;
+    return locks_.groups() ? this->snapshot(cancel) : snapshot;
 }
 
 }  // namespace aerolith

@@ -27,13 +27,16 @@ class GatewayCommits final : public CommitManager {
     Status commit(LockOwner& session, CommitRequest request) override;
     std::size_t large_commit_bytes() const override { return piece_bytes_; }
     Result<Timestamp> snapshot(CancelToken& cancel) override;
-    Timestamp visible() const override { return replica_.visible(); }
+    Timestamp visible() const override { return client_.visible(); }
     std::optional<Timestamp> recent() const override;
     Status close(Timestamp timestamp, CancelToken& cancel) override;
     Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) override;
     /// Does nothing: the leader ends the snapshot together with the transaction, or when the next snapshot begins.
     void end_serializable(LockOwner&, Timestamp) override {}
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
+
+    /// Counts a commit that has bypassed the system group.
+    void count_commit() { commits_.fetch_add(1, std::memory_order_relaxed); }
 
     // --- Request builders, also used by ByzantineCommits
     /// Returns a new commit number. Together with the node id, it identifies the commit in the log (see Origin).

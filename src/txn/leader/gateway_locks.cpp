@@ -61,6 +61,22 @@ Result<bool> GatewayLocks::prepare(GatewaySession& session, const Leadership& le
     return true;
 }
 
+Result<LockEpoch> GatewayLocks::lock_epoch(LockOwner& owner,
+                                           const std::function<RaftIndex()>& applied,
+                                           CancelToken& cancel) {
+    GatewaySession& session = session_of(owner);
+    for (const Deadline deadline = client_.next_leader_deadline(); !deadline.passed();
+         client_.pause()) {
+        const Leadership leader = TRY(client_.leader(deadline, cancel));
+        const RaftIndex index = applied();  // first, so that drops() covers it
+        const std::lock_guard lock(session.mutex);
+        if (!TRY(prepare(session, leader))) continue;
+        if (session.drops_before != origins_.drops()) return locks_lost_error();
+        return LockEpoch{client_.self(), leader.term, client_.head(leader).incarnation, index};
+    }
+    return no_leader_error();
+}
+
 void GatewayLocks::lose(GatewaySession& session) {
     DEBUG_ASSERT(is_held(session.mutex));
     session.lost = true;
@@ -146,6 +162,8 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
             }
             return {};
         }));
+    // The reply covers the commits of earlier holders only in the system group.
+    if (groups_) TRY(snapshots_.take(cancel));
     if (outcome != LockOutcome::kNotAvailable || policy == WaitPolicy::kOutwait)
         timed.set_acquired();
     return outcome;
@@ -212,6 +230,7 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
                 table_lease_.add({reply.term, answer.table_lease}, names);
             return names.size();
         }));
+    if (groups_) newest = TRY(snapshots_.take(cancel)).timestamp;
     timed.set_acquired();
     return newest;
 }

@@ -13,6 +13,8 @@
 
 namespace aerolith {
 
+class CommitGroups;
+
 /// Implements locking for this node's sessions by sending requests to the leader's lock table. Each session's locks are
 /// also recorded locally, to avoid repeated requests and to re-register them with a new leader after a failover.
 class GatewayLocks final : public LockManager {
@@ -58,6 +60,15 @@ class GatewayLocks final : public LockManager {
     bool maintain();
     /// Schedules the return of the recalled leases. Does not block.
     void on_recall(const RecallMessage& recall);
+
+    /// Includes the row locks of `groups` in list() and blockers(). REQUIRES: no request has been sent yet.
+    void set_groups(CommitGroups& groups) { groups_ = &groups; }
+    /// Returns nullptr if the cluster has no commit groups.
+    CommitGroups* groups() const { return groups_; }
+    /// Returns the epoch in which the owner's locks are intact, or 40001 if they are lost. `applied` returns the system
+    /// group's applied index.
+    Result<LockEpoch> lock_epoch(LockOwner& owner, const std::function<RaftIndex()>& applied,
+                                 CancelToken& cancel);
 
     // --- For commits
     static GatewaySession& session_of(const LockOwner& owner) { return *owner.gateway_; }
@@ -111,6 +122,7 @@ class GatewayLocks final : public LockManager {
     LeaderClient& client_;
     SnapshotBatcher& snapshots_;
     GatewayTableLease table_lease_;
+    CommitGroups* groups_ = nullptr;
     OriginRegistry& origins_;
     const std::size_t max_bytes_;
     const std::uint64_t calls_before_lease_;

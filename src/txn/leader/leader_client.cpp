@@ -181,4 +181,12 @@ Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel, boo
     }
 }
 
+Status LeaderClient::reach(const OracleTime& time, CancelToken& cancel) {
+    TRY(await_visible(time.system, cancel, true));
+    const std::lock_guard lock(mutex_);
+    reached_system_ = std::max(reached_system_.load(), time.system.value);
+    reached_ = std::max(reached_.load(), time.timestamp.value);
+    return {};
+}
+
 }  // namespace aerolith

@@ -9,6 +9,7 @@
 #include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
 #include "txn/leader/messages.h"
+#include "txn/leader/oracle_time.h"
 #include "txn/leader/reply.h"
 
 namespace aerolith {
@@ -102,6 +103,14 @@ class LeaderClient {
     /// a quorum knows of no such commit, it deposes the leader and fails with 40001.
     Status await_reply(const Reply& reply, CancelToken& cancel);
 
+    /// Waits until this node can read at `time`, and raises visible() to it. Fails like await_visible().
+    Status reach(const OracleTime& time, CancelToken& cancel);
+    /// Returns the newest timestamp at which this node can read; 0 while it installs a snapshot.
+    Timestamp visible() const {
+        const Timestamp reached{reached_.load()}, system{reached_system_.load()};
+        const Timestamp applied = replica_.visible();
+        return applied < system ? applied : std::max(applied, reached);
+    }
     const LeaderTimeouts& timeouts() const { return timeout_; }
 
   private:
@@ -115,6 +124,7 @@ class LeaderClient {
     const std::uint64_t incarnation_;
     RaftReplica* byzantine_ = nullptr;
     ReadQuorum* quorum_ = nullptr;
+    std::atomic<std::uint64_t> reached_{0}, reached_system_{0};  // the newest argument of reach()
     std::mutex mutex_;
     Leadership registered_;
     RaftNode last_leader_ = 0;

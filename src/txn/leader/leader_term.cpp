@@ -130,6 +130,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<PlaceShardsRequest>(from, reader, cancel);
         case LeaderRequest::kPlaceRows:
             return run<PlaceRowsRequest>(from, reader, cancel);
+        case LeaderRequest::kIssueTimestamps:
+            return run<IssueTimestampsRequest>(from, reader, cancel);
         case LeaderRequest::kRelease:
         case LeaderRequest::kRecall:
             break;  // one-way messages; see LeaderService::received()
@@ -190,16 +192,21 @@ void LeaderTerm::propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, Raf
         std::lock_guard lock(self->mutex_);
         if (!self->being_dropped_.insert(node).second) return;
     }
-    self->replica_.propose(encode_entry(DropLocks{node}), {}, [self, node](const Status& written) {
-        if (written.ok()) {
-            self->table_leases_.end(node);
-            for (const LeaderSessionPtr& session : self->sessions_.of_node(node))
-                session->is_expired = true;
-        }
-        std::lock_guard lock(self->mutex_);
-        self->being_dropped_.erase(node);
-        if (written.ok()) self->nodes_to_drop_.push_back(node);
-    });
+    const auto index = std::make_shared<RaftIndex>();
+    self->replica_.propose(
+        encode_entry(DropLocks{node}), {.index = index.get()},
+        [self, node, index](const Status& written) {
+            if (written.ok()) {
+                self->table_leases_.end(node);
+                for (const LeaderSessionPtr& session : self->sessions_.of_node(node))
+                    session->is_expired = true;
+            }
+            std::lock_guard lock(self->mutex_);
+            self->being_dropped_.erase(node);
+            if (!written.ok()) return;
+            self->dropped_at_[node] = *index;
+            self->nodes_to_drop_.push_back(node);
+        });
 }
 
 void LeaderTerm::maintain() {
@@ -218,6 +225,7 @@ void LeaderTerm::maintain() {
     if (!parts_.parts || now < shards_looked_at_ + kLookAtShards) return;
     shards_looked_at_ = now;
     drop_dead_parts();
+    if (parts_.commit_groups > 0) return;
     merge_dropped_shards();
     split_large_shards();
     rebalance_placement();
@@ -233,6 +241,7 @@ std::string LeaderTerm::take(RaftNode from, const RegisterRequest& request, Canc
         auto found = registered_.find(from);
         if (found != registered_.end() && found->second.incarnation == request.head.incarnation)
             return found->second.answer;  // a retry: the first reply was lost
+        registered_.erase(from);          // ends the LockEpoch before the locks are released
     }
     drop_node(from);
     const bool late = gate_.is_open();

@@ -43,6 +43,7 @@ struct LeaderComponents {
     SpillSpace* spill = nullptr;
     /// Sends a RecallMessage to a node, without blocking.
     std::function<void(RaftNode, const RecallMessage&)> recall_leases;
+    std::uint32_t commit_groups = 0;  ///< see ClusterTransactionsOptions
 };
 
 /// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
@@ -125,6 +126,11 @@ class LeaderTerm {
     std::string take(RaftNode from, const DropSequenceRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const PlaceShardsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const PlaceRowsRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const IssueTimestampsRequest& request, CancelToken& cancel);
+    /// Returns the first of `count` new timestamps, which are above all that any leader has issued.
+    Result<OracleTime> issue_timestamps(std::uint32_t count, CancelToken& cancel);
+    /// Creates the commit groups unless they exist. Fails with 0A000 if the cluster has stored rows without them.
+    Status create_commit_groups(CancelToken& cancel);
 
     /// Returns a timestamp at or above every acknowledged commit. Without a lease, it waits for a quorum to confirm
     /// this node's leadership (Raft's ReadIndex). Returns nullopt if the leadership could not be confirmed.
@@ -191,6 +197,7 @@ class LeaderTerm {
     LeaderSessions sessions_;
     RegistrationGate gate_;
     std::atomic<bool> ended_{false};
+    std::atomic<bool> has_commit_groups_{false};
     FiberMutex registering_;
     std::mutex mutex_;
     std::map<RaftNode, Registered> registered_;
@@ -198,6 +205,7 @@ class LeaderTerm {
     /// one does, and would assume that it does not concern the locks granted afterwards.
     std::set<RaftNode> being_dropped_;
     std::vector<RaftNode> nodes_to_drop_;
+    std::map<RaftNode, RaftIndex> dropped_at_;  // the index of each node's last DropLocks
     // Used only by maintain()
     std::int64_t shards_looked_at_ = 0;
     std::int64_t suspicious_until_ = 0;

@@ -32,6 +32,11 @@ std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
 }
 
 std::string LeaderTerm::take(RaftNode from, const SnapshotRequest&, CancelToken& cancel) {
+    if (parts_.commit_groups > 0) {
+        const Result<OracleTime> time = issue_timestamps(1, cancel);
+        if (!time.ok()) return failure(time.error());
+        return done(SnapshotAnswer{time->timestamp, table_leases_.lease_of(from)});
+    }
     const std::optional<Timestamp> visible = latest(cancel);
     return visible ? done(SnapshotAnswer{*visible, table_leases_.lease_of(from)}) : stale();
 }

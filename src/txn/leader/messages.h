@@ -7,6 +7,7 @@
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_layout.h"
 #include "storage/encoding/fields.h"
+#include "txn/leader/oracle_time.h"
 #include "txn/leader/placement_change.h"
 #include "txn/leader/write_stream.h"
 #include "txn/locks/lock_manager.h"
@@ -44,6 +45,7 @@ enum class LeaderRequest : std::uint8_t {
     kAbandon = 24,
     kLease = 25,
     kRecall = 26,  ///< one-way, from the leader to a gateway
+    kIssueTimestamps = 27,
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
@@ -315,6 +317,19 @@ struct SnapshotAnswer {
     std::uint64_t table_lease = 0;  ///< the number of the sender's table lease; 0 if it has none
     void fields(auto& archive) { archive(newest, table_lease); }
 };
+/// Requests consecutive commit timestamps for a commit group.
+struct IssueTimestampsRequest {
+    static constexpr LeaderRequest kKind = LeaderRequest::kIssueTimestamps;
+    RequestHead head;
+    std::uint32_t count = 1;
+    void fields(auto& archive) { archive(head, count); }
+};
+struct IssueTimestampsAnswer {
+    OracleTime first;
+    std::vector<LockEpoch> epochs;  ///< of the nodes that may have locks
+    void fields(auto& archive) { archive(first, epochs); }
+};
+
 struct TimestampAnswer {
     Timestamp timestamp;
     void fields(auto& archive) { archive(timestamp); }

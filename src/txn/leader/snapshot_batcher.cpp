@@ -8,7 +8,10 @@ namespace aerolith {
 
 Result<SnapshotBatcher::Answer> SnapshotBatcher::take(CancelToken& cancel) {
     const Answer answer = TRY(join_or_send(cancel));
-    TRY(client_.await_visible(answer.timestamp, cancel));
+    if (answer.timestamp <= answer.system)
+        TRY(client_.await_visible(answer.timestamp, cancel));
+    else
+        TRY(client_.reach({answer.timestamp, answer.system}, cancel));
     return answer;
 }
 
@@ -71,7 +74,7 @@ Result<SnapshotBatcher::Answer> SnapshotBatcher::ask(CancelToken& cancel) {
         if (reply.error) return std::move(*reply.error);
         if (reply.verdict == Verdict::kDone) {
             const auto answer = TRY(reply.as<SnapshotAnswer>());
-            return Answer{answer.newest, {reply.term, answer.table_lease}};
+            return Answer{answer.newest, {reply.term, answer.table_lease}, reply.visible};
         }
         TRY(cancel.check());
         attempt = std::min(2 * attempt, client_.timeouts().answer);

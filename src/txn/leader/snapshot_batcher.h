@@ -15,6 +15,7 @@ class SnapshotBatcher {
     struct Answer {
         Timestamp timestamp;
         TableLeaseId table_lease;  ///< this node's lease according to the leader
+        Timestamp system;          ///< see OracleTime
     };
     /// Returns a snapshot that includes every commit acknowledged before the call, and that this node has applied.
     /// Fails like LeaderClient::ask().

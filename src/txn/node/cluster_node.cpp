@@ -7,6 +7,7 @@
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
 #include "storage/mvcc/change_tracker.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
@@ -26,6 +27,15 @@ static bool is_sole_history_holder(RaftNode node, NodeRows& rows) {
 }
 
 namespace {
+
+/// A node with another setting than its cluster would read and write rows in the wrong groups.
+Status check_commit_groups(MvccStore& store) {
+    const std::uint32_t stored = TRY(stored_commit_groups(store));
+    if (stored == 0 || stored == configured_commit_groups) return {};
+    return error(SqlState::kConfigFileError, "the cluster was created with --commit-groups={}",
+                 stored)
+        .hint("Start every node with that option.");
+}
 
 constexpr RaftMillis kElectionTimeout = 400;
 constexpr RaftMillis kHeartbeat = 50;
@@ -156,6 +166,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         if (options_.before_install) options_.before_install();
     };
     groups.retain_after = [this](std::uint64_t group) { return rows_->log_needed_behind(group); };
+    groups.has_commit_groups = configured_commit_groups > 0;
     groups.placement = &rows_->placement();
     groups.may_lose_rows = [this](RaftNode node, RaftIndex applied) {
         return rows_->may_lose_rows(node, applied);
@@ -166,7 +177,10 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
                (answers && is_sole_history_holder(node, *rows_));
     };
     groups.others = [this] { return connected_peers(); };
-    groups.on_map = [this](const std::vector<Shard>& map) { options_.map->replace(map); };
+    groups.on_map = [this](const std::vector<Shard>& map) {
+        if (const Status same = check_commit_groups(store_); !same.ok()) stop_node(same.error());
+        options_.map->replace(map);
+    };
     groups.configure = [this](RaftReplica& replica) {
         replica.set_catalog_hooks(options_.catalog);
         replica.set_notified(options_.notified);
@@ -188,6 +202,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
 
 DigestOptions ClusterNode::digest_options() {
     DigestOptions digests = options_.digests;
+    if (configured_commit_groups > 0) digests.interval = {};
     digests.self = configuration_.node;
     digests.cluster = configuration_.cluster;
     digests.signatures = signatures_;
@@ -227,6 +242,10 @@ RaftNode ClusterNode::leader_of(std::uint64_t group) const {
 
 Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     TRY(read_cluster_version(store));
+    TRY(check_commit_groups(store));
+    if (configured_commit_groups > 0 &&
+        configuration_.replication.mode == ReplicationMode::kByzantine)
+        return unsupported_with_commit_groups("byzantine mode");
     signatures_ = TRY(read_signatures(runtime.disk));
     PeerNetworkOptions peers = network_options(options_, configuration_);
     peers.identified = [this](RaftNode node, const TlsSubject& subject) {
@@ -272,6 +291,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         transactions.part_sizes.record = *options_.commit_record_bytes;
     transactions.placement_members = [this] { return placement_members(); };
     transactions.shard_writes = options_.shard_writes;
+    transactions.commit_groups = configured_commit_groups;
+    transactions.find_replica = [this](std::uint64_t group) { return groups_->find(group); };
     transactions.spill = options_.spill;
     if (configuration_.replication.mode == ReplicationMode::kByzantine)
         transactions.byzantine = &replica();
@@ -291,6 +312,10 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     network_->serve(PeerService::kRows, rows_->handler());
     if (PeerHandler* quorum = transactions_->read_quorum())
         network_->serve(PeerService::kReadQuorum, *quorum);
+    if (CommitGroups* groups = transactions_->groups()) {
+        rows_->set_groups(groups);
+        network_->serve(PeerService::kGroups, *groups);
+    }
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
     balance_ = std::make_unique<LeaderBalancer>(
@@ -349,7 +374,8 @@ LogNeeds ClusterNode::log_needs() const {
     LogNeeds needs;
     const bool may_differ = configuration_.replication.mode != ReplicationMode::kByzantine &&
                             !rows_->placement().is_everywhere();
-    if (!may_differ) return needs;
+    needs.has_commit_groups = configured_commit_groups > 0;
+    if (!may_differ && !needs.has_commit_groups) return needs;
     needs.able = placement_members().take;
     needs.shards = options_.map->shards();
     needs.ranges = rows_->placement().ranges();

@@ -1,4 +1,5 @@
 // Builds receipts, which prove that an entry is in the replicated log.
+#include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/groups/part_transfer.h"
 #include "runtime/timeout_scale.h"
@@ -100,6 +101,7 @@ Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelTok
 
 Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
                                          CancelToken& cancel) {
+    TRY(refuse_with_commit_groups(store_, "a receipt for a row"));
     RowBuffer row;
     const MvccStore::Version version = TRY(store_.latest(key, row));
     if (!version.found) return Error(SqlState::kUndefinedObject, "there is no row with this key");

@@ -3,6 +3,7 @@
 #include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cleanup/dropped_indexes.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/rows/execute_row_read.h"
 #include "txn/rows/read_remote_keys.h"
 
@@ -69,6 +70,8 @@ void apportion_parts(std::vector<DividedRange>& ranges, std::size_t total) {
 /// the result.
 Result<std::optional<RowReadResponse>> CommittedRows::try_to_ask(const RowReadRequest& question,
                                                                  CancelToken& cancel) {
+    if (is_in_group(question.span.start))
+        return std::optional(TRY(groups()->rows().read(question, cancel)));
     const auto is_served = [&] {
         return !sources_ || sources_->placement.serves(question.span, question.at);
     };
@@ -163,6 +166,7 @@ KeySpan CommittedRows::first_piece(const KeySpan& span) const {
 SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const KeySpan& span,
                                         Timestamp at) {
     if (!sources_) return store_.segments().first_piece(request, span, at);
+    if (groups()) return {span};
     const Placement& placement = sources_->placement;
     Placement::Piece placed = placement.first_piece(span, Direction::kForward, at);
     if (!placed.here) return {std::move(placed.span)};
@@ -173,6 +177,7 @@ SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const Key
 
 void CommittedRows::missed_segments(const SegmentRequest& request, const KeySpan& span,
                                     std::size_t rows) {
+    if (groups()) return;
     if (!sources_ || sources_->placement.serves(span, kNewest))
         store_.segments().missed(request, span, rows);
 }
@@ -218,11 +223,13 @@ Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::siz
 Result<bool> CommittedRows::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                                          const MvccStore::ChangeVisitor& each) {
     const auto is_served = [&] { return !sources_ || sources_->placement.serves(span, since); };
-    return is_served() && TRY(store_.scan_written(span, since, at, each)) && is_served();
+    return !groups() && is_served() && TRY(store_.scan_written(span, since, at, each)) &&
+           is_served();
 }
 
 Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
                                    CancelToken& cancel) {
+    if (groups()) return unsupported_with_commit_groups("archiving commits");
     const DroppedRows dropped(TRY(read_dropped_indexes(store_)));
     for (KeySpan rest{{}, kEndOfKeys}; rest.start < rest.end;) {
         TRY(cancel.check());
@@ -259,10 +266,12 @@ Status CommittedRows::check_kept(Timestamp since, CancelToken& cancel) {
 }
 
 bool CommittedRows::has_all(Timestamp since) const {
+    if (groups()) return false;
     return !sources_ || sources_->placement.serves(KeySpan{{}, kEndOfKeys}, since);
 }
 
 bool CommittedRows::is_on_all_nodes(const KeySpan& span) const {
+    if (groups()) return span.end <= GroupLayout::kFirstKey;
     if (all_here()) return true;
     const auto ranges = sources_->placement.ranges();
     const auto range = range_from(*ranges, span.start);
@@ -300,6 +309,10 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
         batch.clear();
         batch.finish();
         while (batch.empty() && rest_.start < rest_.end) {
+            if (reader_.groups()) {
+                TRY(read_with_groups(batch, max_rows));
+                continue;
+            }
             const Placement& placement = reader_.sources_->placement;
             const Placement::Piece piece = placement.first_piece(
                 rest_, forward_ ? Direction::kForward : Direction::kReverse, at_);
@@ -345,6 +358,24 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
         }
         here_.reset();
         skip(piece);
+        return {};
+    }
+
+    Status read_with_groups(KeyValueBatch& batch, std::size_t max_rows) {
+        KeySpan piece = rest_;
+        if (piece.start < GroupLayout::kFirstKey && piece.end > GroupLayout::kFirstKey)
+            (forward_ ? piece.end : piece.start) = GroupLayout::kFirstKey;
+        if (!GroupLayout::is_data(piece.start)) return read_here(piece, batch, max_rows);
+        RowReadRequest question{RowReadKind::kScan, at_, {}, piece, !forward_};
+        question.count = static_cast<std::uint32_t>(std::min<std::size_t>(max_rows, UINT32_MAX));
+        const RowReadResponse page = TRY(reader_.ask(question, cancel_));
+        batch.clear();
+        for (const RowReadEntry& line : page.lines) batch.add(line.key, line.row);
+        batch.finish();
+        if (page.more)
+            pass(page.row);
+        else
+            skip(piece);
         return {};
     }
 

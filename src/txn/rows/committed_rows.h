@@ -3,12 +3,14 @@
 #include "cluster/placement/placement.h"
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
+#include "txn/groups/group_layout.h"
 #include "txn/rows/prefetched_rows.h"
 #include "txn/rows/prefetched_versions.h"
 #include "txn/rows/row_messages.h"
 
 namespace aerolith {
 
+class CommitGroups;
 class PeerNetwork;
 class Replica;
 struct SegmentPiece;
@@ -19,6 +21,7 @@ struct RowSources {
     const Placement& placement;
     PeerNetwork& network;
     const Replica& replica;  ///< this node's replica of the system Raft group
+    CommitGroups* groups = nullptr;  ///< if set, they serve all rows of user tables
 };
 
 /// Reads committed rows for transactions, from the local store or, if this node does not store them, from a node that
@@ -86,15 +89,21 @@ class CommittedRows {
                                         CancelToken& cancel);
     /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.
     std::uint64_t approximate_bytes(const KeySpan& span);
+    /// Returns nullptr if the cluster has no commit groups.
+    CommitGroups* groups() const { return sources_ ? sources_->groups : nullptr; }
+    /// Returns whether a commit group owns the key.
+    bool is_in_group(std::string_view key) const { return groups() && GroupLayout::is_data(key); }
 
   private:
     class PlacedCursor;
 
     /// Returns whether every node stores all rows. That can change during a read, so check it both before and after
     /// reading the store.
-    bool all_here() const { return !sources_ || sources_->placement.is_everywhere(); }
+    bool all_here() const {
+        return !sources_ || (sources_->placement.is_everywhere() && !sources_->groups);
+    }
     bool is_here(std::string_view key, Timestamp at) const {
-        return !sources_ || sources_->placement.serves(key, at);
+        return !sources_ || (sources_->placement.serves(key, at) && !is_in_group(key));
     }
     Result<bool> get_placed(std::string_view key, Timestamp at, RowBuffer& out,
                             CancelToken& cancel);

@@ -162,4 +162,20 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
     return FieldReader::corrupt();
 }
 
+static bool reads_at_snapshot(RowReadKind kind) {
+    return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
+           kind == RowReadKind::kScan || kind == RowReadKind::kStored ||
+           kind == RowReadKind::kRows || kind == RowReadKind::kChanges ||
+           kind == RowReadKind::kFollow;
+}
+
+bool is_below_horizon(const RowReadRequest& request, MvccStore& store) {
+    if (!reads_at_snapshot(request.kind)) return false;
+    const auto is_collected = [&](std::string_view key) {
+        return store.horizon_of(key) > request.at;
+    };
+    return request.has_keys() ? std::ranges::any_of(request.keys, is_collected)
+                              : is_collected(request.span.start);
+}
+
 }  // namespace aerolith

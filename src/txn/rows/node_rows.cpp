@@ -42,7 +42,7 @@ Status NodeRows::may_lose_rows(RaftNode node, RaftIndex applied) {
 }
 
 Timestamp NodeRows::needed_elsewhere() const {
-    if (placement_.is_everywhere()) return {UINT64_MAX};
+    if (placement_.is_everywhere() && !(sources_ && sources_->groups)) return {UINT64_MAX};
     const Timestamp read = board_.oldest_snapshot();
     return std::min(read, placement_.oldest_backfill_snapshot().value_or(read));
 }

@@ -26,6 +26,8 @@ class NodeRows {
     Placement& placement() { return placement_; }
     void connect(MvccStore& store, PeerNetwork& network, Replica& replica);
     const RowSources* sources() const { return sources_ ? &*sources_ : nullptr; }
+    /// Sets RowSources::groups. REQUIRES: after connect(), and before any read.
+    void set_groups(CommitGroups* groups) { sources_->groups = groups; }
     PeerHandler& handler() { return *service_; }
     void start(Scheduler& scheduler, RowReplicatorHost host);
     /// Stops the background work. Call it after all sessions have ended, and before the network and the LeaderClient

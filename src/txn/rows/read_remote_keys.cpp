@@ -4,6 +4,7 @@
 
 #include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
+#include "txn/groups/commit_groups.h"
 
 namespace aerolith {
 namespace {
@@ -94,6 +95,8 @@ Status read_remote_keys(const RowSources& sources, RowReadKind kind, std::vector
                         Timestamp at, const RemoteKeyVisitor& visit, CancelToken& cancel) {
     std::ranges::sort(keys);
     keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+    if (sources.groups)
+        return sources.groups->rows().read_keys(kind, std::move(keys), at, visit, cancel);
     RemoteKeyReader reader(sources, kind, at);
     reader.assign(std::move(keys));
     return reader.read(visit, cancel);

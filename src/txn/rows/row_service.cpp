@@ -10,26 +10,10 @@ namespace {
 /// How long to wait for this node to catch up. It may be partitioned; the requester then tries another node.
 constexpr std::chrono::seconds kCatchUp{2};
 
-bool reads_at_snapshot(RowReadKind kind) {
-    return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
-           kind == RowReadKind::kScan || kind == RowReadKind::kStored ||
-           kind == RowReadKind::kRows || kind == RowReadKind::kChanges ||
-           kind == RowReadKind::kFollow;
-}
-
 bool serves_request(const Placement& placement, const RowReadRequest& request) {
     if (!request.has_keys()) return placement.serves(request.span, request.at);
     return std::ranges::all_of(
         request.keys, [&](std::string_view key) { return placement.serves(key, request.at); });
-}
-
-bool is_below_horizon(const RowReadRequest& request, MvccStore& store) {
-    if (!reads_at_snapshot(request.kind)) return false;
-    const auto is_collected = [&](std::string_view key) {
-        return store.horizon_of(key) > request.at;
-    };
-    return request.has_keys() ? std::ranges::any_of(request.keys, is_collected)
-                              : is_collected(request.span.start);
 }
 
 }  // namespace

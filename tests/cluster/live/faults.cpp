@@ -1,5 +1,6 @@
 #include "cluster/live/faults.h"
 
+#include "cluster/live/list_table.h"
 #include "harness/cluster_queries.h"
 
 #include <fmt/format.h>
@@ -128,7 +129,7 @@ std::vector<Faults::Kind> Faults::list() {
         {"leadership handed over", 2, [this] { hand_over(); }},
         {"leader stopped and started", 2, [this] { stop_and_start(leader()); }},
         {"node replaced", 1, [this] { replace_member(); }},
-        {"mode of replication changed", 1, [this] { change_mode(); }},
+        {"mode of replication changed", has_commit_groups() ? 0u : 1u, [this] { change_mode(); }},
     };
     if (!network_) return kinds;
     std::vector<Kind> cuts{

@@ -21,4 +21,7 @@ std::string read_all_lists();
 history::List list_in(const Answer& answer);
 history::List parse_list(const std::string& text);
 
+/// Returns whether the environment starts the servers with --commit-groups.
+bool has_commit_groups();
+
 }  // namespace aerolith::testing

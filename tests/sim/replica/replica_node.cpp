@@ -41,6 +41,7 @@ std::string ReplicaNode::start() {
     if (on_map) on_map(ShardMap::initial());
     options.quiesce_after = quiesce_after;
     groups_options.system_quiesces = true;
+    groups_options.has_commit_groups = commit_groups > 0;
     auto groups = std::make_unique<ReplicaGroups>(
         std::move(groups_options), *store_, *log_, *runtime_,
         [this](RaftNode to, std::string message) {

@@ -48,6 +48,7 @@ class ReplicaNode {
     std::function<std::string(RaftNode to, std::string frame, const RaftReplica& honest)> twist;
     /// See RaftReplicaOptions. Here the system group is also quiesced.
     RaftMillis quiesce_after = 0;
+    std::uint32_t commit_groups = 0;
     /// Called to configure each replica before it starts.
     std::function<void(RaftReplica&)> configure;
     /// Returns the IDs of the other nodes.

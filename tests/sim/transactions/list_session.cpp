@@ -123,7 +123,7 @@ void ListSession::transact() {
         Status done = work(*transaction, record);
         if (done.ok() && random_.below(12) != 0) {
             // Between the phases only the leader guards the reads of a serializable transaction.
-            if (world_.uses_all_requests && random_.below(6) == 0 &&
+            if (world_.uses_all_requests && !world_.has_commit_groups && random_.below(6) == 0 &&
                 record.isolation != history::Isolation::kSerializable) {
                 done = commit_in_two_phases(*transaction, record.outcome);
             } else {
@@ -182,7 +182,19 @@ Status ListSession::read(Transaction& transaction, history::Transaction& record)
     const auto [snapshot, where] = TRY(begin_statement(transaction, key, false));
     RowBuffer row;
     history::List list;
-    if (TRY(transaction.get(snapshot, where, row))) list = decode_list(row.view());
+    if (world_.has_commit_groups && random_.below(4) == 0) {
+        const auto cursor =
+            TRY(transaction.scan(snapshot, {ListWorld::key_of(key), ListWorld::key_of(key + 2)},
+                                 random_.below(2) ? Direction::kForward : Direction::kReverse));
+        KeyValueBatch batch;
+        do {
+            TRY(cursor->next(batch, 3));
+            for (std::size_t i = 0; i < batch.size(); ++i)
+                if (batch.key(i) == where) list = decode_list(batch.value(i));
+        } while (!batch.empty());
+    } else if (TRY(transaction.get(snapshot, where, row))) {
+        list = decode_list(row.view());
+    }
     if (!node_.alive()) return node_is_gone();
     record.operations.push_back({Operation::Kind::kRead, key, 0, std::move(list), called});
     return {};
@@ -197,7 +209,10 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
     if (world_.uses_all_requests && random_.below(4) == 0)
         (void)transaction.lock_ahead(
             std::array{Transaction::RowToLock{where, RowLockMode::kUpdate}});
-    TRY(transaction.lock_row(where, RowLockMode::kUpdate));
+    // The lock of a key that is never written, as in a foreign key check
+    const bool locks_parent = world_.has_commit_groups && key < 2;
+    TRY(transaction.lock_row(locks_parent ? ListWorld::key_of(ListWorld::kKeys + 1 + key) : where,
+                             RowLockMode::kUpdate));
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
         TRY(transaction.changed_since(snapshot, where)))
         return changed_meanwhile();
@@ -209,6 +224,9 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
     append_little(content, static_cast<std::uint64_t>(value));
     record.operations.push_back({Operation::Kind::kAppend, key, value, {}, called});
     record.operations.push_back({Operation::Kind::kRead, key, 0, decode_list(content), called});
+    if (world_.has_commit_groups && random_.below(8) == 0)
+        TRY(transaction.put(std::string("\0\0\1\0", 4) + fmt::format("{:08}", value), "row",
+                            PutKind::kInsertNew));
     return transaction.put(where, content, exists ? PutKind::kReplace : PutKind::kInsertNew);
 }
 

@@ -3,6 +3,7 @@
 #include "common/assert.h"
 #include "runtime/fiber.h"
 #include "sim/transactions/lying_leader.h"
+#include "txn/groups/commit_groups.h"
 
 namespace aerolith::sim {
 
@@ -39,9 +40,13 @@ void TransactionNode::wire(Runtime& runtime) {
     options.timeouts.next_leader = std::chrono::milliseconds(3000);
     options.timeouts.answer = std::chrono::milliseconds(1000);
     if (replication.mode == ReplicationMode::kByzantine) options.byzantine = &replica();
+    options.commit_groups = commit_groups;
+    options.disabled_guard = disabled_guard;
+    options.find_replica = [this](std::uint64_t group) { return groups().find(group); };
     Replica& log = liar ? liar->attach(replica(), *network_) : replica();
     cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, log, store(), runtime,
                                                      std::move(options));
+    rows_->set_groups(cluster_->groups());
     TransactionManagerOptions manager;
     manager.node = id();
     manager.spill = spill_.get();
@@ -61,6 +66,7 @@ PlacementMembers TransactionNode::placement_members() {
 
 void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
     LogNeeds needs;
+    needs.has_commit_groups = commit_groups > 0;
     for (RaftNode node = 1; node <= nodes; ++node) needs.nodes.insert(node);
     if (replication.mode != ReplicationMode::kByzantine) {
         needs.able = placement_members().take;
@@ -86,6 +92,7 @@ void TransactionNode::started() {
                                 {PeerService::kParts, parts_.get()},
                                 {PeerService::kRows, &rows_->handler()}};
     if (PeerHandler* quorum = cluster_->read_quorum()) handlers[PeerService::kReadQuorum] = quorum;
+    if (CommitGroups* groups = cluster_->groups()) handlers[PeerService::kGroups] = groups;
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);
     cluster_->start();
     start_rows();

@@ -52,6 +52,7 @@ class TransactionNode final : public ReplicaNode {
     PartSizes part_sizes;
     /// Must outlive the node. nullptr for an honest node.
     LyingLeader* liar = nullptr;
+    GroupGuard disabled_guard = GroupGuard::kNone;
 
     TransactionManager& transactions() { return *manager_; }
     ClusterTransactions& cluster() { return *cluster_; }

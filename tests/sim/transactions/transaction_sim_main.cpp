@@ -2,6 +2,7 @@
 // transactions.
 // transaction_sim --liar <first seed> <count>: the same in byzantine mode, with a leader that lies.
 // transaction_sim --guards <count>: shows for each guard against such lies a seed that fails without it.
+// transaction_sim --groups <first seed> <count>, --group-guards <count>: the same for commit groups.
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -9,6 +10,7 @@
 #include <mutex>
 
 #include "sim/seeds_main.h"
+#include "sim/transactions/commit_groups_story.h"
 #include "sim/transactions/lying_leader_story.h"
 
 namespace aerolith::sim {
@@ -130,6 +132,10 @@ int run_transaction_sim(int argc, char** argv) {
             kNeededGuards, [&](const NeededGuard& each) { return is_needed(each, count); });
         return needed == std::ssize(kNeededGuards) ? 0 : 1;
     }
+    if (argc == 3 && std::strcmp(argv[1], "--group-guards") == 0)
+        return are_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
+    if (argc > 1 && std::strcmp(argv[1], "--groups") == 0)
+        return run_seeds<CommitGroupsStory>(argc - 1, argv + 1);
     if (argc < 2 || std::strcmp(argv[1], "--liar") != 0)
         return run_seeds<TransactionStory>(argc, argv);
     const int result = run_seeds<CountedLiarStory>(argc - 1, argv + 1);

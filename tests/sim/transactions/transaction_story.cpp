@@ -98,6 +98,10 @@ TransactionStory::Lists TransactionStory::read_lists(RaftNode id) {
 
 void TransactionStory::check_inserted(RaftNode id) {
     for (const auto& [key, row] : world_.inserted) {
+        const GroupId group = node(id).commit_groups > 0
+                                  ? GroupLayout{node(id).commit_groups}.group_of(key)
+                                  : kSystemGroup;
+        if (group != kSystemGroup && leader(group) != &node(id)) continue;
         RowBuffer stored;
         if (!node(id).store().latest(key, stored).value().found || stored.view() != row)
             return fail(fmt::format("node {} has lost the acknowledged insert of {}", id, row));

@@ -1,0 +1,33 @@
+
+#include "cluster/commands/originated.h"
+#include "cluster/commands/timestamp_advance.h"
+#include "txn/commit/commit_pipeline.h"
+#include "txn/leader/oracle_time.h"
+
+namespace aerolith {
+
+Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count, CancelToken& cancel) {
+    // Below the election timeout, so that timestamps stay close to the wall clock after a failover.
+    constexpr std::chrono::milliseconds kReserve{350};
+    std::unique_lock lock(mutex_);
+    const Timestamp last{oracle_.next().value + count - 1};
+    oracle_.advance_to(last);
+    const Timestamp commit = last_commit_;
+    const bool is_decided = commit <= std::max(visible(), decided_through_);
+    // One caller renews the reservation early, so that the others need not wait for the log.
+    if (is_decided && last <= reserved_ && timestamp_after(last, kReserve / 3) <= reserving_)
+        return last;
+
+    const Timestamp mark = reserving_ = timestamp_after(last, kReserve);
+    // The origin makes this a term with commits for OriginRegistry::had_commits_between().
+    PendingProposal advance(
+        replica_, encode_entry(OriginatedCommand{{}, encode_entry(TimestampAdvance{mark})}));
+    lock.unlock();
+    TRY(advance.await_or_fail(cancel));
+    lock.lock();
+    reserved_ = std::max(reserved_, mark);
+    decided_through_ = std::max(decided_through_, commit);
+    return last;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,209 @@
+#include "txn/groups/commit_coordinator.h"
+
+#include "cluster/commands/notify.h"
+#include "txn/commit/read_spans.h"
+#include "txn/commit/recent_commits.h"
+
+namespace aerolith {
+
+namespace {
+
+class CommitCoordinator {
+  public:
+    CommitCoordinator(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
+                      CommitRequest request)
+        : groups_(groups),
+          host_(groups.host()),
+          locks_(locks),
+          owner_(owner),
+          request_(std::move(request)),
+          cancel_(*request_.cancel) {}
+
+    Status run() {
+        TRY(split());
+        if (open_.empty()) return host_.commits.commit(owner_, std::move(request_));
+
+        id_ = {host_.system.visible(), locks_.id()};
+        std::vector<GroupId> participants;
+        if (has_system_share_) participants.push_back(kSystemGroup);
+        for (const auto& [group, request] : open_) participants.push_back(group);
+        for (auto& [group, request] : open_) {
+            request.id = id_;
+            request.share->participants = participants;
+        }
+        if (has_system_share_) return commit_with_system_group();
+        TRY(collect_votes());
+        if (participants.size() > 1) resolve(time_);
+        host_.commits.count_commit();
+        (void)host_.system.reach(time_, cancel_);  // the next snapshot waits again
+        return {};
+    }
+
+  private:
+    /// A share has to fit into one message and one log entry.
+    static constexpr std::size_t kMaxShareBytes = 16u << 20;
+
+    CommitShare& share_of(GroupId group) {
+        std::optional<CommitShare>& share = open_[group].share;
+        if (!share)
+            share.emplace().snapshot = request_.read_spans ? request_.snapshot : Timestamp();
+        return *share;
+    }
+
+    /// Moves the shares of the commit groups to `open_`, and leaves that of the system group in `request_`.
+    Status split() {
+        const std::string entry = std::move(request_.entry);
+        const std::string_view writes = TRY(writes_of(entry));
+        request_.entry = entry.substr(0, entry.size() - writes.size());
+        const auto add = [&](const EncodedWrite& write) -> Status {
+            const GroupId group = host_.layout.group_of(write.key);
+            std::string& out = group == kSystemGroup ? request_.entry : share_of(group).writes;
+            append_write(out, write);
+            if (out.size() > kMaxShareBytes)
+                return unsupported_with_commit_groups(
+                    "a transaction that writes more than 16 MB in one group");
+            return cancel_.check();
+        };
+        for (ByteReader reader(writes); !reader.at_end();) TRY(add(TRY(read_write(reader))));
+        if (request_.large_writes) TRY(std::exchange(request_.large_writes, nullptr)(add));
+        has_system_share_ = request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
+        for (const GroupId group : locks_.locked_groups()) share_of(group);
+        if (!request_.read_spans) return {};
+        for (const KeySpan& span : request_.read_spans->spans()) {
+            has_system_share_ = has_system_share_ || !GroupLayout::is_data(span.start);
+            for (const GroupId group : host_.layout.groups_of(span))
+                share_of(group).reads.push_back({span});
+        }
+        return {};
+    }
+
+    // The system group's log is in timestamp order, so that group votes last, with an ordinary commit.
+    Status commit_with_system_group() {
+        const std::string key = system_vote_key(id_.name());
+        TRY(host_.locks.acquire(owner_, LockManager::row_tag(key),
+                                static_cast<std::uint8_t>(RowLockMode::kUpdate), WaitPolicy::kBlock,
+                                cancel_));
+        TRY(collect_votes());
+        append_write(request_.entry, {WriteEffect::kInsertNew, std::nullopt, key, {}, {}});
+        request_.sync = true;
+        // After a failure, recovery finds the outcome.
+        TRY(host_.commits.commit(owner_, std::move(request_)));
+        RowBuffer row;
+        const Result<MvccStore::Version> vote = host_.store.latest(key, row);
+        if (vote.ok() && vote->found && !vote->deleted)
+            resolve(OracleTime{vote->commit, vote->commit});
+        return {};
+    }
+
+    /// Returns success once all commit groups have accepted.
+    Status collect_votes() {
+        TRY(renew_requests());
+        for (Deadline deadline = host_.system.next_leader_deadline();;) {
+            TRY(exchange_votes());
+            if (open_.empty()) return {};
+            host_.system.pause();
+            if (failure_) {
+                if (deadline.passed() || host_.system.stopped()) return give_up();
+                continue;
+            }
+            Status renewed = deadline.passed()
+                                 ? Status(GroupClient::unavailable(open_.begin()->first))
+                                 : renew_requests();
+            if (renewed.ok()) continue;
+            if (has_system_share_) {
+                resolve(std::nullopt);
+                return renewed;
+            }
+            // A request may still be accepted, so only a logged refusal aborts the transaction.
+            failure_ = renewed.take_error();
+            for (auto& [group, request] : open_) request.share.reset();
+            deadline = Deadline::after(host_.system.timeouts().release);
+        }
+    }
+
+    Status renew_requests() {
+        TRY(cancel_.check());
+        // This can fail because a delayed request has been accepted. The votes then show that.
+        for (const GroupId group : std::exchange(without_locks_, {})) TRY(locks_.relock(group));
+        const LockEpoch epoch = TRY(host_.locks.lock_epoch(
+            owner_, [&] { return host_.find(kSystemGroup)->applied_index(); }, cancel_));
+        expires_ = std::max(
+            expires_, timestamp_after(host_.system.visible(), 2 * host_.system.timeouts().release));
+        for (auto& [group, request] : open_) {
+            request.held = locks_.held_in(group);
+            request.epoch = epoch;
+            request.expires = expires_;
+        }
+        return {};
+    }
+
+    /// Requests the open votes once. Fails if the transaction is aborted.
+    Status exchange_votes() {
+        CancelToken never;
+        // The groups that this node leads work while the remote calls block.
+        for (const auto& [group, request] : open_)
+            if (const auto own = open_.size() > 1 ? groups_.leader(group) : nullptr)
+                (void)own->vote(request, Deadline{0}, never);
+        std::optional<GroupVote> refusal;
+        for (const auto& [group, vote] : groups_.client().call_all(open_, never)) {
+            if (!vote.ok() || vote->kind == GroupVote::Kind::kUndecided) continue;
+            if (vote->kind == GroupVote::Kind::kLocksMissing) {
+                without_locks_.push_back(group);
+                continue;
+            }
+            locks_.hand_over(group);
+            open_.erase(group);
+            time_.raise(vote->time);
+            if (vote->is_refusal())
+                refusal = *vote;
+            else
+                accepted_.push_back(group);
+        }
+        if (!refusal) return {};
+        // The group may have forgotten that it once accepted.
+        if (refusal->time.timestamp >= timestamp_after(id_.began, kCommitLifetime))
+            return outcome_unknown();
+        resolve(std::nullopt);
+        if (failure_) return std::move(*failure_);
+        if (refusal->kind == GroupVote::Kind::kReadChanged) return no_serial_order();
+        return Error(SqlState::kSerializationFailure,
+                     "could not serialize access because a commit group gave up waiting for the "
+                     "commit")
+            .hint("The transaction might succeed if retried.");
+    }
+
+    // The caller releases the table locks next, so the requests in flight must expire first.
+    Error give_up() {
+        const Deadline deadline = host_.system.next_leader_deadline();
+        while (host_.system.visible() <= expires_ && !deadline.passed() && !host_.system.stopped())
+            host_.system.pause();
+        return cancel_.is_cancelled() ? commit_wait_cancelled() : outcome_unknown();
+    }
+
+    void resolve(std::optional<OracleTime> commit) {
+        for (const GroupId group : accepted_) groups_.client().send(group, {id_, commit});
+    }
+
+    CommitGroups& groups_;
+    const CommitGroupsHost& host_;
+    GroupLocks& locks_;
+    LockOwner& owner_;
+    CommitRequest request_;
+    CancelToken& cancel_;
+    CommitId id_;
+    bool has_system_share_ = false;
+    std::map<GroupId, RequestGroupVote> open_;  // the groups that have not voted
+    std::vector<GroupId> accepted_, without_locks_;
+    OracleTime time_;
+    Timestamp expires_;
+    std::optional<Error> failure_;  // the reason for which the open groups are asked to refuse
+};
+
+}  // namespace
+
+Status commit_across_groups(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
+                            CommitRequest request) {
+    return CommitCoordinator(groups, locks, owner, std::move(request)).run();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,195 @@
+#include "txn/groups/commit_groups.h"
+
+#include "runtime/random.h"
+
+namespace aerolith {
+
+template <class Request>
+static Result<std::string> serve_group_request(GroupLeader& leader, std::string_view body,
+                                               CancelToken& cancel) {
+    const Request request = TRY(decode_group_fields<Request>(body));
+    return encode_group_fields(TRY(leader.serve(request, cancel)));
+}
+
+CommitGroups::CommitGroups(CommitGroupsHost host)
+    : host_(std::move(host)),
+      client_(host_.find, host_.network, *this, host_.system),
+      rows_(host_.layout, host_.find, host_.store, client_, host_.system),
+      next_number_(host_.runtime.random.next()) {
+    host_.store.expect_unordered_commits();
+}
+
+// Each task can block on another node, and must not delay the others.
+void CommitGroups::start() {
+    const std::lock_guard lock(mutex_);
+    Scheduler& scheduler = host_.runtime.scheduler;
+    services_.push_back(scheduler.start_service({"groups"}, [this] { return stamp_commits(); }));
+    const auto every = [&](int millis, std::function<void()> task) {
+        services_.push_back(scheduler.start_service(
+            {"groups", {}, std::chrono::milliseconds(millis)}, [task = std::move(task)] {
+                task();
+                return false;
+            }));
+    };
+    every(20, [this] {
+        for (const GroupId group : host_.layout.groups()) (void)follow_leadership(group);
+    });
+    every(200, [this] { (void)publish_resolved(); });
+    every(200, [this] { recover_transactions(); });
+    every(2000, [this] { (void)forget_outcomes(); });
+}
+
+void CommitGroups::stop() {
+    stopping_.cancel(CancelReason::kShutdown);
+    std::unique_lock lock(mutex_);
+    auto services = std::exchange(services_, {});
+    lock.unlock();
+    services.clear();
+    for (const auto& each : leaders()) each->end();
+    lock.lock();
+    leaders_.clear();
+}
+
+std::shared_ptr<GroupLeader> CommitGroups::leader(GroupId group) {
+    const std::lock_guard lock(mutex_);
+    const auto found = leaders_.find(group);
+    return found == leaders_.end() ? nullptr : found->second;
+}
+
+std::vector<std::shared_ptr<GroupLeader>> CommitGroups::leaders() {
+    const std::lock_guard lock(mutex_);
+    std::vector<std::shared_ptr<GroupLeader>> all;
+    for (const auto& [group, each] : leaders_) all.push_back(each);
+    return all;
+}
+
+Result<OracleTime> CommitGroups::now() {
+    const SnapshotBatcher::Answer answer = TRY(host_.snapshots.take(stopping_));
+    return OracleTime{answer.timestamp, answer.system};
+}
+
+Status CommitGroups::follow_leadership(GroupId group) {
+    if (const auto previous = leader(group)) {
+        if (previous->is_current()) return {};
+        previous->end();
+        const std::lock_guard lock(mutex_);
+        leaders_.erase(group);
+    }
+    TRY(stopping_.check());
+    const std::shared_ptr<RaftReplica> replica = host_.find(group);
+    const Leadership leadership = replica ? replica->leadership() : Leadership();
+    if (leadership.leader != host_.system.self()) return {};
+    const auto request_timestamps = [this] {
+        const std::lock_guard lock(mutex_);
+        if (!services_.empty()) services_.front()->wake();
+    };
+    const auto next = std::make_shared<GroupLeader>(
+        GroupLeader::Host{host_.store, host_.layout, host_.disabled, request_timestamps}, replica,
+        leadership.term);
+    TRY(next->recover(stopping_));
+    (void)next->advance(TRY(now()));
+    const std::lock_guard lock(mutex_);
+    leaders_[group] = next;
+    return {};
+}
+
+Status CommitGroups::publish_resolved() {
+    const OracleTime time = TRY(now());
+    for (const auto& each : leaders()) {
+        const Result<ResolvedTimestamp> resolved = each->advance(time);
+        if (!resolved.ok()) continue;
+        rows_.note_resolved(each->group(), *resolved);
+        const std::string message =
+            encode_group_fields(ResolvedTimestamp::kKind, each->group(), *resolved);
+        for (const RaftNode node : host_.members())
+            if (node != host_.system.self())
+                host_.network.send(node, PeerService::kGroups, message);
+    }
+    return {};
+}
+
+bool CommitGroups::stamp_commits() {
+    std::vector<std::pair<std::shared_ptr<GroupLeader>, PendingCommitPtr>> batch;
+    for (const auto& each : leaders())
+        for (PendingCommitPtr& commit : each->take_unstamped())
+            batch.emplace_back(each, std::move(commit));
+    if (batch.empty()) return false;
+    const auto ask = [&]() -> Result<IssueTimestampsAnswer> {
+        const Reply reply = TRY(host_.system.ask(stopping_, [&](const Leadership& oracle) {
+            return encode_request(IssueTimestampsRequest{host_.system.head(oracle),
+                                                         static_cast<std::uint32_t>(batch.size())});
+        }));
+        return reply.as<IssueTimestampsAnswer>();
+    };
+    Result<IssueTimestampsAnswer> answer = ask();
+    for (const auto& [each, commit] : batch) {
+        if (!answer.ok()) {
+            each->stamp(commit, {}, {});
+            continue;
+        }
+        each->stamp(commit, answer->first, answer->epochs);
+        ++answer->first.timestamp.value;
+    }
+    return true;
+}
+
+GlobalTransactionId CommitGroups::begin_transaction() {
+    const std::lock_guard lock(mutex_);
+    running_.insert(++next_number_);
+    return {host_.system.self(), next_number_};
+}
+
+void CommitGroups::end_transaction(GlobalTransactionId id) {
+    const std::lock_guard lock(mutex_);
+    running_.erase(id.number);
+}
+
+ListKeyLocks::Answer CommitGroups::list_locks(bool only_waiting, CancelToken& cancel) {
+    std::map<GroupId, ListKeyLocks> requests;
+    for (const GroupId group : host_.layout.groups()) requests[group] = {only_waiting};
+    ListKeyLocks::Answer lines;
+    for (auto& [group, answer] : client_.call_all(requests, cancel))
+        if (answer.ok()) std::ranges::move(*answer, std::back_inserter(lines));
+    return lines;
+}
+
+void CommitGroups::received(RaftNode, std::string_view message) {
+    FieldReader reader(message);
+    GroupMessage kind{};
+    GroupId group = 0;
+    reader(kind, group);
+    if (kind == GroupMessage::kResolved) {
+        ResolvedTimestamp resolved;
+        reader(resolved);
+        if (reader.finish().ok()) rows_.note_resolved(group, resolved);
+    } else if (const auto own = leader(group); own && kind == GroupMessage::kResolve) {
+        ResolveCommit outcome;
+        reader(outcome);
+        if (reader.finish().ok()) own->resolve(outcome);
+    }
+}
+
+Result<std::string> CommitGroups::called(RaftNode, std::string_view request, CancelToken& cancel) {
+    ByteReader reader(request);
+    const auto kind = TRY(reader.get<GroupMessage>());
+    const auto own = leader(TRY(reader.get<GroupId>()));
+    if (kind == GroupMessage::kRunning) {
+        const std::lock_guard lock(mutex_);
+        return encode_group_fields(running_);
+    }
+    if (!own) return no_leader_error();
+    switch (kind) {
+        case GroupMessage::kLock:
+            return serve_group_request<LockKeys>(*own, reader.rest(), cancel);
+        case GroupMessage::kRead:
+            return serve_group_request<ReadGroupRows>(*own, reader.rest(), cancel);
+        case GroupMessage::kVote:
+            return serve_group_request<RequestGroupVote>(*own, reader.rest(), cancel);
+        case GroupMessage::kListLocks:
+            return serve_group_request<ListKeyLocks>(*own, reader.rest(), cancel);
+        default:
+            return FieldReader::corrupt();
+    }
+}
+
+}  // namespace aerolith

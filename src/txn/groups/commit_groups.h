@@ -1,0 +1,97 @@
+#pragma once
+
+#include "txn/groups/group_leader.h"
+#include "txn/groups/group_rows.h"
+#include "txn/leader/gateway_commits.h"
+
+namespace aerolith {
+
+struct CommitGroupsHost {
+    GroupLayout layout;
+    GroupGuard disabled;
+    FindReplica find;
+    std::function<std::vector<RaftNode>()> members;
+    MvccStore& store;
+    PeerNetwork& network;
+    Runtime& runtime;
+    // This node's access to the system group
+    LeaderClient& system;
+    SnapshotBatcher& snapshots;
+    GatewayLocks& locks;
+    GatewayCommits& commits;
+};
+
+/// A node's part in the commit groups (docs/internals/cross-group-commit.md): the groups that it leads, and the state
+/// that its own transactions share. Handles PeerService::kGroups. Thread-safe.
+class CommitGroups final : public PeerHandler {
+  public:
+    explicit CommitGroups(CommitGroupsHost host);
+    void start();
+    /// REQUIRES: the LeaderClient has been stopped.
+    void stop();
+
+    const CommitGroupsHost& host() const { return host_; }
+    GroupClient& client() { return client_; }
+    GroupRows& rows() { return rows_; }
+    /// Returns nullptr unless this node leads the group.
+    std::shared_ptr<GroupLeader> leader(GroupId group);
+
+    /// Registers a transaction of this node. Leaders keep its locks until end_transaction().
+    GlobalTransactionId begin_transaction();
+    void end_transaction(GlobalTransactionId id);
+    /// Returns the row locks of the groups that answer.
+    ListKeyLocks::Answer list_locks(bool only_waiting, CancelToken& cancel);
+
+    void received(RaftNode from, std::string_view message) override;
+    Result<std::string> called(RaftNode from, std::string_view request,
+                               CancelToken& cancel) override;
+    void disconnected(RaftNode) override {}
+
+  private:
+    std::vector<std::shared_ptr<GroupLeader>> leaders();
+    Result<OracleTime> now();
+    Status follow_leadership(GroupId group);
+    Status publish_resolved();
+    /// Gets timestamps for the marked commits of all groups with one request. Returns whether there were any.
+    bool stamp_commits();
+
+    // --- group_recovery.cpp
+    void recover_transactions();
+    Status recover_commit(GroupLeader& leader, const PendingCommit& commit);
+    Status forget_outcomes();
+
+    const CommitGroupsHost host_;
+    GroupClient client_;
+    GroupRows rows_;
+    CancelToken stopping_;
+    std::map<RaftNode, Deadline>
+        silent_gateways_;  // when each loses its locks; used by recover_transactions()
+
+    std::mutex mutex_;
+    std::map<GroupId, std::shared_ptr<GroupLeader>> leaders_;
+    std::set<std::uint64_t> running_;
+    std::uint64_t next_number_;
+    std::vector<std::unique_ptr<Service>> services_;  // the first runs stamp_commits()
+};
+
+/// A transaction in the system group that belongs to no session. Its locks are released when it is destroyed.
+class SystemLockOwner : public LockOwner {
+  public:
+    explicit SystemLockOwner(LockManager& locks) : LockOwner(0), locks_(locks) {
+        locks.attach(*this);
+    }
+    ~SystemLockOwner() {
+        locks_.end_transaction(*this);
+        locks_.detach(*this);
+    }
+
+  private:
+    LockManager& locks_;
+};
+
+/// Returns the key, in system index 30, of the row that is the system group's vote for the commit with this name.
+inline std::string system_vote_key(std::string_view name) {
+    return std::string("\0\0\0\x1e", 4).append(name);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,137 @@
+#include "txn/groups/group_leader.h"
+
+#include "cluster/replica/pending_proposal.h"
+#include "txn/groups/group_rows.h"
+#include "txn/leader/leader_errors.h"
+
+namespace aerolith {
+
+Status GroupLeader::recover(CancelToken& cancel) {
+    PendingProposal first(*replica_, encode_entry(GroupCommit{}), {.term = term_});
+    TRY(first.await_or_fail(cancel, [this] { return is_current(); }));
+    const Lock lock(mutex_);
+    locks_.set_leader(first.index());
+    if (!guards(GroupGuard::kRestorePrepared)) return {};
+    const std::string prefix = state_names::group_record(group(), kPrepareRecord);
+    const auto records = host_.store.iterate_state(prefix);
+    for (records->seek(prefix); records->valid(); records->next()) {
+        const auto commit = std::make_shared<PendingCommit>(
+            TRY(decode_group_fields<PendingCommit>(records->value())));
+        TRY(commit->index_keys());
+        commit->phase = PendingCommit::Phase::kPrepared;
+        KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);
+        holder.is_committing = true;
+        for (const KeyLock& each : commit->locks) locks_.grant(holder, each);
+        pending_[commit->id.transaction] = commit;
+    }
+    return records->status();
+}
+
+void GroupLeader::end() {
+    const Lock lock(mutex_);
+    ended_ = true;
+    for (const auto& [id, commit] : pending_) commit->wake();
+}
+
+bool GroupLeader::is_current() const {
+    return !ended_ && !replica_->is_suspended() && host_.store.replacements() == replacements_ &&
+           replica_->leadership() == Leadership{term_, replica_->self()};
+}
+
+Status GroupLeader::check_lease() const {
+    if ((replica_->holds_lease(term_) || !guards(GroupGuard::kLeaseCheck)) && is_current())
+        return {};
+    return no_leader_error();
+}
+
+void GroupLeader::propose(const GroupCommit& entry, std::function<void()> applied) {
+    if (!is_current()) {
+        ended_ = true;
+        return;
+    }
+    replica_->propose(
+        encode_entry(entry), {.term = term_, .quiet = true},
+        [self = shared_from_this(), applied = std::move(applied)](const Status& outcome) {
+            // A failure can be reported on the proposing thread, which holds the mutex.
+            if (!outcome.ok()) return self->ended_.store(true);
+            const Lock lock(self->mutex_);
+            applied();
+        });
+}
+
+bool GroupLeader::await(Lock& lock, PendingCommit& commit, Deadline deadline, CancelToken& cancel) {
+    if (deadline.passed()) return false;
+    const std::shared_ptr<Event> progress = commit.waiters.emplace_back(std::make_shared<Event>());
+    lock.unlock();
+    const WaitResult result = wait(*progress, deadline, &cancel);
+    lock.lock();
+    return result == WaitResult::kReady;
+}
+
+ResolvedTimestamp GroupLeader::resolved_at(Timestamp issued) {
+    issued_ = std::max(issued_, issued);
+    for (const auto& [id, commit] : pending_)
+        issued = std::min(issued, Timestamp{commit->time.timestamp.value - 1});
+    return {issued, replica_->applied_index()};
+}
+
+Result<ResolvedTimestamp> GroupLeader::advance(OracleTime now) {
+    const Lock lock(mutex_);
+    newest_.raise(now);
+    TRY(check_lease());
+    return resolved_at(now.timestamp);
+}
+
+// A commit that is marked after the read has arrived gets a timestamp above the snapshot, so it is not waited for.
+Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
+                                                 CancelToken& cancel) {
+    const RowReadRequest& read = request.read;
+    const Timestamp through = newest_version_read(read);
+    const Deadline deadline = Deadline::after(kGroupWaitSlice);
+    ReadGroupRows::Answer answer;
+    Lock lock(mutex_);
+    std::vector<PendingCommitPtr> writers;
+    for (const auto& [id, commit] : pending_) {
+        if (!guards(GroupGuard::kReadWait) || (commit->phase == PendingCommit::Phase::kMarked &&
+                                               !guards(GroupGuard::kWaitForUnknown)))
+            continue;
+        if (read.has_keys() ? commit->writes_any(read.keys) : commit->writes_in(read.span))
+            writers.push_back(commit);
+    }
+    for (const PendingCommitPtr& writer : writers) {
+        while (writer->time.timestamp <= through) {
+            const auto found = pending_.find(writer->id.transaction);
+            if (found == pending_.end() || found->second != writer) break;
+            if (!await(lock, *writer, deadline, cancel) || ended_) return answer;
+        }
+    }
+    answer.resolved = resolved_at(read.seen);
+    lock.unlock();
+    answer.rows = TRY(read_group_rows(host_.store, host_.layout, group(), read));
+    TRY(check_lease());
+    return answer;
+}
+
+std::vector<GlobalTransactionId> GroupLeader::old_transactions() {
+    const Lock lock(mutex_);
+    std::vector<GlobalTransactionId> old;
+    for (const auto& [id, holder] : locks_.holders())
+        if (holder.check_at.passed()) old.push_back(id);
+    return old;
+}
+
+void GroupLeader::forget_votes_before(std::string_view period) {
+    const Lock lock(mutex_);
+    if (period <= forgotten_before_) return;
+    const std::string prefix = state_names::group_record(group(), kVoteRecord);
+    const auto votes = host_.store.iterate_state(prefix);
+    votes->seek(prefix + forgotten_before_);
+    const std::string oldest(votes->valid() ? votes->key().substr(prefix.size(), period.size())
+                                            : period);
+    if (oldest < period)
+        propose({{}, {}, {}, kVoteRecord + oldest}, [] {});
+    else
+        forgotten_before_ = period;
+}
+
+}  // namespace aerolith

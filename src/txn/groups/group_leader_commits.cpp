@@ -1,0 +1,180 @@
+
+#include "txn/groups/group_leader.h"
+#include "txn/leader/leader_errors.h"
+
+namespace aerolith {
+
+/// Returns whether `commit` must not wait long for `other`, which may be waiting for it in another group. Of two
+/// serializable transactions, the younger one gives way. Recovery ends the rare cycles without a serializable one.
+static bool gives_way(const PendingCommit& commit, const PendingCommit& other) {
+    return commit.share.participants.size() > 1 && other.share.participants.size() > 1 &&
+           other.phase != PendingCommit::Phase::kResolving &&
+           commit.share.snapshot != Timestamp() &&
+           (other.share.snapshot == Timestamp() || other.id < commit.id);
+}
+
+PendingCommit* GroupLeader::find_conflict(const PendingCommit& commit) const {
+    for (const auto& [id, other] : pending_) {
+        if (other->writes_any(commit.keys) || other->overwrites_reads_of(commit) ||
+            (commit.overwrites_reads_of(*other) && guards(GroupGuard::kHeldReads)))
+            return other.get();
+    }
+    return nullptr;
+}
+
+Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline deadline,
+                                    CancelToken& cancel) {
+    using Kind = GroupVote::Kind;
+    auto commit = std::make_shared<PendingCommit>();
+    commit->id = request.id;
+    commit->share = request.share.value_or(CommitShare());
+    commit->epoch = request.epoch;
+    commit->expires = std::min(request.expires, timestamp_after(request.id.began, kCommitLifetime));
+    TRY(commit->index_keys());
+    const Deadline patience = Deadline::after(kGroupWaitSlice / 2);
+    for (Lock lock(mutex_); is_current();) {
+        const GroupVote undecided{Kind::kUndecided, newest_};
+        if (const auto own = pending_.find(request.id.transaction); own != pending_.end()) {
+            if (own->second->phase == PendingCommit::Phase::kPrepared)
+                return GroupVote{Kind::kAccepted, own->second->time};
+            if (!await(lock, *own->second, deadline, cancel)) return undecided;
+        } else if (auto stored = TRY(read_record<GroupVote>(kVoteRecord + request.id.name()))) {
+            return *stored;
+        } else if (!commit) {
+            return undecided;  // stamp() has withdrawn it
+        } else if (!request.share) {
+            if (!guards(GroupGuard::kLoggedRefusal)) return GroupVote{Kind::kRefused, newest_};
+            refuse(std::exchange(commit, nullptr), Kind::kRefused);
+        } else if (PendingCommit* other = find_conflict(*commit)) {
+            const bool yields = gives_way(*commit, *other);
+            if (yields && patience.passed())
+                refuse(std::exchange(commit, nullptr), Kind::kReadChanged);
+            else if (deadline.passed() || cancel.is_cancelled())
+                return undecided;
+            else
+                (void)await(lock, *other, yields ? earlier(patience, deadline) : deadline, cancel);
+        } else if (!admit(lock, std::exchange(commit, nullptr), request.held)) {
+            return GroupVote{Kind::kLocksMissing, newest_};
+        }
+    }
+    return no_leader_error();
+}
+
+bool GroupLeader::admit(Lock& lock, const PendingCommitPtr& commit, const HeldKeyLocks& held) {
+    KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);
+    if (!holder.has(held) && guards(GroupGuard::kLockCheck)) return false;
+    locks_.truncate(holder, held.count);
+    holder.is_committing = true;
+    commit->locks = holder.locks;
+    commit->time.timestamp = {std::max(issued_, newest_.timestamp).value + 1};
+    pending_[commit->id.transaction] = commit;
+    if (!commit->share.reads.empty() && guards(GroupGuard::kReadValidation)) {
+        lock.unlock();
+        const Result<bool> unchanged = reads_are_unchanged(commit->share);
+        lock.lock();
+        if (!unchanged.ok() || !*unchanged) {
+            refuse(commit, GroupVote::Kind::kReadChanged);
+            return true;
+        }
+    }
+    unstamped_.push_back(commit);
+    host_.request_timestamps();
+    return true;
+}
+
+// A new version in another group's key is a conflict too, so the keys are not filtered.
+Result<bool> GroupLeader::reads_are_unchanged(const CommitShare& share) {
+    for (const KeySpan& span : share.reads) {
+        const auto rows =
+            host_.store.engine().iterate_newer(span.start, span.end, share.snapshot.value);
+        for (rows->seek(span.start); rows->valid(); rows->next())
+            if (TRY(read_version_head(rows->value())).timestamp > share.snapshot) return false;
+        TRY(rows->status());
+        if (host_.store.horizon_of(span.start) > share.snapshot)
+            return false;  // tombstones may be gone
+    }
+    return true;
+}
+
+std::vector<PendingCommitPtr> GroupLeader::take_unstamped() {
+    const Lock lock(mutex_);
+    return std::exchange(unstamped_, {});
+}
+
+void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
+                        std::span<const LockEpoch> epochs) {
+    const auto covers = [&](const LockEpoch& epoch) {
+        return commit->epoch.is_within(epoch) || !guards(GroupGuard::kTableLockFence);
+    };
+    const Lock lock(mutex_);
+    newest_.raise(time);
+    if (time.timestamp > commit->expires || std::ranges::none_of(epochs, covers)) {
+        locks_.holder(commit->id.transaction).is_committing = false;
+        pending_.erase(commit->id.transaction);
+        return commit->wake();
+    }
+    commit->time = time;
+    std::set<std::string> lock_records;
+    for (const KeyLock& each : commit->locks)
+        if (!commit->writes(each.key)) lock_records.insert(lock_record(each.key));
+    GroupCommit entry;
+    for (const std::string& name : lock_records)
+        entry.records.push_back({name, encode_group_fields(time.timestamp)});
+    if (commit->share.participants.size() == 1)
+        return conclude(commit, {GroupVote::Kind::kAccepted, time}, std::move(entry));
+
+    commit->phase = PendingCommit::Phase::kLogging;
+    entry.records.push_back({kPrepareRecord + commit->id.name(), encode_group_fields(*commit)});
+    propose(entry, [commit] {
+        commit->phase = PendingCommit::Phase::kPrepared;
+        commit->wake();
+    });
+}
+
+void GroupLeader::refuse(const PendingCommitPtr& commit, GroupVote::Kind reason) {
+    commit->keys.clear();
+    commit->share.reads.clear();
+    commit->time.timestamp = {UINT64_MAX};
+    pending_[commit->id.transaction] = commit;
+    // The time is at or above the resolved timestamp, which tells the gateway whether a vote may have been forgotten.
+    conclude(commit, {reason, {std::max(issued_, newest_.timestamp), {}}}, {});
+}
+
+void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, GroupCommit entry) {
+    commit->phase = PendingCommit::Phase::kResolving;
+    if (vote.is_refusal() || commit->share.participants.size() == 1 ||
+        guards(GroupGuard::kKeptVote))
+        entry.records.push_back({kVoteRecord + commit->id.name(), encode_group_fields(vote)});
+    if (!vote.is_refusal()) {
+        newest_.raise(vote.time);
+        entry.commit = vote.time.timestamp;
+        entry.writes = commit->share.writes;
+    }
+    propose(entry, [this, commit] {
+        pending_.erase(commit->id.transaction);
+        locks_.remove(commit->id.transaction);
+        commit->wake();
+    });
+}
+
+PendingCommitPtr GroupLeader::prepared(GlobalTransactionId id) {
+    const Lock lock(mutex_);
+    const auto found = pending_.find(id);
+    return found != pending_.end() && found->second->phase == PendingCommit::Phase::kPrepared
+               ? found->second
+               : nullptr;
+}
+
+void GroupLeader::resolve(const ResolveCommit& outcome) {
+    const PendingCommitPtr commit = prepared(outcome.id.transaction);
+    const Lock lock(mutex_);
+    if (!commit || commit->phase != PendingCommit::Phase::kPrepared) return;
+    GroupCommit entry;
+    entry.records.push_back({kPrepareRecord + commit->id.name(), {}});
+    conclude(commit,
+             {outcome.commit ? GroupVote::Kind::kAccepted : GroupVote::Kind::kRefused,
+              outcome.commit.value_or(newest_)},
+             std::move(entry));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,101 @@
+
+#include "txn/groups/group_leader.h"
+#include "txn/leader/leader_errors.h"
+
+namespace aerolith {
+
+std::string GroupLeader::lock_record(std::string_view key) {
+    constexpr GroupLayout kBuckets{4093};
+    return kLockRecord + encode_group_fields(static_cast<std::uint16_t>(kBuckets.group_of(key)));
+}
+
+bool GroupLeader::has_pending_write(std::string_view key) const {
+    return std::ranges::any_of(pending_,
+                               [&](const auto& each) { return each.second->writes(key); });
+}
+
+// A lost lock is as good as held if no other holder has committed since the grant. An unchanged row does not prove that:
+// a transaction may have locked it to insert a row that references it.
+Result<bool> GroupLeader::may_relock(const KeyLock& lock) {
+    if (!guards(GroupGuard::kRelockCheck)) return true;
+    const Timestamp last_locked =
+        TRY(read_record<Timestamp>(lock_record(lock.key))).value_or(Timestamp());
+    if (last_locked > lock.granted || has_pending_write(lock.key)) return false;
+    RowBuffer row;
+    const MvccStore::Version version = TRY(host_.store.latest(lock.key, row));
+    return (version.found ? version.commit : host_.store.horizon_of(lock.key)) <= lock.granted;
+}
+
+Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys& request) {
+    if (!request.queues) locks_.truncate(holder, holder.locks.size());
+    if (holder.awaited) return false;
+    for (std::size_t i = holder.locks.size() - request.held.count; i < request.locks.size(); ++i) {
+        const KeyLock& wanted = request.locks[i];
+        if (wanted.mode < RowLockMode::kKeyShare || wanted.mode > RowLockMode::kUpdate)
+            return FieldReader::corrupt();
+        const auto others = locks_.conflicts(holder, wanted);
+        if (wanted.granted != Timestamp() && (!others.empty() || !TRY(may_relock(wanted)))) break;
+        if (others.empty()) {
+            locks_.grant(holder, wanted);
+            continue;
+        }
+        // Even NOWAIT waits for a committing holder, whose client may already have been answered.
+        if (!request.queues && !std::ranges::all_of(others, &KeyLockTable::Holder::is_committing))
+            break;
+        locks_.enqueue(holder, wanted);
+        return false;
+    }
+    return true;
+}
+
+Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken& cancel) {
+    using State = LockKeys::Answer::State;
+    const Deadline deadline =
+        Deadline::after(std::min(kGroupWaitSlice, std::chrono::milliseconds(request.wait_millis)));
+    LockKeys::Answer answer;
+    Lock lock(mutex_);
+    for (;;) {
+        KeyLockTable::Holder& holder = locks_.holder(request.transaction);
+        if (holder.is_committing || request.number < holder.request || !holder.has(request.held))
+            return LockKeys::Answer{State::kLocksMissing};
+        if (std::exchange(holder.request, request.number) != request.number) {
+            locks_.truncate(holder, request.held.count);
+            holder.process_id = request.process_id;
+            holder.transaction_id = request.transaction_id;
+            holder.has_waited = false;
+        }
+        if (TRY(try_lock(holder, request))) {
+            answer.token = holder.token;
+            answer.has_waited = holder.has_waited;
+            answer.versions.resize(holder.locks.size() - request.held.count);
+            if (holder.locks.empty()) locks_.remove(request.transaction);
+            break;
+        }
+        const std::shared_ptr<Event> wakeup = holder.wakeup = std::make_shared<Event>();
+        lock.unlock();
+        if (wait(*wakeup, deadline, &cancel) != WaitResult::kReady)
+            return LockKeys::Answer{State::kWaiting};
+        lock.lock();
+    }
+    answer.time = newest_;
+    // The gateway reads the rows of a batch with a request of their own.
+    const bool reports_version =
+        answer.versions.size() == 1 && !has_pending_write(request.locks[0].key);
+    lock.unlock();
+    if (RowBuffer row; reports_version)
+        answer.versions[0] = TRY(host_.store.latest(request.locks[0].key, row)).commit;
+    TRY(check_lease());
+    return answer;
+}
+
+Result<ListKeyLocks::Answer> GroupLeader::serve(const ListKeyLocks& request, CancelToken&) {
+    const Lock lock(mutex_);
+    return locks_.list(request.only_waiting);
+}
+
+void GroupLeader::drop_locks(GlobalTransactionId id) {
+    const Lock lock(mutex_);
+    if (!locks_.holder(id).is_committing) locks_.remove(id);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,203 @@
+#include "txn/groups/group_locks.h"
+
+#include "txn/locks/lock_wait_event.h"
+#include "txn/locks/lock_wait_timer.h"
+
+namespace aerolith {
+
+/// Returns the processes on a cycle of waits from `start` back to it, in any groups; empty if there is none.
+static std::vector<std::int32_t> find_wait_cycle(LockManager& locks, std::int32_t start) {
+    std::set<std::int32_t> visited{start, 0};
+    for (std::deque<std::vector<std::int32_t>> paths{{start}}; !paths.empty(); paths.pop_front()) {
+        for (const std::int32_t blocker : locks.blockers(paths.front().back())) {
+            std::vector<std::int32_t> path = paths.front();
+            path.push_back(blocker);
+            if (blocker == start && path.size() > 2) return path;
+            if (visited.insert(blocker).second) paths.push_back(std::move(path));
+        }
+    }
+    return {};
+}
+
+// NOLINTNEXTLINE(bugprone-exception-escape): only bad_alloc
+GroupLocks::~GroupLocks() {
+    release_after(0);
+    groups_.end_transaction(id_);
+}
+
+HeldKeyLocks GroupLocks::held_in(GroupId group) {
+    return {held_[group].size(), tokens_[group]};
+}
+
+std::vector<GroupId> GroupLocks::locked_groups() const {
+    std::vector<GroupId> groups;
+    for (const auto& [group, locks] : held_)
+        if (!locks.empty()) groups.push_back(group);
+    return groups;
+}
+
+bool GroupLocks::holds(std::string_view key, RowLockMode mode) const {
+    const auto [first, end] = by_key_.equal_range(key);
+    return std::any_of(first, end,
+                       [&](const auto& each) { return each.second->lock.mode >= mode; });
+}
+
+Timestamp GroupLocks::locked_version(std::string_view key) const {
+    for (auto [each, end] = by_key_.equal_range(key); each != end; ++each)
+        if (each->second->lock.mode >= RowLockMode::kShare) return each->second->version;
+    return {};
+}
+
+LockKeys GroupLocks::new_request(GroupId group) {
+    return {
+        id_,   owner_.process_id(),    owner_.transaction_id(), ++last_request_, held_in(group), {},
+        false, kGroupWaitSlice.count()};
+}
+
+Result<LockKeys::Answer> GroupLocks::ask(GroupId group, const LockKeys& request) {
+    auto answers = TRY(groups_.client().ask_all<LockKeys>({{group, request}}, cancel_));
+    TRY(groups_.host().system.reach(answers[group].time, cancel_));
+    return std::move(answers[group]);
+}
+
+void GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
+                        std::size_t index) {
+    Held& held = held_[group].emplace_back(Held{request.locks[index], answer.versions[index]});
+    held.lock.granted = answer.time.timestamp;
+    by_key_.emplace(held.lock.key, &held);
+    order_.push_back(group);
+    tokens_[group] = answer.token;
+}
+
+Status GroupLocks::relock(GroupId group) {
+    LockKeys request = new_request(group);
+    request.held = {};
+    for (const Held& held : held_[group]) request.locks.push_back(held.lock);
+    const LockKeys::Answer answer = TRY(ask(group, request));
+    if (answer.versions.size() != request.locks.size()) return locks_lost_error();
+    tokens_[group] = answer.token;
+    return {};
+}
+
+Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy) {
+    if (holds(lock.key, lock.mode)) return LockOutcome::kAcquired;
+    if (position() >= kMaxLocks)
+        return unsupported_with_commit_groups("locking more than a million rows");
+    const GroupId group = groups_.host().layout.group_of(lock.key);
+    const Waiting waiting(wait_event_of(LockClass::kRow));
+    LockWaitTimer::Scope timed(
+        owner_, {LockManager::row_tag(lock.key), static_cast<std::uint8_t>(lock.mode)});
+    Result<LockOutcome> outcome = await_lock(group, lock, policy == WaitPolicy::kBlock);
+    if (!outcome.ok())
+        release_unrecorded({group});
+    else if (*outcome != LockOutcome::kNotAvailable)
+        timed.set_acquired();
+    return outcome;
+}
+
+Result<LockOutcome> GroupLocks::await_lock(GroupId group, const KeyLock& lock, bool queues) {
+    using State = LockKeys::Answer::State;
+    const Deadline timeout = owner_.lock_deadline();
+    Deadline check = Deadline::after(owner_.deadlock_timeout);
+    bool may_be_victim = true;
+    for (LockKeys request = new_request(group);;) {
+        request.locks = {lock};
+        request.queues = queues;
+        const std::int64_t nanos_left =
+            earlier(timeout, check).nanos - current_clock().monotonic_nanos();
+        request.wait_millis = static_cast<std::uint32_t>(
+            std::clamp<std::int64_t>(nanos_left / 1'000'000 + 1, 1, kGroupWaitSlice.count()));
+        const LockKeys::Answer answer = TRY(ask(group, request));
+        if (answer.state == State::kDone) {
+            if (answer.versions.empty()) return LockOutcome::kNotAvailable;
+            record(group, request, answer, 0);
+            return answer.has_waited ? LockOutcome::kWaited : LockOutcome::kAcquired;
+        }
+        TRY(cancel_.check());
+        if (timeout.passed()) return lock_timeout_error();
+        if (answer.state == State::kLocksMissing) {
+            TRY(relock(group));
+            request = new_request(group);
+        } else if (check.passed()) {
+            // The check repeats, because a table lock request that closes a cycle does not see row locks. A later check
+            // first leaves time for the request that has closed the cycle, which is the victim in PostgreSQL.
+            const bool has_cycle =
+                !find_wait_cycle(groups_.host().locks, owner_.process_id()).empty();
+            if (has_cycle && may_be_victim) TRY(confirm_deadlock(group));
+            may_be_victim = has_cycle;
+            check = Deadline::after(owner_.deadlock_timeout + kGroupWaitSlice);
+        }
+    }
+}
+
+// A cluster-wide lock keeps two members of one cycle from both becoming victims.
+Status GroupLocks::confirm_deadlock(GroupId group) {
+    LockManager& locks = groups_.host().locks;
+    SystemLockOwner detector(locks);
+    TRY(locks.acquire(detector, LockManager::row_tag(system_vote_key({})),
+                      static_cast<std::uint8_t>(RowLockMode::kUpdate), WaitPolicy::kBlock,
+                      cancel_));
+    const std::vector<std::int32_t> cycle = find_wait_cycle(locks, owner_.process_id());
+    if (cycle.empty()) return {};
+    release_unrecorded({group});
+    std::string detail;
+    for (std::size_t i = 1; i < cycle.size(); ++i)
+        detail += fmt::format("{}Process {} waits for a lock; blocked by process {}.",
+                              i > 1 ? "\n" : "", cycle[i - 1], cycle[i]);
+    return Error(SqlState::kDeadlockDetected, "deadlock detected")
+        .detail(std::move(detail))
+        .hint("See server log for query details.");
+}
+
+std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
+    if (position() + locks.size() > kMaxLocks) return 0;
+    std::map<GroupId, LockKeys> requests;
+    std::vector<GroupId> asked;  // for each lock; 0 if it is held
+    for (const KeyLock& lock : locks) {
+        const GroupId group = asked.emplace_back(
+            holds(lock.key, lock.mode) ? 0 : groups_.host().layout.group_of(lock.key));
+        if (group == 0) continue;
+        if (!requests.contains(group)) requests[group] = new_request(group);
+        requests[group].locks.push_back(lock);
+    }
+    auto answers = groups_.client().call_all(requests, cancel_);
+    for (auto& [group, answer] : answers)
+        if (!answer.ok() || !groups_.host().system.reach(answer->time, cancel_).ok())
+            answer = LockKeys::Answer();
+    std::map<GroupId, std::size_t> recorded;
+    std::size_t count = 0;
+    for (; count < locks.size(); ++count) {
+        const GroupId group = asked[count];
+        if (group == 0) continue;
+        if (recorded[group] == answers.at(group)->versions.size()) break;
+        record(group, requests[group], *answers.at(group), recorded[group]++);
+    }
+    // Keeping the locks after a gap would change the locking order, and cause deadlocks.
+    std::set<GroupId> surplus(asked.begin() + static_cast<std::ptrdiff_t>(count), asked.end());
+    surplus.erase(0);
+    release_unrecorded(surplus);
+    return count;
+}
+
+void GroupLocks::release_after(std::size_t position) {
+    std::set<GroupId> changed;
+    for (; order_.size() > position; order_.pop_back()) {
+        std::deque<Held>& locks = held_[order_.back()];
+        const auto [first, end] = by_key_.equal_range(locks.back().lock.key);
+        by_key_.erase(std::find_if(first, end,
+                                   [&](const auto& each) { return each.second == &locks.back(); }));
+        locks.pop_back();
+        if (!handed_over_.contains(order_.back())) changed.insert(order_.back());
+    }
+    release_unrecorded(changed);
+}
+
+// After a failure, the next request releases the locks, or the leader does once the transaction has ended.
+void GroupLocks::release_unrecorded(const std::set<GroupId>& groups) {
+    std::map<GroupId, LockKeys> requests;
+    for (const GroupId group : groups) requests[group] = new_request(group);
+    CancelToken never;
+    (void)groups_.client().call_all(requests, never);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,204 @@
+#pragma once
+
+#include "txn/groups/group_layout.h"
+#include "txn/leader/oracle_time.h"
+#include "txn/locks/lock_modes.h"
+#include "txn/rows/row_messages.h"
+
+namespace aerolith {
+
+// The messages of PeerService::kGroups: kind(u8) group(u64), then the fields in order. Every request may be repeated.
+enum class GroupMessage : std::uint8_t {
+    kLock = 1,
+    kRead = 2,
+    kVote = 3,
+    kListLocks = 4,
+    kRunning = 5,   ///< from a leader to a gateway
+    kResolve = 6,   ///< one-way
+    kResolved = 7,  ///< one-way, from a leader to all nodes
+};
+
+/// The longest time that a request waits at a leader. The sender then repeats it, possibly at another leader.
+inline constexpr std::chrono::milliseconds kGroupWaitSlice{250};
+/// No group accepts a commit at a timestamp that is more than this after CommitId::began.
+inline constexpr std::chrono::seconds kCommitLifetime{60};
+
+/// Identifies a transaction by its gateway and a number that the gateway never reuses.
+struct GlobalTransactionId {
+    RaftNode node = 0;
+    std::uint64_t number = 0;
+    auto operator<=>(const GlobalTransactionId&) const = default;
+    void fields(auto& archive) { archive(node, number); }
+};
+
+struct CommitId {
+    Timestamp began;
+    GlobalTransactionId transaction;
+    auto operator<=>(const CommitId&) const = default;
+    void fields(auto& archive) { archive(began, transaction); }
+
+    /// Returns a prefix of name() that the commits of about ten seconds share. Prefixes ascend with time.
+    static std::string period_of(std::int64_t wall_micros) {
+        std::string prefix;
+        append_big(prefix,
+                   static_cast<std::uint32_t>(std::max<std::int64_t>(wall_micros, 0) / 10'000'000));
+        return prefix;
+    }
+    std::string name() const {
+        std::string bytes = period_of(began.wall_micros());
+        append_big(bytes, transaction.node);
+        append_big(bytes, transaction.number);
+        return bytes;
+    }
+};
+
+struct KeyLock {
+    std::string key;
+    RowLockMode mode = RowLockMode::kUpdate;
+    Timestamp granted;  ///< set if an earlier leader has granted the lock
+    void fields(auto& archive) { archive(key, mode, granted); }
+};
+
+/// Identifies a period in which one leader has kept a transaction's locks. A delayed request can acquire the same locks
+/// again, but not under the same token.
+struct LockToken {
+    RaftIndex leader = 0;  ///< the leader's first log entry
+    std::uint64_t number = 0;
+    bool operator==(const LockToken&) const = default;
+    void fields(auto& archive) { archive(leader, number); }
+};
+
+/// The locks that a transaction has in one group, according to its gateway. The leader releases any later ones.
+struct HeldKeyLocks {
+    std::uint64_t count = 0;
+    LockToken token;
+    void fields(auto& archive) { archive(count, token); }
+};
+
+/// Acquires row locks in order, up to the first that is unavailable.
+struct LockKeys {
+    static constexpr GroupMessage kKind = GroupMessage::kLock;
+    GlobalTransactionId transaction;
+    std::int32_t process_id = 0;
+    std::uint32_t transaction_id = 0;
+    std::uint64_t number =
+        0;  ///< ascends within the transaction; a repeated request keeps its place in the queue
+    HeldKeyLocks held;
+    std::vector<KeyLock> locks;
+    bool queues = false;
+    std::uint32_t wait_millis = 0;
+    void fields(auto& archive) {
+        archive(transaction, process_id, transaction_id, number, held, locks, queues, wait_millis);
+    }
+
+    struct Answer {
+        enum class State : std::uint8_t { kDone, kWaiting, kLocksMissing };
+        State state = State::kDone;
+        bool has_waited = false;
+        OracleTime time;  ///< at or above all commits of earlier holders
+        /// For each granted lock, the timestamp of the key's newest version; 0 if there is none or it is unknown.
+        std::vector<Timestamp> versions;
+        LockToken token;
+        void fields(auto& archive) { archive(state, has_waited, time, versions, token); }
+    };
+};
+
+/// States that a group's log up to `index` has all of the group's commits at or below `timestamp`.
+struct ResolvedTimestamp {
+    static constexpr GroupMessage kKind = GroupMessage::kResolved;
+    Timestamp timestamp;
+    RaftIndex index = 0;
+    void fields(auto& archive) { archive(timestamp, index); }
+};
+
+struct ReadGroupRows {
+    static constexpr GroupMessage kKind = GroupMessage::kRead;
+    RowReadRequest read;  ///< `seen` is any timestamp that the oracle has issued
+    void fields(auto& archive) { archive(read); }
+
+    struct Answer {
+        std::optional<RowReadResponse> rows;  ///< nullopt while the read waits for a pending key
+        ResolvedTimestamp resolved;
+        void fields(auto& archive) { archive(rows, resolved); }
+    };
+};
+
+/// One participant's part of a transaction.
+struct CommitShare {
+    struct Span : KeySpan {
+        void fields(auto& archive) { archive(start, end); }
+    };
+    std::vector<GroupId> participants;  ///< ascending
+    std::string writes;                 ///< as in a WriteTransaction
+    std::vector<Span> reads;            ///< of a serializable transaction
+    Timestamp snapshot;
+    void fields(auto& archive) { archive(participants, writes, reads, snapshot); }
+};
+
+/// A group's decision about a commit. Only kAccepted, kRefused and kReadChanged are logged, and they are final.
+struct GroupVote {
+    enum class Kind : std::uint8_t { kUndecided, kLocksMissing, kAccepted, kRefused, kReadChanged };
+    Kind kind = Kind::kUndecided;
+    /// For kAccepted, a lower bound of the commit timestamp. Otherwise the newest time that the leader knows.
+    OracleTime time;
+    bool is_refusal() const { return kind == Kind::kRefused || kind == Kind::kReadChanged; }
+    void fields(auto& archive) { archive(kind, time); }
+};
+
+/// Requests a group's vote. Without a share, a group that has not voted yet refuses.
+struct RequestGroupVote {
+    static constexpr GroupMessage kKind = GroupMessage::kVote;
+    using Answer = GroupVote;
+    CommitId id;
+    std::optional<CommitShare> share;
+    HeldKeyLocks held;
+    LockEpoch epoch;
+    Timestamp expires;  ///< the highest timestamp that this request may get
+    void fields(auto& archive) { archive(id, share, held, epoch, expires); }
+};
+
+struct ResolveCommit {
+    static constexpr GroupMessage kKind = GroupMessage::kResolve;
+    CommitId id;
+    std::optional<OracleTime> commit;  ///< nullopt if the transaction is aborted
+    void fields(auto& archive) { archive(id, commit); }
+};
+
+struct ListKeyLocks {
+    static constexpr GroupMessage kKind = GroupMessage::kListLocks;
+    bool only_waiting = false;
+    void fields(auto& archive) { archive(only_waiting); }
+
+    struct Line {
+        KeyLock lock;
+        std::int32_t process_id = 0;
+        std::uint32_t transaction_id = 0;
+        std::vector<std::int32_t> blockers;  ///< empty if the lock is granted
+        void fields(auto& archive) { archive(lock, process_id, transaction_id, blockers); }
+    };
+    using Answer = std::vector<Line>;
+};
+
+/// Requests the numbers of a gateway's running transactions.
+struct ListRunningTransactions {
+    static constexpr GroupMessage kKind = GroupMessage::kRunning;
+    using Answer = std::set<std::uint64_t>;
+    void fields(auto&) {}
+};
+
+std::string encode_group_fields(const auto&... values) {
+    FieldWriter writer;
+    writer(values...);
+    return writer.take();
+}
+
+template <class T>
+Result<T> decode_group_fields(std::string_view bytes) {
+    FieldReader reader(bytes);
+    T value;
+    reader(value);
+    TRY(reader.finish());
+    return value;
+}
+
+}  // namespace aerolith

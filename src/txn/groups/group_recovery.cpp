@@ -1,0 +1,105 @@
+
+#include "txn/groups/commit_groups.h"
+
+namespace aerolith {
+
+static Status commit_in_system_group(const CommitGroupsHost& host, LockOwner& owner,
+                                     WriteTransactionBuilder writes, CancelToken& cancel) {
+    CommitRequest request;
+    request.entry = writes.take();
+    request.cancel = &cancel;
+    return host.commits.commit(owner, std::move(request));
+}
+
+// The gateway has locked the vote's key before it sent any share, and cannot commit without that lock. Another commit
+// under the lock therefore acts as a logged refusal, unless the row exists.
+static Result<GroupVote> system_vote(const CommitGroupsHost& host, const CommitId& id,
+                                     CancelToken& cancel) {
+    const std::string key = system_vote_key(id.name());
+    const std::uint64_t replacements = host.store.replacements();
+    SystemLockOwner owner(host.locks);
+    owner.lock_timeout = kGroupWaitSlice;
+    TRY(host.locks.acquire(owner, LockManager::row_tag(key),
+                           static_cast<std::uint8_t>(RowLockMode::kUpdate), WaitPolicy::kBlock,
+                           cancel));
+    TRY(commit_in_system_group(host, owner, WriteTransactionBuilder({}), cancel));
+    TRY(host.snapshots.take(cancel));
+    RowBuffer row;
+    const MvccStore::Version version = TRY(host.store.latest(key, row));
+    if (host.store.replacements() != replacements) return GroupVote();
+    if (!version.found || version.deleted) return GroupVote{GroupVote::Kind::kRefused, {}};
+    return GroupVote{GroupVote::Kind::kAccepted, {version.commit, version.commit}};
+}
+
+Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& commit) {
+    std::vector<GroupVote> votes;
+    if (commit.share.participants.front() == kSystemGroup) {
+        votes.push_back(TRY(system_vote(host_, commit.id, stopping_)));
+    } else {
+        std::map<GroupId, RequestGroupVote> requests;
+        for (const GroupId group : commit.share.participants) requests[group].id = commit.id;
+        for (const auto& [group, vote] : client_.call_all(requests, stopping_))
+            votes.push_back(vote.ok() ? *vote : GroupVote());
+    }
+    OracleTime time;
+    for (const GroupVote& vote : votes) time.raise(vote.time);
+    if (std::ranges::any_of(votes, &GroupVote::is_refusal))
+        leader.resolve({commit.id, std::nullopt});
+    else if (std::ranges::count(votes, GroupVote::Kind::kAccepted, &GroupVote::kind) ==
+             std::ssize(votes))
+        leader.resolve({commit.id, time});
+    return {};
+}
+
+// Suspecting a running transaction is safe: at worst it fails with 40001.
+void CommitGroups::recover_transactions() {
+    std::map<RaftNode, std::vector<std::pair<std::shared_ptr<GroupLeader>, GlobalTransactionId>>>
+        by_gateway;
+    for (const auto& each : leaders())
+        for (const GlobalTransactionId id : each->old_transactions())
+            by_gateway[id.node].emplace_back(each, id);
+    std::erase_if(silent_gateways_,
+                  [&](const auto& each) { return !by_gateway.contains(each.first); });
+    const LeaderTimeouts& timeouts = host_.system.timeouts();
+    for (const auto& [node, transactions] : by_gateway) {
+        const Deadline given_up =
+            silent_gateways_.try_emplace(node, Deadline::after(timeouts.release)).first->second;
+        const auto replies = client_.call_nodes(
+            {{node, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}}, stopping_);
+        const auto running = decode_group_fields<ListRunningTransactions::Answer>(
+            replies[0].ok() ? *replies[0] : std::string());
+        if (running.ok()) silent_gateways_.erase(node);
+        for (const auto& [each, id] : transactions) {
+            const bool runs = running.ok() && running->contains(id.number);
+            if (const PendingCommitPtr commit = each->prepared(id)) {
+                const bool is_overdue =
+                    host_.system.visible() > timestamp_after(commit->id.began, timeouts.answer);
+                if ((!runs || is_overdue) && host_.disabled != GroupGuard::kRecovery)
+                    (void)recover_commit(*each, *commit);
+            } else if (!runs && (running.ok() || given_up.passed())) {
+                each->drop_locks(id);
+            }
+        }
+    }
+}
+
+// A commit whose lifetime ended below the resolved timestamp is pending nowhere, and no group will accept it again.
+Status CommitGroups::forget_outcomes() {
+    constexpr std::size_t kMaxRows = 65536;
+    const std::string period = CommitId::period_of(
+        rows_.resolved().wall_micros() - std::chrono::microseconds(kCommitLifetime).count());
+    for (const auto& each : leaders()) each->forget_votes_before(period);
+    if (!host_.system.leads(host_.system.current())) return {};
+    KeyValueBatch votes;
+    const auto cursor = host_.store.scan({system_vote_key({}), system_vote_key(period)},
+                                         host_.system.visible(), Direction::kForward);
+    TRY(cursor->next(votes, kMaxRows));
+    if (votes.empty()) return {};
+    WriteTransactionBuilder writes({});
+    for (std::size_t i = 0; i < votes.size(); ++i)
+        writes.add(WriteEffect::kDelete, votes.key(i), {});
+    SystemLockOwner owner(host_.locks);
+    return commit_in_system_group(host_, owner, std::move(writes), stopping_);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,87 @@
+#include "txn/groups/key_lock_table.h"
+
+namespace aerolith {
+
+KeyLockTable::Holder& KeyLockTable::holder(GlobalTransactionId id) {
+    const auto [found, is_new] = holders_.try_emplace(id);
+    if (is_new) {
+        ++last_token_.number;
+        found->second.token = last_token_;
+        found->second.check_at = Deadline::after(kGroupWaitSlice);
+    }
+    return found->second;
+}
+
+std::vector<const KeyLockTable::Holder*> KeyLockTable::conflicts(const Holder& holder,
+                                                                 const KeyLock& lock) const {
+    std::vector<const Holder*> others;
+    const auto row = rows_.find(lock.key);
+    if (row == rows_.end()) return others;
+    for (const auto& [other, mode] : row->second.grants)
+        if (other != &holder && row_locks_conflict(mode, lock.mode)) others.push_back(other);
+    return others;
+}
+
+void KeyLockTable::grant(Holder& holder, KeyLock lock) {
+    rows_[lock.key].grants.emplace_back(&holder, lock.mode);
+    holder.locks.push_back(std::move(lock));
+}
+
+void KeyLockTable::enqueue(Holder& holder, const KeyLock& lock) {
+    holder.awaited = lock;
+    holder.has_waited = true;
+    rows_.at(lock.key).queue.push_back(&holder);
+}
+
+void KeyLockTable::truncate(Holder& holder, std::size_t count) {
+    if (const auto awaited = std::exchange(holder.awaited, std::nullopt)) {
+        std::erase(rows_.at(awaited->key).queue, &holder);
+        if (holder.wakeup) holder.wakeup->set();
+    }
+    // All modes of a key go first, so that a later waiter for a weak mode does not overtake an earlier one.
+    for (std::size_t i = count; i < holder.locks.size(); ++i) {
+        auto& grants = rows_.at(holder.locks[i].key).grants;
+        grants.erase(
+            std::ranges::find(grants, std::pair(&std::as_const(holder), holder.locks[i].mode)));
+    }
+    for (; holder.locks.size() > count; holder.locks.pop_back())
+        grant_waiters(holder.locks.back().key);
+}
+
+void KeyLockTable::grant_waiters(const std::string& key) {
+    const auto row = rows_.find(key);
+    if (row == rows_.end()) return;
+    for (Holder* waiter : std::exchange(row->second.queue, {})) {
+        if (!conflicts(*waiter, *waiter->awaited).empty()) {
+            row->second.queue.push_back(waiter);
+            continue;
+        }
+        grant(*waiter, *std::exchange(waiter->awaited, std::nullopt));
+        if (waiter->wakeup) waiter->wakeup->set();
+    }
+    if (row->second.grants.empty()) rows_.erase(row);
+}
+
+void KeyLockTable::remove(GlobalTransactionId id) {
+    const auto found = holders_.find(id);
+    if (found == holders_.end()) return;
+    truncate(found->second, 0);
+    holders_.erase(found);
+}
+
+ListKeyLocks::Answer KeyLockTable::list(bool only_waiting) const {
+    ListKeyLocks::Answer lines;
+    for (const auto& [id, each] : holders_) {
+        if (!only_waiting && !each.is_committing)
+            for (const KeyLock& lock : each.locks)
+                lines.push_back({lock, each.process_id, each.transaction_id, {}});
+        if (!each.awaited) continue;
+        ListKeyLocks::Line line{*each.awaited, each.process_id, each.transaction_id, {}};
+        for (const Holder* other : conflicts(each, line.lock))
+            if (!other->is_committing) line.blockers.push_back(other->process_id);
+        if (!line.blockers.empty()) lines.push_back(std::move(line));
+    }
+    return lines;
+}
+
+}  // namespace aerolith

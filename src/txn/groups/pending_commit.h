@@ -1,0 +1,55 @@
+#pragma once
+
+#include "cluster/commands/write_transaction.h"
+#include "runtime/wait.h"
+#include "txn/groups/group_messages.h"
+
+namespace aerolith {
+
+/// A commit at a group's leader, from the marking of its keys until its outcome is applied. The fields() are its
+/// `Prepare` record.
+struct PendingCommit {
+    enum class Phase : std::uint8_t { kMarked, kLogging, kPrepared, kResolving };
+
+    CommitId id;
+    CommitShare share;
+    std::vector<KeyLock> locks;
+    OracleTime
+        time;  ///< a lower bound of the commit timestamp, also before the oracle has answered
+    void fields(auto& archive) { archive(id, share, locks, time); }
+
+    Phase phase = Phase::kMarked;
+    std::vector<std::string_view> keys;  ///< sorted views into share.writes
+    LockEpoch epoch;
+    Timestamp expires;
+    std::vector<std::shared_ptr<Event>>
+        waiters;  ///< woken when an entry is applied or the commit is withdrawn
+
+    Status index_keys() {
+        TRY(for_each_write(share.writes,
+                           [this](WriteEffect, std::string_view key, std::string_view) {
+                               keys.push_back(key);
+                               return Status();
+                           }));
+        std::ranges::sort(keys);
+        return {};
+    }
+    bool writes(std::string_view key) const { return std::ranges::binary_search(keys, key); }
+    bool writes_in(const KeySpan& span) const {
+        const auto first = std::ranges::lower_bound(keys, std::string_view(span.start));
+        return first != keys.end() && *first < span.end;
+    }
+    bool writes_any(const auto& others) const {
+        return std::ranges::any_of(others, [this](std::string_view key) { return writes(key); });
+    }
+    bool overwrites_reads_of(const PendingCommit& other) const {
+        return std::ranges::any_of(other.share.reads,
+                                   [this](const KeySpan& span) { return writes_in(span); });
+    }
+    void wake() {
+        for (const std::shared_ptr<Event>& waiter : std::exchange(waiters, {})) waiter->set();
+    }
+};
+using PendingCommitPtr = std::shared_ptr<PendingCommit>;
+
+}  // namespace aerolith

@@ -1,0 +1,47 @@
+
+#include "cluster/commands/group_commit.h"
+#include "txn/groups/group_layout.h"
+#include "txn/leader/leader_errors.h"
+#include "txn/leader/leader_term_reply.h"
+
+namespace aerolith {
+
+Status LeaderTerm::create_commit_groups(CancelToken& cancel) {
+    if (has_commit_groups_) return {};
+    if (parts_.commit_groups == 0) return FieldReader::corrupt();
+    if (TRY(stored_commit_groups(parts_.store)) == 0) {
+        const auto rows = parts_.store.engine().iterate(Family::kRows, GroupLayout::kFirstKey, {});
+        rows->seek(GroupLayout::kFirstKey);
+        if (rows->valid() || !parts_.map.has_one_group() || lists_key_ranges()) {
+            // A concurrent request may just have created the groups.
+            if (TRY(stored_commit_groups(parts_.store)) == 0)
+                return unsupported_with_commit_groups("a cluster that already has rows");
+        }
+        TRY(PendingProposal(replica_, encode_entry(CreateCommitGroups{parts_.commit_groups}))
+                .await_or_fail(cancel));
+    }
+    has_commit_groups_ = true;
+    return {};
+}
+
+Result<OracleTime> LeaderTerm::issue_timestamps(std::uint32_t count, CancelToken& cancel) {
+    TRY(create_commit_groups(cancel));
+    const Timestamp last = TRY(commits_.issue_timestamps(count, cancel));
+    const std::optional<Timestamp> system = latest(cancel);
+    if (!system) return no_leader_error();
+    return OracleTime{{last.value - count + 1}, *system};
+}
+
+// The epochs are read last. A lock that is lost later goes to a transaction whose snapshot includes these timestamps.
+std::string LeaderTerm::take(RaftNode, const IssueTimestampsRequest& request, CancelToken& cancel) {
+    const Result<OracleTime> first = issue_timestamps(std::max(request.count, 1u), cancel);
+    if (!first.ok()) return failure(first.error());
+    IssueTimestampsAnswer answer{*first, {}};
+    const std::lock_guard lock(mutex_);
+    for (const auto& [node, registered] : registered_)
+        if (!being_dropped_.contains(node))
+            answer.epochs.push_back({node, term_, registered.incarnation, dropped_at_[node]});
+    return done(answer);
+}
+
+}  // namespace aerolith

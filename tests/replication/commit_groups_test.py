@@ -1,0 +1,88 @@
+"""Tests a cluster with --commit-groups; see docs/internals/cross-group-commit.md."""
+import threading
+
+import psycopg2
+
+from servers import Cluster, equal, is_failover_error, run, run_tests, wait_until
+
+
+def test_scans_merge_the_groups(cluster):
+    one, two, three = cluster.nodes
+    one.sql("CREATE TABLE account AS SELECT n AS id, 100 AS balance FROM generate_series(1, 3000) n",
+            "ALTER TABLE account ADD PRIMARY KEY (id)")
+    equal(two.sql("SELECT id FROM account ORDER BY id DESC"), [(n,) for n in range(3000, 0, -1)])
+    two.sql("DELETE FROM account WHERE id > 20")
+    equal(three.sql("SELECT id FROM account ORDER BY id"), [(n,) for n in range(1, 21)])
+
+
+def test_missing_features_are_refused(cluster):
+    for statement in ["ALTER TABLE account SPLIT AT VALUES (5)", "ALTER TABLE account SET (replicas = 1)",
+                      "BEGIN; DELETE FROM account; PREPARE TRANSACTION 'a'"]:
+        assert "--commit-groups" in cluster.fails("0A000", statement)
+
+
+def test_a_deadlock_of_row_and_advisory_locks_has_one_victim(cluster):
+    first, second = (node.connect().cursor() for node in cluster.nodes[1:])
+    first.execute("SET deadlock_timeout = 50; BEGIN; SELECT pg_advisory_xact_lock(1)")
+    second.execute("BEGIN; SELECT FROM account WHERE id = 1 FOR UPDATE")
+    states = []
+
+    def finish(cursor, statement):
+        try:
+            cursor.execute(statement)
+        except psycopg2.Error as error:
+            states.append(error.pgcode)
+        cursor.execute("ROLLBACK")
+
+    waiter = threading.Thread(target=finish, args=(first, "SELECT FROM account WHERE id = 1 FOR UPDATE"))
+    waiter.start()
+    cluster.wait_for(f"SELECT cardinality(pg_blocking_pids({first.connection.get_backend_pid()}))", 1)
+    finish(second, "SELECT pg_advisory_xact_lock(1)")
+    waiter.join()
+    equal(states, ["40P01"])
+
+
+def test_a_slot_gets_whole_transactions(cluster):
+    cluster.sql("SELECT pg_create_logical_replication_slot('s', 'test_decoding')")
+    cluster.nodes[1].sql("UPDATE account SET balance = 100")
+    changes = cluster.nodes[2].sql("SELECT left(data, 5) FROM pg_logical_slot_get_changes('s', NULL, NULL)")
+    equal(changes, [("BEGIN",)] + [("table",)] * 20 + [("COMMI",)])
+    cluster.sql("SELECT pg_drop_replication_slot('s')")
+
+
+def test_transfers_are_atomic_while_nodes_crash(cluster):
+    sums, stopped = [], threading.Event()
+
+    def transfer(node, account):
+        while not stopped.is_set():
+            account = account % 19 + 1
+            try:
+                sums.append(node.value(f"""UPDATE account SET balance = balance - 1 WHERE id = {account};
+                                           UPDATE account SET balance = balance + 1 WHERE id = {account + 1};
+                                           {'NOTIFY moved' * (account % 4 == 0)}""", "SELECT sum(balance) FROM account"))
+            except psycopg2.Error as error:
+                if not is_failover_error(error):
+                    sums.append(error)
+                stopped.wait(0.05)
+
+    clients = [threading.Thread(target=transfer, args=(node, i), daemon=True) for i, node in enumerate(cluster.nodes)]
+    for client in clients:
+        client.start()
+    for node in cluster.nodes:
+        for step in node.kill, node.start:
+            goal = len(sums) + 15
+            wait_until(lambda: len(sums) >= goal, "more transfers")
+            step()
+    stopped.set()
+    for client in clients:
+        client.join()
+    equal(set(sums), {2000})
+
+
+def test_the_setting_cannot_change(cluster):
+    node = cluster.nodes[2]
+    node.stop()
+    assert "created with --commit-groups=3" in run(*node.command[:-1], status=1)
+
+
+run_tests(Cluster(3, "--timeout-scale=3", "--commit-groups=3"))

@@ -1,0 +1,71 @@
+#include "sim/transactions/commit_groups_story.h"
+
+namespace aerolith::sim {
+
+// With six nodes, each group has only three members.
+CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled)
+    : TransactionStory(seed, seed % 5 == 0 ? 6 : 3),
+      disabled_(disabled),
+      groups_(2 + static_cast<std::uint32_t>(random_.below(2))),
+      calmness_(1 + random_.below(6)) {
+    scheduler_.waiting_services.insert("groups");
+    network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
+    world_.splits = world_.places = false;
+    world_.has_commit_groups = true;
+}
+
+std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
+    std::unique_ptr<ReplicaNode> node = TransactionStory::make_node(id);
+    node->commit_groups = groups_;
+    static_cast<TransactionNode&>(*node).disabled_guard = disabled_;
+    return node;
+}
+
+bool CommitGroupsStory::skips_fault() {
+    return random_.below(calmness_) != 0;
+}
+
+void CommitGroupsStory::propose() {
+    if (world_.quiet) return;
+    grow();
+    // The leaders then forget the earlier votes.
+    if (random_.below(500) == 0) clock_.set_wall_off(80'000'000);
+    const GroupId group = kSystemGroup + 1 + random_.below(groups_);
+    if (ReplicaNode* from = random_.below(10) == 0 ? leader(group) : nullptr)
+        from->groups().find(group)->transfer_leadership(1 + random_.below(count()),
+                                                        [](RaftOutcome) {});
+}
+
+bool are_group_guards_needed(std::uint64_t count) {
+    struct Needed {
+        GroupGuard guard;
+        std::string_view name;
+        std::uint64_t first;  // where to look first
+    };
+    // No failing seeds are known yet for the other guards.
+    constexpr Needed kGuards[] = {
+        {GroupGuard::kReadWait, "read wait", 1},
+        {GroupGuard::kReadValidation, "read validation", 3},
+        {GroupGuard::kRestorePrepared, "restore prepared", 2},
+        {GroupGuard::kRecovery, "recovery", 3},
+        {GroupGuard::kLockCheck, "lock check", 2},
+        {GroupGuard::kRelockCheck, "relock check", 2},
+        {GroupGuard::kKeptVote, "kept vote", 2},
+    };
+    const auto is_needed = [&](const Needed& needed) {
+        std::fflush(stdout);
+        for (std::uint64_t seed = needed.first; seed < needed.first + count; ++seed) {
+            const std::string wrong = CommitGroupsStory(seed, needed.guard).run();
+            if (wrong.empty()) continue;
+            const bool passes = CommitGroupsStory(seed).run().empty();
+            fmt::print("without {}: seed {} fails ({:.80}), and {} with the guard\n", needed.name,
+                       seed, wrong, passes ? "passes" : "FAILS");
+            return passes;
+        }
+        fmt::print("without {}: NO SEED FAILS\n", needed.name);
+        return false;
+    };
+    return std::ranges::count_if(kGuards, is_needed) == std::ssize(kGuards);
+}
+
+}  // namespace aerolith::sim
