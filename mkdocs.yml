@@ -40,6 +40,11 @@ nav:
       - feature-status.md
   - Guides:
       - guides/*.md
+  - Logical replication and changefeeds:
+      - guides/logical-replication.md
+      - guides/subscriptions.md
+      - guides/active-active.md
+      - guides/changefeeds.md
   - Operations:
       - operations/cluster.md
       - operations/failover.md
@@ -50,6 +55,9 @@ nav:
       - operations/monitoring.md
       - operations/slow-queries.md
       - operations/runbook.md
+      - operations/access.md
+      - operations/security.md
+      - operations/encryption.md
       - operations/*.md
       - operations/fast-paths.md
   - Reference:
