@@ -2,11 +2,11 @@
 #include <fmt/format.h>
 #include <signal.h>
 
-#include <climits>
 #include <cstdio>
 #include <random>
 
 #include "harness/cluster_queries.h"
+#include "harness/timing.h"
 
 using namespace aerolith::testing;
 
@@ -96,6 +96,10 @@ void compare_random_joins(Cluster& cluster, unsigned seed, int queries) {
     std::printf("%d joins equal their serial plans; %d are colocated\n", queries, colocated);
 }
 
+void await_complete_replicas(Cluster& cluster) {
+    await(cluster, 1, "SELECT bool_and(state = 'complete') FROM aerolith.row_places", "t");
+}
+
 void expect_plans(Cluster& cluster) {
     for (const std::string kind : {"", "LEFT", "FULL"})
         expect(compare(cluster, 1, "",
@@ -122,17 +126,19 @@ void expect_no_rows_sent(Cluster& cluster) {
                      fmt::format("INSERT INTO body SELECT generate_series(1, {}), repeat('x', "
                                  "1000) ON CONFLICT DO NOTHING; ANALYZE body",
                                  rows));
-        long least = LONG_MAX;  // heartbeats and replication also count
-        for (int attempt = 0; attempt < 20 && least >= 200'000; ++attempt) {
+        await_complete_replicas(cluster);
+        long sent = 0;  // also counts the replication of the INSERT, until that has ended
+        const auto sends_little = [&] {
             const long before = traffic();
             (void)scalar(
                 cluster, 1,
                 kDistributed +
                     "SELECT max(length(a.pad || b.pad)) FROM body a FULL JOIN body b USING (t)");
-            least = std::min(least, traffic() - before);
-        }
-        std::printf("a join of %d kB sends %ld kB\n", 2 * rows, least / 1000);
-        expect(least < 200'000, "the join sends its input");
+            sent = traffic() - before;
+            return sent < 200'000;
+        };
+        wait_until(sends_little, [&] { return fmt::format("the join sends {} bytes", sent); });
+        std::printf("a join of %d kB sends %ld kB\n", 2 * rows, sent / 1000);
     }
 }
 
@@ -154,10 +160,12 @@ int main(int argc, char** argv) {
     return run_test([&] {
         Cluster cluster(argv[1], 3, {kStableLeader});
         (void)scalar(cluster, 1, kSchema);
+        await_complete_replicas(cluster);
         expect_plans(cluster);
         compare_random_joins(cluster, seed, argc > 3 ? std::stoi(argv[3]) : 120);
         expect_no_rows_sent(cluster);
         expect_split_count(cluster);
+        await_complete_replicas(cluster);
         cluster.signal(3, SIGKILL);
         expect_plans(cluster);
     });

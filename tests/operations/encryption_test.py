@@ -1,4 +1,4 @@
-"""Tests encryption at rest. AEROLITH_KILLS sets the number of kills during key rotation."""
+"""Tests encryption at rest. AEROLITH_KILLS sets the number of kills during key rotation, and AEROLITH_SEED their times."""
 
 import contextlib
 import itertools
@@ -205,6 +205,9 @@ def test_master_key_sources_privileges_and_schedule():
 
 
 def test_kills_during_rotation():
+    seed = int(os.environ.get("AEROLITH_SEED", random.randrange(1 << 30)))
+    print(f"AEROLITH_SEED={seed}")
+    choices = random.Random(seed)
     node = Node(*SMALL)
     load(node, 1999)
     (node.data / "failpoints").mkdir(exist_ok=True)
@@ -225,7 +228,7 @@ def test_kills_during_rotation():
         writer = threading.Thread(target=write, daemon=True)
         writer.start()
         node.sql("SELECT aerolith.rotate_data_key()" if kill % 3 else set_master_key(secret_file(f"kill{kill}")))
-        share = random.uniform(0, 1.2)
+        share = choices.uniform(0, 1.2)
         while not failpoint.stat().st_size:  # wait_until() would pause for as long as the rotation takes.
             [(state, error, done, total)] = node.sql("SELECT state, error, files_done, files FROM aerolith.encryption")
             assert state != "encrypted" and not error, (state, error)

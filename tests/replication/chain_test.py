@@ -54,11 +54,11 @@ def subscribe(subscriber, publisher):
 
 def balance_reader(databases, is_expected):
     """Returns a client that checks at each read that the four sums are equal, and that they never decrease."""
-    latest = 0
+    latest, choices = 0, random.Random(SEED)
 
     def read():
         nonlocal latest
-        sums = random.choice(databases).sql(BALANCES)[0]
+        sums = choices.choice(databases).sql(BALANCES)[0]
         assert len(set(sums)) == 1 and sums[0] >= latest, f"read the balances {sums} after {latest}"
         latest = sums[0]
 
@@ -94,7 +94,8 @@ def test_chain(upstream, cluster, downstream):
     choices = random.Random(SEED)
     create_tables(upstream, cluster, downstream)
     rate = 300 if os.environ.get("AEROLITH_FULL_LOAD") else 30
-    pgbench = spawn(PG_BIN / "pgbench", "-n", "-f-", "-c4", "-T86400", f"-R{rate}", upstream.conninfo, stdin=subprocess.PIPE)
+    pgbench = spawn(PG_BIN / "pgbench", "-n", "-f-", "-c4", "-T86400", f"-R{rate}", f"--random-seed={SEED}",
+                    upstream.conninfo, stdin=subprocess.PIPE)
     with pgbench.stdin:
         pgbench.stdin.write(TRANSACTION)
     subscribe(cluster, upstream)
@@ -125,5 +126,4 @@ def test_chain(upstream, cluster, downstream):
           f"{middle.successes} reads of the cluster, {end.successes} reads downstream")
 
 
-# The statements of the setup are not retried, so load must not cause an election.
-run_tests(Postgres(), Cluster(NODES, "--timeout-scale=5"), Postgres())
+run_tests(Postgres(), Cluster(NODES), Postgres())

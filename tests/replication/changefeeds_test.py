@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 import threading
+import urllib.request
 
 from servers import WORK, Cluster, Node, equal, free_port, run, run_tests, spawn, wait_until
 
@@ -33,6 +34,12 @@ class Receiver(http.server.BaseHTTPRequestHandler):
 
 def received(name):
     return Receiver.messages.setdefault(name, [])
+
+
+def repair_receiver():
+    """Ends the failures after the requests that a stopped feed has left in the queue, which is served in order."""
+    urllib.request.urlopen(f"{URL}/barrier", b"[]").close()
+    Receiver.failing.clear()
 
 
 def changes(messages):
@@ -91,7 +98,7 @@ def test_webhook_filter_and_projection(node):
     for view in ("aerolith.changefeeds", "aerolith.jobs", "pg_stat_activity WHERE application_name LIKE 'job %'"):
         assert "s3cret" not in str(node.sql(f"SELECT * FROM {view}"))
     node.kill()
-    Receiver.failing.clear()
+    repair_receiver()
     node.start()
     node.sql("DROP TABLE w2")
     node.wait_for(status("state = 'paused' AND error LIKE '%dropped'", job))
@@ -182,7 +189,7 @@ def test_initial_scan_outlives_its_snapshot(_):
     job = node.value(f"CREATE CHANGEFEED FOR TABLE late INTO '{URL}/late'")
     pause(node, job)
     node.sql("DELETE FROM late WHERE id = 1", "VACUUM late")
-    Receiver.failing.clear()
+    repair_receiver()
     node.sql(f"RESUME JOB {job}")
     # If another snapshot has kept the old row, the scan comes first.
     wait_until(lambda: [(op, row["id"]) for op, row in changes(received("late"))]

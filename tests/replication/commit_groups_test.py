@@ -85,4 +85,4 @@ def test_the_setting_cannot_change(cluster):
     assert "created with --commit-groups=3" in run(*node.command[:-1], status=1)
 
 
-run_tests(Cluster(3, "--timeout-scale=3", "--commit-groups=3"))
+run_tests(Cluster(3, "--commit-groups=3", timeout_scale=3))

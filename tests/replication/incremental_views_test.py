@@ -78,6 +78,12 @@ def catch_up(db):
     db.wait_for(f"SELECT view, error FROM aerolith.incremental_views WHERE coalesce(exact_at, 0) < {now}", [])
 
 
+def rows_read(db):
+    catch_up(db)
+    catch_up(db)  # A round's commit can be visible before its statistics, so wait for the next round.
+    return db.value("SELECT sum(seq_tup_read + coalesce(idx_tup_fetch, 0)) FROM pg_stat_user_tables")
+
+
 def compare(db, name, query):
     (exact_at, rows), = db.sql(status(f"exact_at, ARRAY(SELECT v::text FROM {name} v)", name))
     expected = collections.Counter(
@@ -130,12 +136,9 @@ def test_work_follows_the_changes(node):
         catch_up(db)
         db.sql("INSERT INTO dim SELECT g, g % 500 FROM generate_series(0, 999) g;"
                "INSERT INTO fact SELECT generate_series(1, 4000)", "ANALYZE")
-        catch_up(db)
-        read = "SELECT sum(seq_tup_read + coalesce(idx_tup_fetch, 0)) FROM pg_stat_user_tables"
-        before = db.value(read)
+        before = rows_read(db)
         db.sql("DELETE FROM fact WHERE x = 7")
-        catch_up(db)
-        assert db.value(read) - before < 10
+        assert rows_read(db) - before < 10
         compare(db, "v", query)
         create(db, "duplicates", "SELECT x > 0 FROM fact")
         catch_up(db)

@@ -205,7 +205,6 @@ def test_dump_starts_a_new_ledger(node, _):
 def test_cluster(*_):
     cluster = Cluster(3)
     ca = cluster.nodes[0].data / "cluster/ca.crt"
-    cluster.wait_for("SELECT count(*) FROM aerolith.nodes WHERE role = 'voter'", 3)
     since = cluster.value(TABLE, "INSERT INTO t SELECT i, 'a' FROM generate_series(1, 100) i", CHECKPOINT)
     equal(since.count("signature"), 2)
     first, signature, _ = since.splitlines()

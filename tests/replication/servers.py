@@ -213,8 +213,9 @@ class Node(Server):
 class Cluster(Database):
     """An AerolithDB cluster. `nodes[0]` is node 1, and `conninfo` lists all nodes."""
 
-    def __init__(self, size=3, *options):
-        self.nodes = [Node(*options, start=False) for _ in range(size)]
+    def __init__(self, size=3, *options, timeout_scale=5):
+        # Most statements are not retried, so load must not cause an election.
+        self.nodes = [Node(f"--timeout-scale={timeout_scale}", *options, start=False) for _ in range(size)]
         super().__init__([node.port for node in self.nodes])
         name = f"test{self.ports[0]}"
         addresses = {number: f"127.0.0.1:{free_port()}" for number in range(1, size + 1)}
@@ -231,6 +232,7 @@ class Cluster(Database):
         for node in self.nodes:
             wait_until(node.answers, f"{node.data.name} to accept connections")
             node.wait_for("SELECT count(*) FROM aerolith.nodes WHERE role IN ('voter', 'standby')", size)
+            node.wait_for(f"SELECT count(*) >= {min(size, 3)} FROM aerolith.nodes WHERE role = 'voter'")
 
     def leader(self):
         """Waits until a running node is the leader, and returns that node."""

@@ -88,12 +88,13 @@ def test_tables_and_types(postgres, node):
 def test_filters_refresh_and_origins(postgres, node):
     pair = Pair(postgres, node, "filters", "CREATE TABLE t (id int PRIMARY KEY, v int DEFAULT 7); CREATE TABLE u (id int UNIQUE)")
     pair.source.sql("INSERT INTO t VALUES (1, 1), (2, 2)", "INSERT INTO u VALUES (1)")
+    # PostgreSQL cannot decode a pending change that is older than one of the requested publications.
+    pair.source.sql("CREATE PUBLICATION q FOR TABLE u")
     pair.subscribe("TABLE t (id) WHERE (id > 1)", "WITH (origin = none)")
     pair.source.sql("SELECT pg_replication_origin_create('o')", "SELECT pg_replication_origin_session_setup('o')",
                     "INSERT INTO t VALUES (3, 3)")
     # A failing copy is retried, and the other tables keep replicating.
     pair.target.sql("INSERT INTO u VALUES (1)")
-    pair.source.sql("CREATE PUBLICATION q FOR TABLE u")
     pair.alter("ADD PUBLICATION q")
     pair.wait_for_error("duplicate key")
     pair.source.sql("INSERT INTO u VALUES (2)", "INSERT INTO t VALUES (4, 4)")
