@@ -49,11 +49,11 @@ groups:
       - alert: AerolithSlotBehind
         expr: aerolith_slot_lag_seconds > 900
         labels: {severity: warning}
-        annotations: {summary: "the consumer of replication slot {{ $labels.slot }} is {{ $value }} s behind"}
+        annotations: {summary: "the consumer of a replication slot is {{ $value }} s behind"}
       - alert: AerolithSlotInvalidated
         expr: aerolith_slot_invalidated == 1
         labels: {severity: critical}
-        annotations: {summary: "replication slot {{ $labels.slot }} has exceeded max_slot_wal_keep_size"}
+        annotations: {summary: "a replication slot has exceeded max_slot_wal_keep_size"}
       - alert: AerolithArchiveBehind
         expr: aerolith_archive_age_seconds > 300
         labels: {severity: critical}

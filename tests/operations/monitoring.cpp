@@ -212,6 +212,10 @@ void http_tells_the_truth(Cluster& cluster) {
 
     backups_stay_visible(cluster, port);
 
+    client.ask("SELECT pg_create_logical_replication_slot('hidden_name', 'pgoutput')");
+    await_http(port, "/metrics", "\naerolith_slot_invalidated 0\n");
+    await_http(port, "/status.json", "slot hidden_name", kWatcher);
+
     client.ask("CREATE TABLE mapped (id int PRIMARY KEY) WITH (replicas = 3)");
     await_http(port, "/status.json", R"({"relation":"postgres.mapped","shard":)", kWatcher);
     await_http(port, "/status.json", R"("2":"complete")", kWatcher);

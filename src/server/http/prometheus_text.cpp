@@ -1,3 +1,5 @@
+#include <map>
+
 #include "server/http/routes.h"
 
 namespace aerolith {
@@ -24,10 +26,27 @@ std::string label_set(std::string_view label) {
     return fmt::format("{{{}=\"{}\"}}", label.substr(0, space), label.substr(space + 1));
 }
 
+/// Keeps only the maximum of each metric over all replication slots, because their names require a login.
+void hide_slot_names(std::vector<NodeMetric>& metrics) {
+    const auto is_of_slot = [](const NodeMetric& metric) {
+        return metric.label.starts_with("slot ");
+    };
+    std::map<std::string, NodeMetric> highest;
+    for (const NodeMetric& metric : metrics) {
+        if (!is_of_slot(metric)) continue;
+        NodeMetric& kept = highest.try_emplace(metric.name, metric).first->second;
+        kept.value = std::max(kept.value, metric.value);
+        kept.label.clear();
+    }
+    std::erase_if(metrics, is_of_slot);
+    for (auto& [name, metric] : highest) metrics.push_back(std::move(metric));
+}
+
 }  // namespace
 
 std::string prometheus_text(std::vector<NodeMetric> metrics) {
     constexpr std::string_view kTypes[] = {"gauge", "counter", "histogram"};
+    hide_slot_names(metrics);
     // Sorting keeps each family together, and puts a histogram's sum after its buckets.
     std::ranges::stable_sort(metrics, {}, &NodeMetric::name);
     std::string text, family;
