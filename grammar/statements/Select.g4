@@ -63,9 +63,9 @@ joinType : K_INNER | (K_LEFT | K_RIGHT | K_FULL) K_OUTER? ;
 
 tablePrimary
     : (IDENT | kwUnreserved | kwUnreservedAs | kwColumnType | kwColumnAs | K_EXISTS | K_GROUPING | K_ROW) (DOT colLabel)*
-      (STAR | callArguments (WITH_LA K_ORDINALITY)?)? systemTime? tableAlias? tableSample?
+      (STAR | callArguments (WITH_LA K_ORDINALITY)?)? (systemTime systemTimeAlias? | tableAlias? tableSample?)
     | kwTypeFunction callArguments (WITH_LA K_ORDINALITY)? tableAlias?
-    | K_ONLY (name | LP name RP) systemTime? tableAlias? tableSample?
+    | K_ONLY (name | LP name RP) (systemTime systemTimeAlias? | tableAlias? tableSample?)
     | sqlFunction (WITH_LA K_ORDINALITY)? tableAlias?
     | K_LATERAL (LP query RP | functionTable) tableAlias?
     | rowsFrom (WITH_LA K_ORDINALITY)? tableAlias?
@@ -86,4 +86,6 @@ tableAlias
 aliasColumns : LP aliasColumn (COMMA aliasColumn)* RP ;
 aliasColumn : colId (typeName (K_COLLATE name)?)? ;
 systemTime : FOR_LA IDENT (K_ALL | K_AS K_OF restrictedExpr | K_BETWEEN restrictedExpr K_AND restrictedExpr) ;
+// As in a select list, a keyword that could continue the expression needs AS.
+systemTimeAlias : (K_AS colId | IDENT | kwUnreserved) aliasColumns? ;
 tableSample : K_TABLESAMPLE functionName LP exprList RP (K_REPEATABLE LP expr RP)? ;

@@ -43,7 +43,7 @@ ast::List<ast::ColumnDefinitionItem> alias_columns(BuildContext& b, Cursor c,
 }
 
 void alias(BuildContext& b, Cursor& c, ast::TableRef& ref) {
-    if (!c.is_rule(sql::RuleTableAlias)) return;
+    if (!c.is_rule(sql::RuleTableAlias) && !c.is_rule(sql::RuleSystemTimeAlias)) return;
     Cursor a = c.enter();
     a.accept(sql::K_AS);
     if (!a.is_rule(sql::RuleAliasColumns)) ref.alias.name = ident(b, a);
@@ -107,7 +107,6 @@ void system_time_clause(BuildContext& b, Cursor& c, ast::RelationRef& ref) {
 
 void sample(BuildContext& b, Cursor& c, ast::RelationRef& ref) {
     if (!c.is_rule(sql::RuleTableSample)) return;
-    if (ref.sample) b.syntax_error(c.token());
     Cursor s = c.enter();
     auto* sample = b.make<ast::TableSample>(b.place(s.token()));
     s.accept(sql::K_TABLESAMPLE);

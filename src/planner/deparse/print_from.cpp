@@ -58,7 +58,10 @@ void Deparser::put_from_item(const QueryRecord& query, const ast::TableRef& ref)
                 put(*table.values[i], false);
                 out_ += ')';
             }
-            return put_alias(query, ref);
+            const std::size_t end = out_.size();
+            put_alias(query, ref);
+            if (out_.size() > end) out_.insert(end, " AS");
+            return;
         }
     }
     put_alias(query, ref);
