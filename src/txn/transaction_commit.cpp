@@ -49,7 +49,7 @@ Status Transaction::commit_reads() {
 Result<bool> Transaction::precheck_commit() {
     constexpr std::size_t kMaxWrites = 256, kMaxCommits = 64;
     if (!read_spans_ || snapshot_.timestamp != serializable_since_ ||
-        manager_.commits_.visible() == snapshot_.timestamp ||
+        (manager_.commits_.visible() == snapshot_.timestamp && !manager_.rows_.groups()) ||
         (write_set_ && (write_set_->has_spilled() || write_set_->count() > kMaxWrites)))
         return false;
     std::optional<WrittenKeys> writes;
@@ -63,9 +63,16 @@ Result<bool> Transaction::precheck_commit() {
     if (SsiConflictTracker* tracker = manager_.commits_.ssi_tracker())
         return tracker->precheck(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr,
                                  kMaxCommits);
-    if (writes &&
-        TRY(find_overwritten_read(manager_.store_, *read_spans_, snapshot_.timestamp, visible())))
+    if (!writes) return false;
+    if (manager_.rows_.groups()) {
+        const Timestamp now = TRY(manager_.commits_.snapshot(session_.cancel_));
+        if (TRY(find_changed_read(manager_.rows_, *read_spans_, snapshot_.timestamp, now,
+                                  session_.cancel_)))
+            return no_serial_order();
+    } else if (TRY(find_overwritten_read(manager_.store_, *read_spans_, snapshot_.timestamp,
+                                         visible()))) {
         return no_serial_order();
+    }
     return false;
 }
 
