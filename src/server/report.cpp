@@ -6,10 +6,11 @@ namespace aerolith {
 
 void report_failure(const Error& error) {
     const Diagnostic& diagnostic = error.diagnostic();
-    fmt::print(stderr, "aerolith: {}\n", diagnostic.message);
-    if (!diagnostic.detail.empty()) fmt::print(stderr, "  {}\n", diagnostic.detail);
-    if (!diagnostic.context.empty()) fmt::print(stderr, "  {}\n", diagnostic.context);
-    if (!diagnostic.hint.empty()) fmt::print(stderr, "  Hint: {}\n", diagnostic.hint);
+    // fmt::print() would throw if the terminal or pipe has been closed.
+    std::fprintf(stderr, "aerolith: %s\n", diagnostic.message.c_str());
+    if (!diagnostic.detail.empty()) std::fprintf(stderr, "  %s\n", diagnostic.detail.c_str());
+    if (!diagnostic.context.empty()) std::fprintf(stderr, "  %s\n", diagnostic.context.c_str());
+    if (!diagnostic.hint.empty()) std::fprintf(stderr, "  Hint: %s\n", diagnostic.hint.c_str());
 }
 
 }  // namespace aerolith

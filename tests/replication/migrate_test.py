@@ -159,6 +159,7 @@ def test_failed_cutover_reopens_source(postgres, node):
             with migration.spawn("--cutover") as process:
                 read_until(process, "Copying sequences")
                 process.send_signal(how)
+        equal(process.returncode, 1 if how == signal.SIGINT else -how)
         equal(migration.is_source_open(), how == signal.SIGINT)
     node.kill()
     node.start()
