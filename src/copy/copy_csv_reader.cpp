@@ -36,7 +36,8 @@ Result<bool> CsvCopyReader::read_row(Chunk& out, std::size_t row) {
         TRY(skip_rest());
         return false;
     }
-    if (columns_.empty() && count_ == 1 && !fields_[0].quoted && fields_[0].text.empty()) count_ = 0;
+    if (columns_.empty() && count_ == 1 && !fields_[0].quoted && fields_[0].text.empty())
+        count_ = 0;
     if (count_ > columns_.size())
         return in_row(Error(SqlState::kBadCopyFileFormat, "extra data after last expected column"));
     if (count_ < columns_.size()) {

@@ -245,8 +245,9 @@ void add_recover_command(CLI::App& parent, int& exit_code) {
         ->add_option("--into", options->target,
                      "Data directory to create for the recovered database; must not exist")
         ->required();
-    command->add_option("--master-key", options->master_key,
-                        "Source of the master key of an encrypted node (default: the recorded one)");
+    command->add_option(
+        "--master-key", options->master_key,
+        "Source of the master key of an encrypted node (default: the recorded one)");
     command->add_flag("--accept-incomplete-tables", options->accepts_incomplete_tables,
                       "Continue even if some tables had rows stored only on other nodes");
     run_command(*command, exit_code, [options] { return run_recover(*options); });

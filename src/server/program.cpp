@@ -10,7 +10,17 @@ namespace aerolith {
 
 namespace {
 
-constexpr const char* kExamples = "Examples:\n" "  aerolith start                                  use ~/.aerolith and 127.0.0.1:5433\n" "  aerolith start --data-dir /srv/db --port 6000   use another data directory and port\n" "  aerolith demo --nodes 3                         run a three-node cluster locally\n" "  aerolith backup file:///srv/backups             back up a running server or cluster\n" "  aerolith cert --out /srv/tls                    create a self-signed TLS certificate\n" "  aerolith start --listen '*' --certificate /srv/tls/server.crt --key /srv/tls/server.key\n" "  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433\n" "\n" "Connect with psql or any PostgreSQL driver. `aerolith start --help` lists all options.";
+constexpr const char* kExamples =
+    "Examples:\n"
+    "  aerolith start                                  use ~/.aerolith and 127.0.0.1:5433\n"
+    "  aerolith start --data-dir /srv/db --port 6000   use another data directory and port\n"
+    "  aerolith demo --nodes 3                         run a three-node cluster locally\n"
+    "  aerolith backup file:///srv/backups             back up a running server or cluster\n"
+    "  aerolith cert --out /srv/tls                    create a self-signed TLS certificate\n"
+    "  aerolith start --listen '*' --certificate /srv/tls/server.crt --key /srv/tls/server.key\n"
+    "  aerolith cluster init --data-dir /srv/db --cluster prod --listen 10.0.0.1:7433\n"
+    "\n"
+    "Connect with psql or any PostgreSQL driver. `aerolith start --help` lists all options.";
 
 }  // namespace
 

@@ -20,8 +20,8 @@ struct ServerOptions {
     /// socket.
     std::string socket_directory;
     std::string http_listen = "127.0.0.1";
-    std::optional<int> http_port;  // 0: disabled; nullopt: kDefaultHttpPort, if it is free
-    bool no_console = false;  // serve only /metrics, /health and /ready
+    std::optional<int> http_port;       // 0: disabled; nullopt: kDefaultHttpPort, if it is free
+    bool no_console = false;            // serve only /metrics, /health and /ready
     std::vector<std::string> settings;  // "name=value"
     std::string certificate_file;
     std::string key_file;
@@ -38,8 +38,7 @@ struct ServerOptions {
     // Disk space for columnar segments that do not fit in memory. For the default, see NodeStorageOptions.
     std::optional<std::size_t> segment_disk_bytes;
     /// The size at which a shard is split. 0 disables splitting by size.
-    std::uint64_t shard_bytes = 512u
-                                << 20;
+    std::uint64_t shard_bytes = 512u << 20;
     std::uint64_t shard_writes = 0;  // writes per second at which a shard is split; 0: never
     // For tests: the size up to which a transaction's writes go into its commit record (PartSizes::record).
     std::optional<std::size_t> commit_record_bytes;
@@ -48,9 +47,9 @@ struct ServerOptions {
     // Interval between scrubs, which check the stored data for corruption. 0 means only on request.
     int scrub_seconds = 7 * 24 * 3600;
     int max_connections = 1000;
-    bool tiny_storage = false;  // memtables and log segments of a few kB, for recovery tests
+    bool tiny_storage = false;   // memtables and log segments of a few kB, for recovery tests
     bool tiny_segments = false;  // columnar segments of 100 rows, for tests
-    bool no_history = false;  // garbage-collect old row versions immediately, for tests
+    bool no_history = false;     // garbage-collect old row versions immediately, for tests
     int io_threads = 0;          // 0: one per core
     /// The source of the master key for encryption at rest. If empty, the source recorded in the data directory is used.
     std::string master_key;

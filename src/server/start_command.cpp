@@ -14,7 +14,20 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kFooter =
-    "Client authentication is configured in pg_hba.conf in the data directory (reloaded on SIGHUP).\n" "By default, the user who owns the data directory can connect through the Unix socket without a\n" "password, as role postgres or as the role with the same name as that user. Other users on this\n" "machine connect over TCP with a password (SCRAM-SHA-256).\n" "\n" "Examples:\n" "  aerolith start\n" "  aerolith start --data-dir /srv/db --port 6000 --cache-size 4GB\n" "  aerolith start --listen 192.168.1.5,127.0.0.1 --certificate server.crt --key server.key\n" "\n" "SIGTERM or Ctrl-C shuts down cleanly. Even kill -9 loses no acknowledged commit.";
+    "Client authentication is configured in pg_hba.conf in the data directory (reloaded on "
+    "SIGHUP).\n"
+    "By default, the user who owns the data directory can connect through the Unix socket without "
+    "a\n"
+    "password, as role postgres or as the role with the same name as that user. Other users on "
+    "this\n"
+    "machine connect over TCP with a password (SCRAM-SHA-256).\n"
+    "\n"
+    "Examples:\n"
+    "  aerolith start\n"
+    "  aerolith start --data-dir /srv/db --port 6000 --cache-size 4GB\n"
+    "  aerolith start --listen 192.168.1.5,127.0.0.1 --certificate server.crt --key server.key\n"
+    "\n"
+    "SIGTERM or Ctrl-C shuts down cleanly. Even kill -9 loses no acknowledged commit.";
 
 std::string default_data_directory() {
     // NOLINTNEXTLINE(concurrency-mt-unsafe): the server never modifies its environment
@@ -27,19 +40,22 @@ std::string absolute(const std::string& path) {
 }
 
 void add_network_options(CLI::App& command, ServerOptions& options) {
-    command.add_option("--port", options.port, "TCP port for clients; also part of the Unix socket's name")
+    command
+        .add_option("--port", options.port,
+                    "TCP port for clients; also part of the Unix socket's name")
         ->check(CLI::Range(1, 65535))
         ->capture_default_str();
     command
         .add_option("--listen", options.listen,
                     "IP addresses to listen on, separated by commas; * for all")
         ->capture_default_str();
-    command.add_option(
-        "--socket-dir", options.socket_directory,
-        "Directory of the Unix socket (default: the data directory, or /tmp if that path is too long)");
+    command.add_option("--socket-dir", options.socket_directory,
+                       "Directory of the Unix socket (default: the data directory, or /tmp if that "
+                       "path is too long)");
     command
         .add_option("--http-port", options.http_port,
-                    fmt::format("HTTP port for the web console, /metrics, /health and /ready; 0 disables HTTP (default: {}, if it is free)",
+                    fmt::format("HTTP port for the web console, /metrics, /health and /ready; 0 "
+                                "disables HTTP (default: {}, if it is free)",
                                 kDefaultHttpPort))
         ->envname("AEROLITH_HTTP_PORT")
         ->check(CLI::Range(0, 65535));
@@ -49,21 +65,25 @@ void add_network_options(CLI::App& command, ServerOptions& options) {
         ->capture_default_str();
     command.add_flag("--no-console", options.no_console,
                      "Serve only /metrics, /health and /ready on the HTTP port");
-    auto* certificate = command.add_option(
-        "--certificate", options.certificate_file,
-        "Server certificate in PEM format; enables TLS and is reloaded on SIGHUP (create one with `aerolith cert`)");
-    auto* key = command.add_option("--key", options.key_file, "Private key of the server certificate in PEM format");
+    auto* certificate = command.add_option("--certificate", options.certificate_file,
+                                           "Server certificate in PEM format; enables TLS and is "
+                                           "reloaded on SIGHUP (create one with `aerolith cert`)");
+    auto* key = command.add_option("--key", options.key_file,
+                                   "Private key of the server certificate in PEM format");
     certificate->needs(key)->check(CLI::ExistingFile);
     key->needs(certificate)->check(CLI::ExistingFile);
     command
         .add_option("--client-ca", options.client_authority_file,
-                    "CA certificates in PEM format for verifying client certificates (`cert` and `clientcert` in pg_hba.conf)")
+                    "CA certificates in PEM format for verifying client certificates (`cert` and "
+                    "`clientcert` in pg_hba.conf)")
         ->needs(certificate)
         ->check(CLI::ExistingFile);
 }
 
 void add_resource_options(CLI::App& command, ServerOptions& options) {
-    command.add_option("--max-connections", options.max_connections, "Maximum number of concurrent client connections")
+    command
+        .add_option("--max-connections", options.max_connections,
+                    "Maximum number of concurrent client connections")
         ->check(CLI::Range(1, 100000))
         ->capture_default_str();
     command
@@ -77,7 +97,9 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--memory-limit", options.memory_bytes,
-                    "Memory limit of the server, for example 4GB; when it is reached, the statement that uses the most memory is canceled (default: 80% of the machine's memory or cgroup limit)")
+                    "Memory limit of the server, for example 4GB; when it is reached, the "
+                    "statement that uses the most memory is canceled (default: 80% of the "
+                    "machine's memory or cgroup limit)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option(
@@ -88,31 +110,39 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->check(CLI::Range(std::uint64_t{8} << 10, std::uint64_t{1} << 30));
     command
         .add_option("--segment-memory", options.segment_bytes,
-                    "Memory for the columnar segments that speed up table scans, for example 2GB; 0 disables them (default: a quarter of the memory limit)")
+                    "Memory for the columnar segments that speed up table scans, for example 2GB; "
+                    "0 disables them (default: a quarter of the memory limit)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--segment-disk", options.segment_disk_bytes,
-                    "Disk space in the data directory for columnar segments that do not fit in memory; 0 keeps them in memory only (default: four times --segment-memory, at most a tenth of the free space)")
+                    "Disk space in the data directory for columnar segments that do not fit in "
+                    "memory; 0 keeps them in memory only (default: four times --segment-memory, at "
+                    "most a tenth of the free space)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--work-mem", options.work_mem_bytes,
-                    "Memory for one sort or hash operation before it spills to disk, for example 16MB (default: 4MB)")
+                    "Memory for one sort or hash operation before it spills to disk, for example "
+                    "16MB (default: 4MB)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--shard-size", options.shard_bytes,
-                    "Size above which a shard is split in a cluster; 0 disables splitting by size (default: 512MB)")
+                    "Size above which a shard is split in a cluster; 0 disables splitting by size "
+                    "(default: 512MB)")
         ->transform(CLI::AsSizeValue(false));
     command
         .add_option("--shard-writes", options.shard_writes,
-                    "Rows and index entries written per second above which a shard is split in a cluster; 0 disables splitting by load (default: 0)")
+                    "Rows and index entries written per second above which a shard is split in a "
+                    "cluster; 0 disables splitting by load (default: 0)")
         ->check(CLI::NonNegativeNumber);
     command
         .add_option("--digest-interval", options.digest_seconds,
-                    "Seconds between consistency checks, in which the nodes of a cluster compare digests of all rows; 0 disables automatic checks (default: 300)")
+                    "Seconds between consistency checks, in which the nodes of a cluster compare "
+                    "digests of all rows; 0 disables automatic checks (default: 300)")
         ->check(CLI::Range(0, 365 * 24 * 3600));
     command
         .add_option("--scrub-interval", options.scrub_seconds,
-                    "Seconds between scrubs, which check a node's stored data for corruption; 0 disables automatic scrubs (default: 604800, one week)")
+                    "Seconds between scrubs, which check a node's stored data for corruption; 0 "
+                    "disables automatic scrubs (default: 604800, one week)")
         ->check(CLI::Range(0, 365 * 24 * 3600));
     // Test-only options, hidden from the help.
     command.add_flag("--failpoints")->group("");
@@ -149,15 +179,17 @@ void add_start_command(CLI::App& app, int& exit_code) {
     add_resource_options(*command, *options);
     command
         ->add_option("-c,--set", options->settings,
-                     "Set a configuration parameter as name=value, overriding postgresql.conf; may be repeated")
+                     "Set a configuration parameter as name=value, overriding postgresql.conf; may "
+                     "be repeated")
         ->envname("AEROLITH_SET")
         ->allow_extra_args(false)
         ->check([](const std::string& setting) {
             return setting.find('=') == setting.npos ? "expected name=value" : "";
         });
     command
-        ->add_option("--log-level", options->log_level,
-                     "Minimum severity of the server's own log messages: debug, info, warning or error")
+        ->add_option(
+            "--log-level", options->log_level,
+            "Minimum severity of the server's own log messages: debug, info, warning or error")
         ->check(CLI::IsMember({"debug", "info", "warning", "error"}))
         ->capture_default_str();
     command->callback([command, options, &exit_code] {

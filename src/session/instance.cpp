@@ -272,9 +272,9 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     encryption.start(parts->options.storage.report);
     parts->workers =
         std::make_unique<WorkerPool>("worker", std::max(2u, std::thread::hardware_concurrency()));
-    parts->vectors =
-        std::make_unique<VectorCache>(parts->storage->transactions(),
-                                      parts->options.data_directory + "/vectors", encryption.runtime());
+    parts->vectors = std::make_unique<VectorCache>(parts->storage->transactions(),
+                                                   parts->options.data_directory + "/vectors",
+                                                   encryption.runtime());
     parts->watch = thread_scheduler().start_service({"watch", {}, std::chrono::milliseconds(20)},
                                                     [parts = parts.get()] {
                                                         parts->watch_memory();

@@ -147,7 +147,9 @@ void expect_split_count(Cluster& cluster) {
     for (const char* shards : {"4", "8"}) {
         (void)scalar(cluster, 1, fmt::format("ALTER TABLE event SPLIT INTO {}", shards));
         await(cluster, 1,
-              "SELECT count(DISTINCT start_key) FROM aerolith.row_places JOIN aerolith.shards s USING (start_key) WHERE s.relation = 'event'::regclass AND consensus_group > 1", shards);
+              "SELECT count(DISTINCT start_key) FROM aerolith.row_places JOIN aerolith.shards s "
+              "USING (start_key) WHERE s.relation = 'event'::regclass AND consensus_group > 1",
+              shards);
     }
 }
 

@@ -36,10 +36,10 @@ std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
 /// One step in reconfiguring a Raft group.
 struct MemberChange {
     enum class Kind : std::uint8_t {
-        kAdd,  ///< add the node as a spare, which gets no log
-        kPromote,  ///< make the node a voter
-        kDemote,  ///< make the node a standby, which gets the log but has no vote
-        kRetire,  ///< make the node a spare, which gets no log
+        kAdd,       ///< add the node as a spare, which gets no log
+        kPromote,   ///< make the node a voter
+        kDemote,    ///< make the node a standby, which gets the log but has no vote
+        kRetire,    ///< make the node a spare, which gets no log
         kHandOver,  ///< transfer leadership to the node
         kRemove,
     };

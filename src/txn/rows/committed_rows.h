@@ -20,7 +20,7 @@ struct SegmentRequest;
 struct RowSources {
     const Placement& placement;
     PeerNetwork& network;
-    const Replica& replica;  ///< this node's replica of the system Raft group
+    const Replica& replica;          ///< this node's replica of the system Raft group
     CommitGroups* groups = nullptr;  ///< if set, they serve all rows of user tables
 };
 
