@@ -213,9 +213,11 @@ class Node(Server):
 class Cluster(Database):
     """An AerolithDB cluster. `nodes[0]` is node 1, and `conninfo` lists all nodes."""
 
+    node_class = Node
+
     def __init__(self, size=3, *options, timeout_scale=5):
         # Most statements are not retried, so load must not cause an election.
-        self.nodes = [Node(f"--timeout-scale={timeout_scale}", *options, start=False) for _ in range(size)]
+        self.nodes = [self.node_class(f"--timeout-scale={timeout_scale}", *options, start=False) for _ in range(size)]
         super().__init__([node.port for node in self.nodes])
         name = f"test{self.ports[0]}"
         addresses = {number: f"127.0.0.1:{free_port()}" for number in range(1, size + 1)}
