@@ -1,0 +1,265 @@
+#include "api/schema/model_builder.h"
+
+#include "api/schema/relationships.h"
+#include "catalog/authority.h"
+#include "functions/text/text_functions.h"
+#include "types/type_info.h"
+
+namespace aerolith::api::schema {
+namespace {
+
+std::string qualified_sql(std::string_view schema, std::string_view name) {
+    std::string sql;
+    quote_identifier(schema, sql);
+    quote_identifier(name, sql += '.');
+    return sql;
+}
+
+DataType::Kind kind_of_type(const TypeInfo& type) {
+    using Kind = DataType::Kind;
+    switch (type.oid) {
+        case type_oid::kBool:
+            return Kind::kBoolean;
+        case type_oid::kInt2:
+        case type_oid::kInt4:
+            return Kind::kInteger;
+        case type_oid::kInt8:
+            return Kind::kBigInt;
+        case type_oid::kFloat4:
+        case type_oid::kFloat8:
+            return Kind::kFloat;
+        case type_oid::kNumeric:
+            return Kind::kNumeric;
+        case type_oid::kJson:
+        case type_oid::kJsonb:
+            return Kind::kJson;
+        case type_oid::kVoid:
+            return Kind::kVoid;
+        case type_oid::kRecord:
+            return Kind::kComposite;
+        default:
+            break;
+    }
+    if (type.is_array()) return Kind::kArray;
+    if (type.kind == 'e') return Kind::kEnum;
+    if (type.kind == 'c') return Kind::kComposite;
+    return type.category == 'S' ? Kind::kText : Kind::kOther;
+}
+
+bool is_concrete_type(Oid oid) {
+    const TypeInfo* type = find_type(oid);
+    return type && type->kind != 'p';
+}
+
+bool is_callable(const FunctionDescriptor& function) {
+    return function.kind == 'f' &&
+           std::ranges::all_of(function.parameters, is_concrete_type, &FunctionParameter::type) &&
+           (is_concrete_type(function.result) || function.result == type_oid::kVoid ||
+            function.result == type_oid::kRecord);
+}
+
+class ModelBuilder {
+  public:
+    ModelBuilder(const Catalog& catalog, Oid database, Oid role, Model& model)
+        : catalog_(catalog),
+          access_(catalog, database),
+          role_(role),
+          model_(model),
+          lineages_(catalog) {}
+
+    Status build(std::span<const std::string> names) {
+        for (const std::string& name : names) add_schema(name);
+        for (const auto& [oid, relation] : catalog_.relations())
+            if (schemas_.contains(relation->schema) && !relation->sequence &&
+                !relation->partition_bound)
+                TRY(add_table(*relation));
+        add_keys_and_relationships(catalog_, tables_);
+        for (const auto& [oid, routine] : catalog_.routines())
+            if (schemas_.contains(routine->descriptor.schema) && is_callable(routine->descriptor))
+                add_function(routine->descriptor);
+        return {};
+    }
+
+  private:
+    void add_schema(const std::string& name) {
+        if (model_.find_schema(name)) return;
+        Schema& schema = model_.schemas.emplace_back();
+        schema.name = name;
+        if (const SchemaDescriptor* found = catalog_.find_schema(name)) {
+            schema.comment = found->comment;
+            schemas_[found->oid] = &schema;
+        }
+    }
+
+    bool may_use(Oid schema) const {
+        return access_.on(role_, *catalog_.schema(schema)) & privilege::kUsage;
+    }
+
+    /// Sets the fields that tables, functions and user-defined types have in common.
+    void describe(auto& object, const ObjectHead& head) const {
+        const SchemaDescriptor* schema = catalog_.schema(head.schema);
+        object.oid = head.oid;
+        object.schema = schema ? schema->name : "pg_catalog";
+        object.name = head.name;
+        object.sql = qualified_sql(object.schema, head.name);
+        object.comment = head.comment;
+    }
+
+    Oid base_type(Oid oid) const {
+        for (TypePtr type; (type = catalog_.types().find(oid)) && type->kind == 'd';)
+            oid = type->base.oid;
+        return oid;
+    }
+
+    const DataType* type(Oid oid) {
+        const auto [entry, is_new] = model_.types.try_emplace(oid);
+        DataType& result = entry->second;
+        if (!is_new) return &result;
+        const TypeInfo& base = type_info(base_type(oid));
+        result.base = base.oid;
+        result.kind = kind_of_type(base);
+        result.display = format_type({oid});
+        if (base.is_array()) result.element = type(base.element);
+        result.is_ordered = result.element ? result.element->is_ordered
+                                           : base.compare && base.oid != type_oid::kJson;
+        if (const TypePtr defined = catalog_.types().find(base.oid))
+            for (const EnumLabel& label : defined->labels) result.labels.push_back(label.name);
+        name_type(oid, result);
+        result.oid = oid;
+        return &result;
+    }
+
+    void name_type(Oid oid, DataType& result) const {
+        if (const TypePtr defined = catalog_.types().find(oid)) return describe(result, *defined);
+        const RelationPtr relation = catalog_.relation_of_type(oid);
+        if (relation && !result.element) return describe(result, *relation);
+        result.name = type_info(oid).name;
+        result.schema = result.element ? result.element->schema : "pg_catalog";
+        result.sql =
+            result.element ? result.element->sql + "[]" : qualified_sql(result.schema, result.name);
+    }
+
+    Column column(const ColumnDescriptor& stored) {
+        constexpr std::int32_t kLengthOffset =
+            4;  // between a string's length and its type modifier
+        Column result{.name = stored.name,
+                      .comment = stored.comment,
+                      .type = type(stored.type.oid),
+                      .number = stored.number,
+                      .not_null = stored.not_null,
+                      .can_select = true};
+        quote_identifier(stored.name, result.sql);
+        if (result.type->kind == DataType::Kind::kText && stored.type.typmod > kLengthOffset)
+            result.max_length = stored.type.typmod - kLengthOffset;
+        const TypePtr domain = catalog_.types().find(stored.type.oid);
+        result.has_default = stored.default_value || (domain && domain->default_value);
+        return result;
+    }
+
+    void add_column(const RelationDescriptor& relation, const ColumnDescriptor& stored,
+                    Privileges granted, const TracedTable& exposed) {
+        Table& table = *exposed.table;
+        Column& added = table.columns.emplace_back(column(stored));
+        std::uint8_t events = exposed.lineage->custom_events;
+        if (const ColumnOrigin& origin = exposed.origin(added); origin.table != kInvalidOid) {
+            const RelationPtr base = catalog_.relation(origin.table);
+            const ColumnDescriptor& source = base->column(origin.column);
+            added.has_default |= source.default_value || source.identity;
+            added.is_generated = source.generated || source.identity == 'a';
+            added.not_null = source.not_null && exposed.lineage->is_simple &&
+                             (!table.is_view || relation.kind == RelationKind::kView);
+            events = exposed.lineage->events;
+        }
+        table.can_select |= added.can_select = granted & privilege::kSelect;
+        table.can_insert |= added.can_insert =
+            (granted & privilege::kInsert) && (events & TriggerDescriptor::kInsert);
+        table.can_update |= added.can_update =
+            (granted & privilege::kUpdate) && (events & TriggerDescriptor::kUpdate);
+    }
+
+    Status add_table(const RelationDescriptor& relation) {
+        Table& table = schemas_.at(relation.schema)->tables[relation.name];
+        describe(table, relation);
+        table.is_view = relation.has_query();
+        const Lineage* lineage = TRY(lineages_.of(relation));
+        tables_.push_back({&table, lineage});
+        row_types_[relation.row_type] = &table;
+        const bool is_usable = may_use(relation.schema);
+        const Privileges on_table = access_.on(role_, relation);
+        table.can_delete = is_usable && (on_table & privilege::kDelete) &&
+                           (lineage->events & TriggerDescriptor::kDelete);
+        for (const ColumnDescriptor& stored : relation.columns) {
+            if (stored.dropped) continue;
+            Privileges granted = on_table;
+            if (stored.acl) granted |= access_.on_column(role_, relation, stored.number);
+            add_column(relation, stored, is_usable ? granted : Privileges{0}, tables_.back());
+        }
+        return {};
+    }
+
+    Table* table_of(const DataType& row) const {
+        const auto found = row_types_.find(row.base);
+        return found == row_types_.end() ? nullptr : found->second;
+    }
+
+    std::vector<ColumnDescriptor> result_fields(const FunctionDescriptor& function) const {
+        const Oid result = base_type(function.result);
+        if (type_info(result).kind == 'c') {
+            if (const TypePtr composite = catalog_.types().find(result))
+                return composite->attributes;
+            if (const RelationPtr relation = catalog_.relation_of_type(result))
+                return relation->columns;
+        }
+        std::vector<ColumnDescriptor> fields;
+        for (const FunctionParameter& output : function.outputs()) {
+            if (output.name.empty() && result != type_oid::kRecord) break;
+            const auto number = static_cast<std::int16_t>(fields.size() + 1);
+            fields.push_back({number,
+                              output.name.empty() ? fmt::format("column{}", number) : output.name,
+                              {output.type}});
+        }
+        return fields;
+    }
+
+    void add_function(const FunctionDescriptor& stored) {
+        Function& function =
+            schemas_.at(stored.schema)->functions.emplace(stored.name, Function{})->second;
+        describe(function, stored);
+        for (const FunctionParameter& input : stored.parameters)
+            if (input.is_input())
+                function.parameters.push_back({input.name, type(input.type),
+                                               input.default_value != nullptr, input.mode == 'v'});
+        function.result = type(stored.result);
+        function.result_table = table_of(*function.result);
+        for (const ColumnDescriptor& field : result_fields(stored))
+            if (!field.dropped) function.result_columns.push_back(column(field));
+        function.returns_set = stored.returns_set;
+        function.is_single_row = !stored.returns_set || stored.rows == 1;
+        function.is_volatile = stored.volatility == 'v';
+        function.can_execute =
+            may_use(stored.schema) && access_.require(role_, AclKind::kFunction, stored.oid).ok();
+        if (function.parameters.size() != 1) return;
+        if (Table* table = table_of(*function.parameters[0].type))
+            table->computed.push_back(&function);
+    }
+
+    const Catalog& catalog_;
+    const AccessChecker access_;
+    const Oid role_;
+    Model& model_;
+    Lineages lineages_;
+    std::map<Oid, Schema*> schemas_;
+    std::map<Oid, Table*> row_types_;
+    std::vector<TracedTable> tables_;
+};
+
+}  // namespace
+
+Result<ModelPtr> build_model(const Catalog& catalog, Oid database, Oid role,
+                             std::span<const std::string> schemas) {
+    auto model = std::make_shared<Model>();
+    TRY(ModelBuilder(catalog, database, role, *model).build(schemas));
+    return ModelPtr(std::move(model));
+}
+
+}  // namespace aerolith::api::schema
