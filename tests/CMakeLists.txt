@@ -15,6 +15,6 @@ target_link_libraries(unit_tests PRIVATE ${libraries} doctest_main)
 target_compile_definitions(unit_tests PRIVATE AEROLITH_GENERATED_SQL_PARSER="../src/parser/antlr/aerolith_sql_grammar/SqlParser.cpp")
 aerolith_suite(unit unit_tests COST 60 LABELS quick sanitize)
 
-foreach(folder harness cluster demo drivers dump examples fuzz isolation kill limits operations psql random replication sim sql storage tidy wire)
+foreach(folder harness api cluster demo drivers dump examples fuzz isolation kill limits operations psql random replication sim sql storage tidy wire)
   add_subdirectory(${folder})
 endforeach()

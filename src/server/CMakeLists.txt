@@ -1,4 +1,4 @@
-aerolith_library(server DEPENDS aerolith_wire aerolith_sysviews aerolith_session pkg_spdlog
+aerolith_library(server DEPENDS aerolith_api aerolith_wire aerolith_sysviews aerolith_session pkg_spdlog
   PCH catalog)
 aerolith_package(cli11 HEADER CLI/CLI.hpp)
 target_link_libraries(aerolith_server PRIVATE pkg_cli11 pkg_pq)

@@ -6,6 +6,7 @@
 
 #include <thread>
 
+#include "api/api_server.h"
 #include "common/machine.h"
 #include "common/process_memory.h"
 #include "parser/parser.h"
@@ -255,11 +256,15 @@ Status run_server(ServerOptions options) {
     if (options.work_mem_bytes > 0) {
         defaults.emplace_back("work_mem", fmt::format("{}kB", options.work_mem_bytes / 1024));
     }
+    options.api.session_settings = defaults;
     InstanceBackend backend(*instance, std::move(defaults));
     const Deadline quiet = Deadline::after(kJoinWaitBeforeListening);
     bool has_joined = instance->join([&] { return !stop_requested() && !quiet.passed(); }).ok();
     std::unique_ptr<WireServer> wire =
         TRY(WireServer::start(wire_options(options, owner), backend));
+    std::unique_ptr<api::ApiServer> api_server;
+    if (options.api.port != 0)
+        api_server = TRY(api::ApiServer::start(options.api, *instance, wire->shared()));
     open_instance = instance.get();
     notify_service_manager();
     if (!has_joined && !stop_requested())
@@ -275,8 +280,10 @@ Status run_server(ServerOptions options) {
     if (const std::uint64_t next = instance->step_down(); next != 0)
         write_log(Severity::kLog, fmt::format("transferred leadership to node {}", next));
     wire->stop_accepting();
+    if (api_server) api_server->stop_accepting();
     instance->terminate_sessions();
-    if (!wire->wait_until_idle(kStopLimit)) {
+    if (!wire->wait_until_idle(kStopLimit) ||
+        (api_server && !api_server->wait_until_idle(kStopLimit))) {
         // Statements are still using the storage, so it cannot be closed. All acknowledged commits are in the log.
         write_log(
             Severity::kWarning,
@@ -285,6 +292,7 @@ Status run_server(ServerOptions options) {
         std::_Exit(0);
     }
     http.reset();
+    api_server.reset();
     wire.reset();
     instance.reset();
     write_log(Severity::kLog, "stopped");

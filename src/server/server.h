@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "api/api_options.h"
 #include "common/result.h"
 
 namespace aerolith {
@@ -53,6 +54,7 @@ struct ServerOptions {
     int io_threads = 0;          // 0: one per core
     /// The source of the master key for encryption at rest. If empty, the source recorded in the data directory is used.
     std::string master_key;
+    api::ApiOptions api;
 };
 
 /// A substring of the log line that announces that the server is ready. `aerolith demo` waits for it.

@@ -4,6 +4,7 @@
 #include "cluster/membership/cluster_version.h"
 #include "runtime/failpoint.h"
 #include "runtime/timeout_scale.h"
+#include "server/api_option_group.h"
 #include "server/commands.h"
 #include "server/report.h"
 #include "server/server.h"
@@ -176,6 +177,7 @@ void add_start_command(CLI::App& app, int& exit_code) {
                         "Encrypt the data directory with the master key from file:PATH, "
                         "command:COMMAND or a pkcs11: URI; later starts remember this source");
     add_network_options(*command, *options);
+    add_api_options(*command, options->api);
     add_resource_options(*command, *options);
     command
         ->add_option("-c,--set", options->settings,

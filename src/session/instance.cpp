@@ -411,6 +411,12 @@ Result<bool> Instance::may_monitor(std::string_view user, std::string_view passw
 
 Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
                                                          FiberExecutor& executor) {
+    return start_session(std::move(options), executor, true);
+}
+
+Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
+                                                         FiberExecutor& executor,
+                                                         bool needs_login) {
     if (TRY(parts_->await_roles(options)))
         options.settings.emplace_back("default_transaction_read_only", "on");
     CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
@@ -419,7 +425,7 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
     if (!role)
         return fatal(error(SqlState::kInvalidAuthorizationSpecification,
                            "role \"{}\" does not exist", options.user));
-    if (!role->can_login)
+    if (needs_login && !role->can_login)
         return fatal(error(SqlState::kInvalidAuthorizationSpecification,
                            "role \"{}\" is not permitted to log in", options.user));
     if (Status taken = parts_->check_accepts_connections(*role); !taken.ok()) {

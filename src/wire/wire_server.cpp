@@ -159,5 +159,8 @@ int WireServer::port() const {
 const std::string& WireServer::socket_path() const {
     return parts_->socket_path;
 }
+const WireShared& WireServer::shared() const {
+    return parts_->shared;
+}
 
 }  // namespace aerolith

@@ -11,6 +11,7 @@
 namespace aerolith {
 
 class WireBackend;
+struct WireShared;
 
 struct WireOptions {
     /// Comma-separated IP addresses, "localhost" or "*". Empty disables TCP.
@@ -56,6 +57,8 @@ class WireServer {
     /// there is no TCP listener.
     int port() const;
     const std::string& socket_path() const;
+    /// Returns the options, the current pg_hba.conf rules and the TLS context, for other protocols to share.
+    const WireShared& shared() const;
 
   private:
     WireServer();

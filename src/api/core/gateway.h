@@ -27,6 +27,7 @@ struct Identity {
     std::string claims;  ///< the JSON object in the setting request.jwt.claims
     bool is_anonymous = false;
     std::uint64_t max_request_bytes = 0;  ///< the role's limit for a buffered body or a message
+    std::uint64_t max_import_bytes = 0;   ///< the role's limit for a streamed body
 };
 using IdentityPtr = std::shared_ptr<const Identity>;
 
@@ -42,7 +43,7 @@ class Gateway {
     virtual Result<IdentityPtr> authenticate(std::string_view authorization,
                                              const ClientAddress& client) = 0;
     /// Fails with 28000 if the credential has expired or was revoked or changed, or the role may no longer connect.
-    /// Runs no statement. Long-lived streams call it before they deliver data.
+    /// Uses only this node's catalog. Long-lived streams call it before they deliver data.
     virtual Status revalidate(const Identity& identity) = 0;
     /// Revalidates `identity` and lends a session of its role, with its claims.
     virtual Result<SessionLease> open_session(const Identity& identity) = 0;

@@ -42,6 +42,11 @@ class Sql {
     /// Appends an integer constant.
     Sql& number(std::int64_t value);
 
+    /// Replaces the value of the parameter at `index`, which counts from 0.
+    void set_parameter(std::size_t index, std::optional<std::string> value) {
+        parameters_[index] = std::move(value);
+    }
+
     bool empty() const { return text_.empty(); }
     /// Returns the statement with the placeholders $1, $2 and so on.
     std::string text() const;

@@ -71,6 +71,11 @@ class Exchange {
     /// offered it.
     virtual Status accept_websocket(std::shared_ptr<WebSocketHandler> handler,
                                     std::string_view subprotocol = {}) = 0;
+
+    /// Returns a token that is cancelled when the client disconnects or the server shuts down.
+    virtual CancelToken& cancel_token() = 0;
+    /// Releases the borrowed session early, if there is one.
+    virtual void release_session() = 0;
 };
 
 }  // namespace aerolith::api

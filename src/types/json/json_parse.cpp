@@ -1,6 +1,7 @@
 #include "common/bytes.h"
 #include "common/stack_depth.h"
 #include "common/stop_point.h"
+#include "types/json/json_error_offset.h"
 #include "types/json/json_tape.h"
 #include "types/numeric/numeric.h"
 #include "types/text/utf8.h"
@@ -23,6 +24,7 @@ class JsonReader {
         if (document()) return {};
         return std::move(*error_);
     }
+    int bytes_read() const { return static_cast<int>(at_ - begin_); }
 
   private:
     static constexpr std::uint32_t kValuesBetweenStops = 4096;
@@ -293,6 +295,11 @@ Status read_json_tape(std::string_view text, JsonNumbers numbers, JsonTape& tape
 
 Status check_json(std::string_view text) {
     return JsonReader(text, JsonNumbers::kAsWritten, nullptr).read();
+}
+
+int json_error_offset(std::string_view text) {
+    JsonReader reader(text, JsonNumbers::kAsWritten, nullptr);
+    return reader.read().ok() ? -1 : std::max(reader.bytes_read() - 1, 0);
 }
 
 void append_json_string(std::string_view text, std::string& out) {

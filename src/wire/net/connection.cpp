@@ -88,7 +88,7 @@ void Connection::start_tls() {
 
 void Connection::start_fiber() {
     fiber_running_ = true;
-    thread_.note_turn(*this);
+    thread_.note_turn(this);
     keep_alive_ = shared_from_this();
     if (conversation_) disarm_timer();
     Fiber::start_here(thread_, [this] { run_fiber(); });

@@ -21,8 +21,8 @@ class IoThread final : public IoExecutor {
     std::span<char> scratch() { return {scratch_.get(), kScratchBytes}; }
     std::unordered_set<Connection*>& connections() { return connections_; }
     /// Records that `connection` is being served, for has_one_client(). Called on the event loop.
-    void note_turn(const Connection& connection) {
-        const bool is_same = std::exchange(last_served_, &connection) == &connection;
+    void note_turn(const void* connection) {
+        const bool is_same = std::exchange(last_served_, connection) == connection;
         turns_in_a_row_.store(is_same ? turns_in_a_row_.load(std::memory_order_relaxed) + 1 : 0,
                               std::memory_order_relaxed);
     }
@@ -38,7 +38,7 @@ class IoThread final : public IoExecutor {
 
     std::unique_ptr<char[]> scratch_;
     std::unordered_set<Connection*> connections_;
-    const Connection* last_served_ = nullptr;
+    const void* last_served_ = nullptr;
     std::atomic<std::uint64_t> turns_in_a_row_{0};
 };
 

@@ -1,0 +1,127 @@
+#include "api/auth/jwt_verifier.h"
+
+#include <curl/curl.h>
+
+#include <algorithm>
+
+#include "runtime/blocking.h"
+#include "runtime/disk.h"
+
+namespace aerolith::api {
+namespace {
+
+constexpr std::size_t kMinJwtSecretBytes = 32, kMaxKeySetBytes = 1 << 20;
+constexpr std::chrono::minutes kKeySetLifetime{5};
+/// Limits the downloads that forged tokens can cause.
+constexpr std::chrono::seconds kMinKeyDownloadInterval{1};
+
+Status check_key_url(std::string_view url) {
+    if (url.starts_with("https://")) return {};
+    for (const std::string_view loopback :
+         {"http://127.0.0.1:", "http://localhost:", "http://[::1]:"})
+        if (url.starts_with(loopback) && url.find('@') == std::string_view::npos) return {};
+    return error(SqlState::kConfigFileError, "cannot trust JWT keys from \"{}\"", url)
+        .hint("Use https://, or http:// with a loopback address and a port.");
+}
+
+std::size_t append_downloaded(char* data, std::size_t, std::size_t size, void* body) {
+    return static_cast<std::string*>(body)->append(data, size).size() <= kMaxKeySetBytes ? size : 0;
+}
+
+Result<Json> download_json(const std::string& url) {
+    const std::unique_ptr<CURL, decltype(&curl_easy_cleanup)> curl(curl_easy_init(),
+                                                                   curl_easy_cleanup);
+    std::string body;
+    curl_easy_setopt(curl.get(), CURLOPT_URL, url.c_str());
+    curl_easy_setopt(curl.get(), CURLOPT_NOSIGNAL, 1L);
+    curl_easy_setopt(curl.get(), CURLOPT_TIMEOUT, 4L);
+    curl_easy_setopt(curl.get(), CURLOPT_FAILONERROR, 1L);
+    curl_easy_setopt(curl.get(), CURLOPT_WRITEFUNCTION, append_downloaded);
+    curl_easy_setopt(curl.get(), CURLOPT_WRITEDATA, &body);
+    if (url.starts_with("http://")) curl_easy_setopt(curl.get(), CURLOPT_PROXY, "");
+    if (const CURLcode code = curl_easy_perform(curl.get()); code != CURLE_OK)
+        return error(SqlState::kConnectionFailure, "{}: {}", url, curl_easy_strerror(code));
+    return parse_request_json(body);
+}
+
+}  // namespace
+
+Status JwtVerifier::open() {
+    const bool has_keys = uses_public_keys() || !options_.secret_file.empty();
+    if (has_keys == (options_.roles.empty() && options_.default_role.empty()))
+        return Error(SqlState::kConfigFileError, "JWT authentication needs both keys and roles")
+            .hint(
+                "Combine --api-jwt-secret-file, --api-jwks-url or --api-oidc-issuer with "
+                "--api-jwt-roles or --api-jwt-default-role.");
+    if (uses_public_keys() && !options_.jwks_url.starts_with("file:///"))
+        TRY(check_key_url(options_.jwks_url.empty() ? options_.issuer : options_.jwks_url));
+    if (options_.secret_file.empty()) return {};
+    secret_ = TRY(system_disk().read_file(options_.secret_file));
+    while (secret_.ends_with('\n') || secret_.ends_with('\r')) secret_.pop_back();
+    if (secret_.size() >= kMinJwtSecretBytes) return {};
+    return error(SqlState::kConfigFileError, "JWT secret in \"{}\" is shorter than {} bytes",
+                 options_.secret_file, kMinJwtSecretBytes);
+}
+
+Result<VerifiedJwt> JwtVerifier::verify(std::string_view text) {
+    const Jwt token = TRY(decode_jwt(text));
+    if (!TRY(has_valid_signature(token)))
+        return invalid_jwt("no key of this server matches its signature");
+    return check_jwt_claims(token.claims, options_, system_clock().wall_micros());
+}
+
+Result<bool> JwtVerifier::has_valid_signature(const Jwt& token) {
+    if (token.algorithm.starts_with("HS")) return is_signed_with_secret(token, secret_);
+    if (!uses_public_keys()) return false;
+    const auto matches = [&](const JwtPublicKey& key) {
+        return (token.key_id.empty() || token.key_id == key.id) && is_signed_with_key(token, key);
+    };
+    const Keys cached = cached_keys();
+    if (cached && std::ranges::any_of(*cached, matches)) return true;
+    const Keys reloaded = reload_keys();  // The issuer may have rotated its keys.
+    if (reloaded) return reloaded != cached && std::ranges::any_of(*reloaded, matches);
+    return Error(SqlState::kSqlclientUnableToEstablishSqlconnection, "could not load the JWT keys")
+        .hint("The server log has the cause.");
+}
+
+/// Returns nullptr to one caller when the keys become stale, so that only this caller waits for the download.
+JwtVerifier::Keys JwtVerifier::cached_keys() {
+    const std::lock_guard lock(mutex_);
+    if (!keys_stale_.passed()) return keys_;
+    keys_stale_ = Deadline::after(kKeySetLifetime);
+    return nullptr;
+}
+
+JwtVerifier::Keys JwtVerifier::reload_keys() {
+    const std::lock_guard downloading(download_mutex_);
+    if (!next_download_.passed()) return keys_;
+    run_blocking(nullptr, [&](std::atomic<bool>&) {
+        Result<std::vector<JwtPublicKey>> keys = download_keys();
+        if (!keys.ok())
+            return log_(Severity::kWarning,
+                        "could not load the JWT keys: " + keys.error().message());
+        const std::lock_guard lock(mutex_);
+        keys_ = std::make_shared<const std::vector<JwtPublicKey>>(std::move(*keys));
+        keys_stale_ = Deadline::after(kKeySetLifetime);
+    });
+    next_download_ = Deadline::after(kMinKeyDownloadInterval);
+    return keys_;
+}
+
+Result<std::vector<JwtPublicKey>> JwtVerifier::download_keys() const {
+    std::string url = options_.jwks_url;
+    if (url.empty()) {
+        const std::string& issuer = options_.issuer;
+        const Json provider = TRY(download_json(issuer + (issuer.ends_with('/') ? "" : "/") +
+                                                ".well-known/openid-configuration"));
+        if (jose_string(provider, "issuer") != issuer)
+            return error(SqlState::kConfigFileError,
+                         "the discovery document is for the issuer \"{}\"",
+                         jose_string(provider, "issuer"));
+        url = jose_string(provider, "jwks_uri");
+        TRY(check_key_url(url));
+    }
+    return parse_key_set(TRY(download_json(url)));
+}
+
+}  // namespace aerolith::api

@@ -1,0 +1,120 @@
+#include "api/http/http_connection.h"
+
+#include "api/core/fibers.h"
+#include "api/http/http_exchange.h"
+#include "api/http/websocket_link.h"
+
+namespace aerolith::api {
+
+/// Longer than the idle timeouts of common proxies, which then never send a request on a closing connection.
+constexpr std::chrono::minutes kHttpKeepAliveTimeout{11};
+
+void HttpConnection::start(std::shared_ptr<TlsContext> tls) {
+    position_ = thread_.connections.insert(thread_.connections.end(), shared_from_this());
+    if (tls) transport_.start_tls(std::move(tls));
+    deadline_ = Deadline::after(timeout());
+    on_readable();
+}
+
+void HttpConnection::check_timeout() {
+    if (has_fiber_ || !deadline_.passed()) return;
+    if (!websocket_ || state_ != State::kOpen) return abort();
+    const bool has_transferred = std::exchange(wait_budget_, {}).count() > 0;
+    if (unsent_bytes() > 0 && !has_transferred) return abort();
+    deadline_ = Deadline::after(timeout());
+    websocket_->on_timer();
+}
+
+void HttpConnection::shut_down() {
+    cancel_.cancel(CancelReason::kShutdown);
+    if (websocket_) {
+        websocket_->close(kCloseGoingAway, "the server is shutting down");
+        websocket_->flush();
+    }
+    if (!has_fiber_) abort();
+}
+
+void HttpConnection::abort() {
+    if (is_closed()) return;
+    state_ = State::kClosed;
+    transport_.close();
+    cancel_.cancel(CancelReason::kUserRequest);
+    if (session_) session_->cancel();
+    schedule();
+}
+
+/// Closing a socket with unread input resets the connection, and the client could lose the response.
+void HttpConnection::close_gracefully() {
+    if (state_ != State::kOpen) return;
+    state_ = State::kClosing;
+    deadline_ = Deadline::after(timeout());
+    consume(input().size());
+    if (unsent_bytes() == 0) transport_.finish_writing();
+    schedule();
+}
+
+bool HttpConnection::is_evictable() const {
+    return !is_closed() &&
+           !(websocket_ ? websocket_->is_authenticated() : is_authenticated_.load());
+}
+
+void HttpConnection::set_session(SqlSession* session) {
+    session_ = session;
+    if (session && is_closed()) session->cancel();
+}
+
+void HttpConnection::schedule() {
+    thread_.loop.post([self = shared_from_this()] { self->dispatch(); });
+}
+
+bool HttpConnection::has_work() const {
+    if (state_ != State::kOpen) return websocket_ || state_ == State::kClosed;
+    return websocket_ ? websocket_->has_work() : RequestParser::has_head(input());
+}
+
+/// Must be the last step of a handler of the event loop, which may belong to another thread afterwards.
+void HttpConnection::dispatch() {
+    if (has_fiber_) {
+        if (socket_event_) std::exchange(socket_event_, nullptr)->set();
+    } else if (has_work()) {
+        has_fiber_ = true;
+        thread_.loop.note_turn(this);
+        Fiber::start_here(thread_.loop, [this] { run_fiber(); });
+    } else if (!websocket_ && !input().empty()) {
+        deadline_ = earlier(deadline_, Deadline::after(timeout()));
+    }
+}
+
+/// Handles one event, so that a client that pipelines requests takes turns with the others.
+void HttpConnection::run_fiber() {
+    const auto self = shared_from_this();
+    if (state_ != State::kOpen)
+        finish();
+    else if (websocket_)
+        websocket_->serve();
+    else
+        serve_request();
+    has_fiber_ = false;
+    if (thread_.gateway.is_stopping()) shut_down();
+    if (has_work()) schedule();
+}
+
+void HttpConnection::serve_request() {
+    thread_.connections.splice(thread_.connections.end(), thread_.connections, position_);
+    wait_budget_ = timeout();
+    const bool keeps_alive = HttpExchange(*this).serve();
+    if (!await_sent().ok()) abort();
+    is_authenticated_ = false;
+    if (!keeps_alive) return close_gracefully();
+    deadline_ = Deadline::after(websocket_ || !input().empty() ? timeout() : kHttpKeepAliveTimeout);
+}
+
+void HttpConnection::finish() {
+    if (websocket_) std::exchange(websocket_, nullptr)->finish();
+    if (state_ != State::kClosed) return;
+    state_ = State::kFinished;
+    thread_.connections.erase(position_);
+    --api_counters.connections;
+}
+
+}  // namespace aerolith::api

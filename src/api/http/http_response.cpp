@@ -1,0 +1,91 @@
+#include "api/core/fibers.h"
+#include "api/http/http_exchange.h"
+
+namespace aerolith::api {
+
+static void append_header_line(std::string_view name, std::string_view value, std::string& out) {
+    const std::size_t begin = out.size();
+    out.append(name).append(": ").append(value);
+    std::ranges::replace_if(
+        std::span(out).subspan(begin), [](unsigned char byte) { return byte < ' '; }, ' ');
+    out += "\r\n";
+}
+
+void HttpExchange::set_header(std::string_view name, std::string_view value) {
+    append_header_line(name, value, headers_);
+}
+
+Status HttpExchange::respond(int status, std::string_view body, std::string_view content_type) {
+    is_truncated_ = is_streaming_;
+    if (is_truncated_) return Error(SqlState::kConnectionFailure, "response has already begun");
+    status_ = status;
+    content_ = body;
+    content_type_ = content_type;
+    return {};
+}
+
+Status HttpExchange::write(std::string_view data) {
+    constexpr std::size_t kMaxBufferedBytes = 64 * 1024;
+    content_ += data;
+    return content_.size() > kMaxBufferedBytes ? flush() : Status();
+}
+
+Status HttpExchange::flush() {
+    const OnEventLoop on_loop(thread_.loop, thread_.gateway.workers());
+    send_output(false);
+    Status sent = connection_.await_sent();
+    if (!sent.ok()) connection_.abort();
+    return sent;
+}
+
+void HttpExchange::append_head(std::string& out) {
+    ++api_counters.responses[static_cast<std::size_t>(std::clamp(status_ / 100, 1, 5))];
+    out.append("HTTP/1.1 ")
+        .append(std::to_string(status_))
+        .append(" ")
+        .append(reason_phrase(status_));
+    out.append("\r\nX-Content-Type-Options: nosniff\r\n").append(headers_);
+    // After a Basic challenge, a browser would add the password to requests that other sites cause.
+    if (status_ == 401) out += "WWW-Authenticate: Bearer\r\n";
+    if (status_ == 429 || status_ == 503) out += "Retry-After: 1\r\n";
+    if (may_have_content()) {
+        if (!content_type_.empty() &&
+            (is_streaming_ || !content_.empty() || request_.method == "HEAD"))
+            append_header_line("Content-Type", content_type_, out);
+        if (!is_streaming_)
+            append_header_line("Content-Length", std::to_string(content_.size()), out);
+        else if (parser_.is_http11())
+            out += "Transfer-Encoding: chunked\r\n";
+        else
+            keeps_alive_ = false;
+    }
+    if (websocket_)
+        out += "Connection: Upgrade\r\n";
+    else if (!keeps_alive_ || thread_.gateway.is_stopping())
+        out += "Connection: close\r\n";
+    else if (!parser_.is_http11())
+        out += "Connection: keep-alive\r\n";
+    out += "\r\n";
+}
+
+void HttpExchange::send_output(bool is_last) {
+    constexpr std::size_t kTypicalHeadBytes = 256;
+    std::string out;
+    out.reserve(kTypicalHeadBytes + headers_.size() + content_.size());
+    if (!is_streaming_) {
+        is_streaming_ = !is_last;
+        append_head(out);
+    }
+    if (may_have_content() && request_.method != "HEAD") {
+        const bool is_chunked = is_streaming_ && parser_.is_http11();
+        if (is_chunked && !content_.empty())
+            out.append(fmt::format("{:x}\r\n", content_.size())).append(content_).append("\r\n");
+        else
+            out += content_;
+        if (is_chunked && is_last) out += "0\r\n\r\n";
+    }
+    std::string().swap(content_);
+    connection_.send(std::move(out));
+}
+
+}  // namespace aerolith::api

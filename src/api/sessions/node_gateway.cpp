@@ -1,0 +1,149 @@
+#include "api/sessions/node_gateway.h"
+
+#include "api/core/fibers.h"
+#include "session/instance_parts.h"
+#include "wire/shared.h"
+
+namespace aerolith::api {
+
+static Error gateway_is_stopping() {
+    return Error(SqlState::kAdminShutdown, "the database system is shutting down");
+}
+
+NodeGateway::NodeGateway(const ApiOptions& options, Instance& instance, const WireShared& wire,
+                         std::vector<FiberExecutor*> threads)
+    : options_(options),
+      instance_(instance),
+      wire_(wire),
+      threads_(std::move(threads)),
+      authenticator_(options, instance, wire),
+      pool_(instance,
+            static_cast<std::size_t>(
+                std::min(options.max_sessions, (instance.options().max_connections + 1) / 2)),
+            std::chrono::seconds(options.timeout_seconds)) {}
+
+Status NodeGateway::open() {
+    for (const std::string& schema : options_.schemas)
+        if (schema.empty() || schema.starts_with("pg_") || schema == "aerolith" ||
+            schema == "information_schema")
+            return error(SqlState::kConfigFileError, "cannot expose schema \"{}\" through the API",
+                         schema)
+                .hint("List only user schemas in --api-schemas.");
+    return authenticator_.open();
+}
+
+void NodeGateway::start() {
+    Fiber::start(workers(), [this] {
+        constexpr std::chrono::seconds kInterval{1}, kMaxIdleTime{30};
+        while (wait(closing_, Deadline::after(kInterval)) == WaitResult::kTimeout)
+            pool_.close_idle(kMaxIdleTime);
+        pool_.close_idle({});
+        closed_.set();
+    });
+}
+
+void NodeGateway::close() {
+    closing_.set();
+    wait_uninterrupted(closed_);
+}
+
+FiberExecutor& NodeGateway::workers() const {
+    return *instance_.parts().workers;
+}
+
+/// Waits until this node has applied all commits, so that a revocation on another node takes effect at once.
+Status NodeGateway::catch_up() {
+    if (is_stopping_) return gateway_is_stopping();
+    TRY(instance_.parts().await_roles({}));
+    return {};
+}
+
+Result<CatalogPtr> NodeGateway::local_catalog() {
+    CatalogPtr catalog = TRY(instance_.parts().catalog(kPostgresDatabase));
+    const DatabaseDescriptor* database = catalog->find_database(options_.database);
+    if (database && database->oid != kPostgresDatabase) {
+        catalog = TRY(instance_.parts().catalog(database->oid));
+        database = catalog->find_database(options_.database);
+    }
+    if (database) return catalog;
+    return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist",
+                 options_.database);
+}
+
+Result<IdentityPtr> NodeGateway::authenticate(std::string_view authorization,
+                                              const ClientAddress& client) {
+    const OnEventLoop on_loop(Fiber::current()->executor(), workers());
+    TRY(catch_up());
+    const CatalogPtr catalog = TRY(local_catalog());
+    LoginPtr login = TRY(authenticator_.authenticate(authorization, client, *catalog));
+    TRY(instance_.parts().check_accepts_connections(*catalog->role(login->role_id)));
+    return IdentityPtr(std::move(login));
+}
+
+Status NodeGateway::revalidate(const Identity& identity) {
+    const CatalogPtr catalog = TRY(local_catalog());
+    TRY(authenticator_.refresh(login_of(identity), *catalog));
+    return {};
+}
+
+Result<SessionLease> NodeGateway::open_session(const Identity& identity) {
+    TRY(catch_up());
+    return borrow(identity, nullptr);
+}
+
+Result<SessionLease> NodeGateway::borrow(const Identity& identity, CancelToken* cancel) {
+    FiberExecutor* current = &Fiber::current()->executor();
+    FiberExecutor& executor = std::ranges::count(threads_, current) > 0 ? *current : workers();
+    const OnEventLoop on_loop(executor, workers());
+    CatalogPtr catalog = TRY(local_catalog());
+    const LoginPtr updated = TRY(authenticator_.refresh(login_of(identity), *catalog));
+    return pool_.borrow(updated ? *updated : login_of(identity), std::move(catalog), executor,
+                        cancel);
+}
+
+bool NodeGateway::start_fiber(std::function<void()> body) {
+    ++fibers_;  // Counted before the check, so that shutdown cannot miss the fiber.
+    if (is_stopping_) {
+        --fibers_;
+        return false;
+    }
+    const Unmetered unmetered;
+    Fiber::start(*threads_[next_thread_++ % threads_.size()],
+                 [this, body = std::move(body)]() mutable {
+                     std::exchange(body, nullptr)();
+                     --fibers_;
+                 });
+    return true;
+}
+
+Status NodeGateway::run(const std::function<Status()>& work) {
+    Status status;
+    Event done;
+    const bool has_started = start_fiber([&] {
+        status = run_handler(workers(), work);
+        done.set();
+    });
+    if (!has_started) return gateway_is_stopping();
+    wait_uninterrupted(done);
+    return status;
+}
+
+bool NodeGateway::spawn(std::function<void()> work) {
+    return start_fiber([this, work = std::move(work)] {
+        const Status status = run_handler(workers(), [&] {
+            work();
+            return Status();
+        });
+        if (!status.ok())
+            wire_.log(Severity::kError, "API task failed: " + status.error().message());
+    });
+}
+
+Result<std::string_view> NodeGateway::exposed_schema(std::string_view name) const {
+    for (const std::string& schema : options_.schemas)
+        if (name.empty() || name == schema) return std::string_view(schema);
+    return error(SqlState::kInvalidSchemaName, "schema \"{}\" is not exposed", name)
+        .hint("The server option --api-schemas lists the exposed schemas.");
+}
+
+}  // namespace aerolith::api

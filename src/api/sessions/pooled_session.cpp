@@ -1,0 +1,186 @@
+#include "api/sessions/pooled_session.h"
+
+#include "api/core/fibers.h"
+#include "api/core/json.h"
+#include "api/sessions/text_client.h"
+#include "monitoring/api_counters.h"
+#include "session/routines/routine_calls.h"
+#include "session/session_impl.h"
+
+namespace aerolith::api {
+
+constexpr std::string_view kPooledStatementName = "api";
+
+PooledSession::PooledSession(SessionPool& pool, std::unique_ptr<Session> session,
+                             const Login& login)
+    : pool_(pool),
+      session_(std::move(session)),
+      backend_(static_cast<SessionImpl&>(*session_).backend()),
+      key_(login.session_key),
+      login_role_(login.role_id) {
+    ++api_counters.sessions;
+    SessionSettings& settings = backend_.settings();
+    // RESET would not restore a value that a login trigger has set.
+    for (const SettingSpec* spec : settings.chosen())
+        if (settings.source(*spec) == SettingSource::kSession) discard();
+    settings.on_valid_change = [this, apply = std::move(settings.on_valid_change)](
+                                   const SettingSpec& spec, const std::string& value) {
+        if (is_session_scoped(spec) || !spec.name.starts_with("transaction_"))
+            changed_settings_.insert(&spec);
+        return apply(spec, value);
+    };
+}
+
+PooledSession::~PooledSession() {
+    return_to(executor());
+    statements_.clear();
+    session_.reset();
+    --api_counters.sessions;
+}
+
+FiberExecutor& PooledSession::executor() const {
+    return backend_.process().executor;
+}
+FiberExecutor& PooledSession::workers() const {
+    return backend_.workers();
+}
+Oid PooledSession::database() const {
+    return backend_.database();
+}
+Oid PooledSession::role() const {
+    return backend_.current_role();
+}
+bool PooledSession::is_terminated() const {
+    return session_->cancel_token().reason() >= CancelReason::kIdleInTransactionTimeout;
+}
+
+void PooledSession::cancel() {
+    is_cancelled_ = true;
+    cancel_token().cancel(
+        CancelReason::kAdministrator);  // The next statement would clear kUserRequest.
+}
+
+Status PooledSession::begin_request(const Login& login, std::shared_ptr<const Catalog> catalog) {
+    return_to(executor());
+    cancel_token().clear_statement();
+    catalog_ = std::move(catalog);
+    if (claims_ == login.claims) return {};
+    TRY(backend_.settings().set_initial("request.jwt.claims", login.claims));
+    claims_ = login.claims;
+    return {};
+}
+
+bool PooledSession::has_session_state() {
+    const SessionSettings& settings = backend_.settings();
+    for (const SettingSpec* spec : std::exchange(changed_settings_, {}))
+        if (spec->name == "seed" || settings.source(*spec) == SettingSource::kSession ||
+            settings.value(spec->name) != settings.initial_value(*spec))
+            return true;
+    return backend_.transaction_state().is_open() ||
+           session_->transaction_status() != TransactionStatus::kIdle ||
+           backend_.catalog_state().has_temporary_schema() || !backend_.portals().all().empty() ||
+           !backend_.prepared_statements().all().empty() ||
+           !backend_.routines().remote_links().named.empty() ||
+           !backend_.parts().notifications.channels_of(backend_.notifications().mailbox()).empty();
+}
+
+bool PooledSession::end_request() {
+    return_to(executor());
+    catalog_.reset();
+    if (is_discarded_ || is_terminated() || has_session_state()) return false;
+    backend_.sequence_cache().clear();
+    backend_.process().transactions().lock_manager().release_all_advisory(
+        backend_.process().slot->locks());
+    return true;
+}
+
+Status PooledSession::call(std::string_view statement, const std::function<Status()>& work) {
+    const OnEventLoop on_loop(executor(), workers());
+    cancel_token().clear_statement();
+    Status status = cancel_token().check();
+    bool threw = false;
+    if (status.ok()) {
+        const StatementMeter::Scope metered(session_->meter());
+        status = guarded(threw, work);
+    }
+    return_to(executor());
+    if (status.ok()) return status;
+    if (threw) {
+        status = session_->recover(status.take_error());
+        discard();
+    }
+    if (is_cancelled_ && status.error().state() == SqlState::kAdminShutdown)
+        status = Error(SqlState::kQueryCanceled,
+                       "canceling statement because its request was abandoned");
+    session_->report(status.error(), statement);
+    return status;
+}
+
+Status PooledSession::prepare(const std::string& text) {
+    constexpr std::size_t kMaxStatements = 64, kMaxStatementBytes = 32 * 1024;
+    // A schema change may alter the inferred types of parameters, which replanning would keep.
+    const std::uint64_t generation = backend_.parts().catalogs.generation();
+    const bool has_own_changes = backend_.catalog_state().has_own_changes();
+    if (std::exchange(statements_generation_, generation) != generation || has_own_changes)
+        statements_.clear();
+    if (const auto found = statements_.find(text); found != statements_.end()) {
+        found->second.last_use = ++uses_;
+        backend_.prepared_statements().add(found->second.prepared);
+        return {};
+    }
+    TRY(check_request_text(text));
+    TRY(session_->parse(kPooledStatementName, text, {}));
+    PreparedPtr prepared = TRY(backend_.prepared_statements().find(kPooledStatementName));
+    prepared->fixed_result = false;
+    if (text.size() > kMaxStatementBytes || has_own_changes) return {};
+    if (statements_.size() == kMaxStatements)
+        statements_.erase(std::ranges::min_element(
+            statements_, {}, [](const auto& entry) { return entry.second.last_use; }));
+    statements_[text] = {std::move(prepared), ++uses_};
+    return {};
+}
+
+Result<std::uint64_t> PooledSession::run(const Sql& sql, TextClient& client) {
+    std::vector<Session::ParameterValue> parameters;
+    parameters.reserve(sql.parameters().size());
+    for (const std::optional<std::string>& value : sql.parameters()) {
+        if (value) TRY(check_request_text(*value));
+        parameters.push_back({value});
+    }
+    const std::string text = sql.text();
+    const auto work = [&]() -> Status {
+        TRY(prepare(text));
+        Status bound = session_->bind({}, kPooledStatementName, parameters, {});
+        session_->close_statement(kPooledStatementName);
+        TRY(std::move(bound));
+        return_to(executor());
+        TRY(session_->execute({}, 0, true, client));
+        return_to(executor());
+        return session_->sync(false, client);
+    };
+    Status status = call(text, std::cref(work));
+    if (status.ok()) return client.row_count;
+    // The client never sees the generated text that the position refers to.
+    if (!client.has_handler_failed()) status.error().diagnostic().position = -1;
+    return status.take_error();
+}
+
+Result<std::uint64_t> PooledSession::execute(const Sql& sql, const RowHandler& each_row) {
+    TextClient client(*this);
+    client.each_row = &each_row;
+    return run(sql, client);
+}
+
+Result<std::uint64_t> PooledSession::copy_in(const Sql& sql, const ByteSource& source) {
+    TextClient client(*this);
+    client.copy_source = &source;
+    return run(sql, client);
+}
+
+Result<std::uint64_t> PooledSession::copy_out(const Sql& sql, const ByteSink& sink) {
+    TextClient client(*this);
+    client.copy_sink = &sink;
+    return run(sql, client);
+}
+
+}  // namespace aerolith::api

@@ -1,0 +1,81 @@
+#include "api/sessions/text_client.h"
+
+#include <charconv>
+
+#include "api/core/fibers.h"
+#include "api/sessions/pooled_session.h"
+#include "types/type_info.h"
+
+namespace aerolith::api {
+
+/// A handler may move the fiber to its connection's thread, while the statement expects to stay on its own.
+template <class Call>
+auto TextClient::call_handler(const Call& call) {
+    struct Return {
+        FiberExecutor& executor;
+        ~Return() { return_to(executor); }
+    } const on_exit{Fiber::current()->executor()};
+    Fiber::current()->leave_loop(session_.workers());
+    auto result = call();
+    has_handler_failed_ = !result.ok();
+    return result;
+}
+
+Status TextClient::send_rows(const Chunk& rows, std::span<const ValueFormat>) {
+    if (!each_row || !*each_row) return {};
+    return call_handler([&] { return print_rows(rows); });
+}
+
+Status TextClient::print_rows(const Chunk& rows) {
+    struct Column {
+        VectorView view;
+        const TypeInfo* type;
+        std::string text;
+    };
+    std::vector<Column> columns;
+    columns.reserve(rows.columns.size());
+    for (const Vector& column : rows.columns)
+        columns.push_back({column.view(), &type_info(column.type().oid), {}});
+    const FormatSettings& format = session_.session().format();
+    std::vector<std::optional<std::string_view>> values(columns.size());
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        for (std::size_t number = 0; number < columns.size(); ++number) {
+            Column& column = columns[number];
+            const std::size_t at = column.view.index(row);
+            values[number].reset();
+            if (column.view.nulls && column.view.is_null_at(at)) continue;
+            column.text.clear();
+            dispatch_physical(column.type->physical, [&]<class T>() {
+                column.type->print(Datum::of(column.view.get_at<T>(at)), format, column.text);
+            });
+            values[number] = column.text;
+        }
+        TRY((*each_row)(values));
+    }
+    return {};
+}
+
+Status TextClient::complete(std::string_view tag) {
+    tag.remove_prefix(tag.rfind(' ') + 1);
+    row_count = 0;
+    std::from_chars(tag.data(), tag.data() + tag.size(), row_count);
+    return {};
+}
+
+Status TextClient::begin_copy_in(bool, std::size_t) {
+    return copy_source ? Status() : not_supported("COPY FROM STDIN over HTTP");
+}
+
+Result<std::optional<std::string_view>> TextClient::read_copy_data() {
+    return call_handler(*copy_source);
+}
+
+Status TextClient::begin_copy_out(bool, std::size_t) {
+    return copy_sink ? Status() : not_supported("COPY TO STDOUT over HTTP");
+}
+
+Status TextClient::send_copy_data(std::string_view data) {
+    return call_handler([&] { return (*copy_sink)(data); });
+}
+
+}  // namespace aerolith::api
