@@ -1,6 +1,6 @@
 # aerolith_protobuf(<target> <file>): generates code from a .proto file in the build folder, as a static library.
 find_program(PROTOC protoc REQUIRED)
-aerolith_package(protobuf HEADER google/protobuf/message_lite.h LIBRARIES protobuf-lite)
+aerolith_package(protobuf HEADER google/protobuf/message_lite.h LIBRARIES protobuf)
 
 function(aerolith_protobuf target file)
   set(out ${CMAKE_CURRENT_BINARY_DIR}/protobuf/${target})

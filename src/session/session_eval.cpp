@@ -10,6 +10,7 @@
 #include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
 #include "executor/triggers/trigger_batch.h"
+#include "replication/watches/changed_rows.h"
 #include "runtime/fiber.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -290,6 +291,7 @@ Result<Value> SessionEval::catalog_function(std::string_view name,
 Result<std::unique_ptr<SetSource>> SessionEval::open_catalog_rows(
     std::string_view name, std::span<const Value> arguments) {
     if (name.starts_with("ledger_")) return open_ledger_function(name, arguments, session_);
+    if (name == "changed_rows") return open_changed_rows(arguments, session_.catalog());
     return open_slot_function(name, arguments, session_);
 }
 

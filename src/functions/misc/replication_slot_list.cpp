@@ -79,6 +79,15 @@ constexpr SetFunctionSpec kSlotSets[] = {
         6119, "pg_get_publication_tables(text) -> setof record",
         "Lists the tables of a publication with their column lists and row filters.",
         kPublishedTableColumns, Nulls::kReturnNull, Volatility::kStable),
+    {.oid = 15590,
+     .signature = "aerolith_changed_rows(oid, text) -> setof record",
+     .summary = "Returns the changed rows that a watch is examining.",
+     .volatility = Volatility::kVolatile,
+     .takes_definitions = true,
+     .open =
+         [](EvalContext& context, std::span<const Value> arguments) {
+             return context.open_catalog_rows("changed_rows", arguments);
+         }},
 };
 
 /// Returns the scalar form of the single-row function with this OID in kSlotSets.

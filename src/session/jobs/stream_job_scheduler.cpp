@@ -2,6 +2,7 @@
 
 #include "catalog/incremental_view.h"
 #include "replication/feeds/feed_definition.h"
+#include "replication/watches/watch_slot.h"
 #include "session/instance_parts.h"
 #include "session/jobs/stream_jobs.h"
 
@@ -89,6 +90,13 @@ Status StreamJobScheduler::drop_unused_slots(CancelToken& cancel) {
         const SlotDefinition& slot = status.state.definition;
         if (slot.plugin != kJobSlotPlugin || status.active_process || owned.contains(slot.name))
             continue;
+        if (slot.name == WatchSlot::name_of(slot.database)) {
+            const std::chrono::milliseconds retention(
+                node_.setting_files->integer("aerolith.watch_retention"));
+            if (WatchSlot::is_abandoned(status.state, retention))
+                (void)node_.changes->drop_slot(slot.name, {0, slot.database, cancel});
+            continue;
+        }
         const auto since = unused_since_[slot.name] =
             before.try_emplace(slot.name, now).first->second;
         if (since == now) continue;

@@ -5,6 +5,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/columns.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/from/changed_rows.h"
 #include "planner/bind/from/function_ref.h"
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
@@ -109,7 +110,8 @@ Result<LogicalPtr> bind_table_ref(BindContext& context, const ast::TableRef& ref
     LogicalPtr plan;
     switch (ref.kind) {
         case ast::TableRefKind::kRelation:
-            if (ref.as<ast::RelationRef>().has_system_time()) {
+            if (ref.as<ast::RelationRef>().has_system_time() ||
+                reads_changed_rows(ref.as<ast::RelationRef>())) {
                 plan = TRY(bind_system_time(context, ref.as<ast::RelationRef>(), scope));
                 break;
             }

@@ -6,6 +6,7 @@
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/from/changed_rows.h"
 #include "planner/bind/from/declared_columns.h"
 #include "planner/bind/query/locking.h"
 #include "planner/logical/make.h"
@@ -48,20 +49,22 @@ Result<SetFunctionItem> bind_versions_call(BindContext& context, const ast::Rela
 }
 
 /// Completes the projection and the scope entry. Returns the table's columns and tableoid.
-std::vector<ScanColumn> add_version_columns(BindContext& context, const RelationDescriptor& table,
-                                            SetFunctionItem& call, LogicalProject& project,
-                                            ScopeTable& entry) {
+std::vector<ScanColumn> add_version_columns(
+    BindContext& context, const RelationDescriptor& table, SetFunctionItem& call,
+    LogicalProject& project, ScopeTable& entry,
+    std::span<const std::pair<std::string_view, Oid>> added) {
     std::vector<ScanColumn> row;
     for (const ColumnDescriptor& column : table.columns)
         if (!column.dropped)
             row.push_back(
                 {column.number, entry.columns[row.size()].id, column.name, {column.type.oid}});
-    for (const auto& [name, type] : kLedgerVersionColumns) {
+    for (const auto& [name, type] : added) {
         const OutputColumn column = call.columns.emplace_back(context.new_output(name, {type}));
         project.items.push_back({column, make_column(column.id, column.type)});
         entry.columns.push_back({column.name, column.id, column.type, 0, false});
         // Like a system column, it needs the privilege on the whole table.
-        context.uses.remember_source(column.id, table.oid, kTableOidColumn);
+        if (name != kChangeNumberColumn)
+            context.uses.remember_source(column.id, table.oid, kTableOidColumn);
         if (name == "tableoid")
             row.push_back({kTableOidColumn, column.id, column.name, column.type});
     }
@@ -85,15 +88,18 @@ LogicalPtr with_virtual_values(BindContext& context, LogicalPtr stored) {
 
 Result<LogicalPtr> bind_system_time(BindContext& context, const ast::RelationRef& ref,
                                     Scope& scope) {
-    const RelationPtr table = TRY(find_ledger_table(context, ref.name));
+    const bool is_ledger = ref.has_system_time();
+    const RelationPtr table =
+        TRY(is_ledger ? find_ledger_table(context, ref.name) : find_changed_table(context, ref));
     const std::string_view alias = ref.alias.name.empty() ? ref.name.name : ref.alias.name;
     if (const auto locks = locks_on(alias, scope); !locks.empty())
         return not_lockable(locks.front(), "FOR SYSTEM_TIME");
     context.uses.use_table(table, TableAccess::kRead);
     auto versions = std::make_unique<LogicalSetFunction>();
     versions->alias = alias;
-    SetFunctionItem& call =
-        versions->items.emplace_back(TRY(bind_versions_call(context, ref, table->oid, scope)));
+    SetFunctionItem& call = versions->items.emplace_back(
+        TRY(is_ledger ? bind_versions_call(context, ref, table->oid, scope)
+                      : bind_changed_rows_call(context, ref, table->oid)));
     // Earlier values may exceed the current length or precision.
     const auto widened = std::make_shared<RelationDescriptor>(*table);
     for (ColumnDescriptor& column : widened->columns) column.type.typmod = -1;
@@ -105,7 +111,8 @@ Result<LogicalPtr> bind_system_time(BindContext& context, const ast::RelationRef
     stored.relation = table;
     stored.family = std::make_shared<ScopeTable::Family>();
     stored.family->columns = add_version_columns(
-        context, *table, call, static_cast<LogicalProject&>(*plan), scope.tables.back());
+        context, *table, call, static_cast<LogicalProject&>(*plan), scope.tables.back(),
+        is_ledger ? kLedgerVersionColumns : changed_row_columns());
     if (context.uses.is_executable() && has_virtual_columns(*table)) {
         context.virtual_columns.add_row(*table, stored.stored_columns());
         plan = with_virtual_values(context, std::move(plan));

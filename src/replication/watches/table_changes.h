@@ -1,0 +1,70 @@
+#pragma once
+
+#include <map>
+#include <set>
+
+#include "replication/stream/change_reader.h"
+
+namespace aerolith {
+
+/// A position in the change stream, which is the same on every node.
+struct ChangePosition {
+    static constexpr std::uint64_t kEnd = UINT64_MAX;
+
+    Timestamp commit;
+    std::uint64_t sequence = kEnd;  ///< how many changes of that transaction precede the position
+
+    /// Returns the newest timestamp whose transaction lies completely before the position.
+    Timestamp resolved() const { return sequence == kEnd ? commit : Timestamp{commit.value - 1}; }
+    auto operator<=>(const ChangePosition&) const = default;
+};
+
+/// A change of a watched table, or of one of its partitions or children. Without any row it is a reset: the contents
+/// changed in a way that the stream does not describe row by row.
+struct TableChange {
+    ChangePosition position;  ///< just after the change
+    Oid table = kInvalidOid;
+    Oid leaf = kInvalidOid;  ///< the table that stores the row
+    std::optional<ChangeRow> old_row = {},
+                             new_row = {};  ///< with the columns that `table` had then
+    std::size_t bytes = sizeof(TableChange);
+};
+using TableChangePtr = std::shared_ptr<const TableChange>;
+
+/// All changes of some tables between two positions, in order.
+struct TableChangeBatch {
+    std::vector<TableChangePtr> changes;
+    ChangePosition end;
+    std::size_t bytes = 0;
+
+    void add(TableChangePtr change) {
+        bytes += change->bytes;
+        changes.push_back(std::move(change));
+    }
+    bool is_full() const { return bytes >= 512 << 10; }
+};
+
+/// Reads the change stream in bounded batches, which may end within a transaction. Must not be used after an error.
+class TableChangeReader {
+  public:
+    /// REQUIRES: `reader` starts after start.resolved().
+    TableChangeReader(std::unique_ptr<ChangeReader> reader, ChangePosition start)
+        : reader_(std::move(reader)), start_(start), position_{start.resolved()} {}
+
+    /// Returns the next changes of `tables`, up to the transaction at `limit`.
+    Result<TableChangeBatch> read(const std::set<Oid>& tables, Timestamp limit);
+    ChangePosition position() const { return std::max(start_, position_); }
+
+  private:
+    void add_change(const StreamChange& change, const std::set<Oid>& tables,
+                    TableChangeBatch& batch);
+    void end_transaction(const std::set<Oid>& tables, TableChangeBatch& batch);
+
+    const std::unique_ptr<ChangeReader> reader_;
+    const ChangePosition start_;
+    ChangePosition position_;
+    CatalogPtr catalog_before_;  // of the current transaction
+    std::set<Oid> truncated_;    // by the current transaction, with their ancestors
+};
+
+}  // namespace aerolith
