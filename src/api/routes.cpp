@@ -1,5 +1,6 @@
 #include "api/routes.h"
 
+#include "api/rest/handler.h"
 #include "api/sql/sql_route.h"
 
 namespace aerolith::api {
@@ -7,6 +8,8 @@ namespace aerolith::api {
 std::vector<Route> make_routes([[maybe_unused]] Gateway& gateway) {
     std::vector<Route> routes;
     routes.push_back({"/api/v1/sql", handle_sql_request});
+    routes.push_back({"/api/v1/rest", rest::handle_request});
+    routes.push_back({"/api/v1/openapi.json", rest::handle_openapi});
     return routes;
 }
 

@@ -1,0 +1,148 @@
+#include "api/rest/expressions.h"
+
+#include "api/rest/text.h"
+
+namespace aerolith::api::rest {
+namespace {
+
+using TypeKind = schema::DataType::Kind;
+
+/// The type names that are keywords of SQL, and therefore cannot be quoted.
+constexpr SqlText kKeywordTypes[] = {"bigint",
+                                     "bit",
+                                     "bit varying",
+                                     "boolean",
+                                     "char",
+                                     "character",
+                                     "character varying",
+                                     "dec",
+                                     "decimal",
+                                     "double precision",
+                                     "float",
+                                     "int",
+                                     "integer",
+                                     "real",
+                                     "smallint",
+                                     "time with time zone",
+                                     "time without time zone",
+                                     "timestamp with time zone",
+                                     "timestamp without time zone"};
+
+const schema::Function* find_computed_field(const schema::Table* table, std::string_view name) {
+    if (!table) return nullptr;
+    const schema::Function* found = nullptr;
+    for (const schema::Function* function : table->computed)
+        if (function->name == name && !function->returns_set &&
+            (!found || function->schema == table->schema))
+            found = function;
+    return found;
+}
+
+Sql text_search_sql(Sql document, bool is_vector, const Condition& condition) {
+    // The configuration is a constant so that the expression can match an index.
+    Sql configuration;
+    if (!condition.modifier.empty()) configuration.literal(condition.modifier).add(", ");
+    if (!is_vector)
+        document = Sql("pg_catalog.to_tsvector(").add(configuration).add(document).add(")");
+    return document.add(" @@ ")
+        .add(condition.comparison->sql)
+        .add("(")
+        .add(configuration)
+        .parameter(condition.value)
+        .add(")");
+}
+
+}  // namespace
+
+Source Source::of(const schema::Table& table, std::string alias) {
+    return {table.name, table.columns, &table, std::move(alias),
+            Sql().name(table.schema, table.name)};
+}
+
+const schema::DataType* Source::type_of(std::string_view field) const {
+    const auto found = std::ranges::find(columns, field, &schema::Column::name);
+    if (found != columns.end()) return found->type;
+    const schema::Function* function = find_computed_field(table, field);
+    return function ? function->result : nullptr;
+}
+
+Sql Source::column(const schema::Column& column) {
+    used.insert(&column);
+    return Sql().name(alias, column.name);
+}
+
+Sql Source::call(const schema::Function& function) {
+    for (const schema::Column& each : columns) used.insert(&each);
+    Sql row = Sql().name(alias).add(".*");
+    if (is_derived) row = Sql("ROW(").add(row).add(")::").name(table->schema, table->name);
+    return Sql().name(function.schema, function.name).add("(").add(row).add(")");
+}
+
+Result<Sql> Source::field(const Field& field) {
+    const schema::DataType* type = type_of(field.name);
+    if (!type)
+        return error(SqlState::kUndefinedColumn, "column {}.{} does not exist", name, field.name);
+    const auto found = std::ranges::find(columns, field.name, &schema::Column::name);
+    Sql value =
+        found != columns.end() ? column(*found) : call(*find_computed_field(table, field.name));
+    if (field.path.empty()) return value;
+    if (type->kind != TypeKind::kJson) value = Sql("pg_catalog.to_jsonb(").add(value).add(")");
+    for (const PathStep& step : field.path) {
+        value.add(step.as_text ? SqlText(" ->> ") : SqlText(" -> "));
+        if (step.index)
+            value.number(*step.index);
+        else
+            value.literal(step.key);
+    }
+    return Sql("(").add(value).add(")");
+}
+
+Result<Sql> Source::comparison(const Condition& condition) {
+    constexpr Oid kTsvector = 3614;
+    Sql sql = TRY(field(condition.field));
+    const FilterOperator::Kind kind = condition.comparison->kind;
+    if (kind == FilterOperator::Kind::kTextSearch)
+        return text_search_sql(std::move(sql), type_of(condition.field.name)->base == kTsvector,
+                               condition);
+    sql.add(condition.comparison->sql);
+    if (kind == FilterOperator::Kind::kIs) return sql;
+    if (condition.modifier == "any") sql.add("ANY ");
+    if (condition.modifier == "all") sql.add("ALL ");
+    return sql.add("(").parameter(condition.value).add(")");
+}
+
+Sql type_sql(const schema::DataType& type) {
+    if (type.element && type.oid == type.base) return type_sql(*type.element).add("[]");
+    return Sql().name(type.schema, type.name);
+}
+
+Sql cast_sql(Sql value, std::string_view type) {
+    if (type.empty()) return value;
+    const std::string name = lowered(type);
+    const SqlText* keyword =
+        std::ranges::find(kKeywordTypes, std::string_view(name), &SqlText::text);
+    return Sql("CAST(")
+        .add(value)
+        .add(" AS ")
+        .add(keyword == std::end(kKeywordTypes) ? Sql().name(name) : Sql(*keyword))
+        .add(")");
+}
+
+Sql value_sql(const Json* value, const schema::DataType& type, bool is_text) {
+    if (!value || value->kind == JsonKind::kNull) return Sql().parameter(std::nullopt);
+    if (value->kind == JsonKind::kString && (is_text || type.kind != TypeKind::kJson))
+        return Sql().parameter(value->text);
+    if (type.kind != TypeKind::kArray && type.kind != TypeKind::kComposite)
+        return Sql().parameter(json_text(*value));
+    return Sql("(SELECT j.value FROM pg_catalog.json_to_record(")
+        .parameter("{\"value\":" + json_text(*value) + "}")
+        .add(") AS j(value ")
+        .add(type_sql(type))
+        .add("))");
+}
+
+Sql clause(SqlText keyword, const Sql& body) {
+    return body.empty() ? Sql() : Sql(keyword).add(body);
+}
+
+}  // namespace aerolith::api::rest
