@@ -99,6 +99,7 @@ Families all_families() {
         full_text_text_functions(),
         trigger_functions(),
         json_schema_functions(),
+        document_functions(),
     };
 
     families.aggregates = {

@@ -24,6 +24,7 @@ std::span<const FunctionSpec> full_text_text_functions();
 std::span<const SetFunctionSpec> full_text_set_functions();
 std::span<const FunctionSpec> trigger_functions();
 std::span<const FunctionSpec> json_schema_functions();
+std::span<const FunctionSpec> document_functions();
 std::span<const FunctionSpec> digest_functions();
 std::span<const FunctionSpec> encoding_functions();
 std::span<const FunctionSpec> conversion_functions();

@@ -17,6 +17,8 @@ constexpr FunctionSpec kTriggerFunctions[] = {
                                "Trigger function that updates a tsvector column from text columns."))),
     volatile_(on_null(function(3753, "tsvector_update_trigger_column() -> trigger", not_as_trigger,
                                "Trigger function that updates a tsvector column, using the text search configuration stored in another column."))),
+    volatile_(function(15507, "aerolith.document_version_trigger() -> trigger", not_as_trigger,
+                       "Trigger function that maintains the columns version and updated_at of a collection.")),
 };
 
 }  // namespace

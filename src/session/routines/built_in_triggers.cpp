@@ -102,13 +102,32 @@ Result<TriggeredRow> update_tsvector(const TriggerCall& call, EvalContext& eval)
     return TriggeredRow(std::move(row));
 }
 
+/// Increments `version` and sets `updated_at`, whatever values the statement assigned to them.
+Result<TriggeredRow> advance_document_version(const TriggerCall& call, EvalContext& eval) {
+    if (call.operation != "UPDATE" || call.trigger->timing != 'b' || !call.trigger->each_row)
+        return Error(SqlState::kTriggerProtocolViolated,
+                     "document_version_trigger: must be fired BEFORE UPDATE for each row");
+    const std::size_t version = TRY(field_of_type(call, "version", "", {type_oid::kInt8}, "bigint"));
+    const std::size_t time =
+        TRY(field_of_type(call, "updated_at", "", {type_oid::kTimestamptz}, "timestamptz"));
+    const Value& old = (*call.old_row)[version];
+    const std::int64_t previous = old.is_null() ? 0 : old.as<std::int64_t>();
+    if (previous == std::numeric_limits<std::int64_t>::max())
+        return Error(SqlState::kNumericValueOutOfRange, "bigint out of range");
+    std::vector<Value> row = *call.new_row;
+    row[version] = Value::of<std::int64_t>(call.fields[version].type, previous + 1);
+    row[time] = Value::of<std::int64_t>(call.fields[time].type, eval.clock_time());
+    return TriggeredRow(std::move(row));
+}
+
 }  // namespace
 
 BuiltInTrigger find_built_in_trigger(Oid function) {
     constexpr std::pair<Oid, BuiltInTrigger> kBuiltIn[] = {
         {1291, suppress_redundant_update},
         {3752, update_tsvector<configuration_by_name>},
-        {3753, update_tsvector<configuration_by_column>}};
+        {3753, update_tsvector<configuration_by_column>},
+        {15507, advance_document_version}};
     for (auto [oid, trigger] : kBuiltIn)
         if (oid == function) return trigger;
     return nullptr;
