@@ -63,7 +63,8 @@ class DocumentFilterMatcher {
             case Kind::kMod:
                 return value && has_remainder(filter, *value);
             case Kind::kRegex:
-                return value && value->kind() == JsonKind::kString && finds(*filter.regex, value->text());
+                return value && value->kind() == JsonKind::kString &&
+                       finds(*filter.regex, value->text());
             case Kind::kSize:
                 return value && value->is_array() && std::cmp_equal(value->size(), filter.number);
             case Kind::kElementValue:
@@ -83,13 +84,15 @@ class DocumentFilterMatcher {
     static bool has_remainder(const DocumentFilter& filter, JsonbView value) {
         const std::optional<std::int64_t> dividend = truncated_document_number(value);
         // The smallest integer divided by -1 would overflow.
-        return dividend && (filter.number == -1 ? 0 : *dividend % filter.number) == filter.remainder;
+        return dividend &&
+               (filter.number == -1 ? 0 : *dividend % filter.number) == filter.remainder;
     }
 
     bool has_element(const DocumentFilter& filter, JsonbView array) {
         for (std::size_t at = 0; at < array.size(); ++at) {
             const JsonbView item = array.item(at);
-            if ((filter.kind == Kind::kElementValue || !item.is_scalar()) && matches(filter.children[0], item))
+            if ((filter.kind == Kind::kElementValue || !item.is_scalar()) &&
+                matches(filter.children[0], item))
                 return true;
         }
         return false;

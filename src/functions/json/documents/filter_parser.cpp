@@ -33,10 +33,13 @@ class DocumentFilterParser {
     }
 
     static Error unknown(std::string_view op) {
-        return error(SqlState::kFeatureNotSupported, "filter operator \"{}\" is not supported here", op);
+        return error(SqlState::kFeatureNotSupported, "filter operator \"{}\" is not supported here",
+                     op);
     }
 
-    static bool is_logical(std::string_view op) { return op == "$and" || op == "$or" || op == "$nor"; }
+    static bool is_logical(std::string_view op) {
+        return op == "$and" || op == "$or" || op == "$nor";
+    }
 
     /// Returns whether `value` is an object with an operator that applies to a field.
     static bool has_operators(JsonbView value, bool count_logical = true) {
@@ -88,16 +91,20 @@ class DocumentFilterParser {
         for (std::size_t at = 0; at < object.size(); ++at) {
             const std::string_view op = object.key(at);
             if (op == "$options" && object.find("$regex")) continue;
-            all.children.push_back(
-                TRY(op == "$regex" ? pattern(target, object) : condition(target, op, object.member(at))));
+            all.children.push_back(TRY(op == "$regex" ? pattern(target, object)
+                                                      : condition(target, op, object.member(at))));
         }
         return all;
     }
 
-    Result<DocumentFilter> condition(const DocumentFilter& target, std::string_view op, JsonbView operand) {
+    Result<DocumentFilter> condition(const DocumentFilter& target, std::string_view op,
+                                     JsonbView operand) {
         constexpr std::pair<std::string_view, Kind> kComparisons[] = {
-            {"$eq", Kind::kIn}, {"$lt", Kind::kLess}, {"$lte", Kind::kLessEqual},
-            {"$gt", Kind::kGreater}, {"$gte", Kind::kGreaterEqual}};
+            {"$eq", Kind::kIn},
+            {"$lt", Kind::kLess},
+            {"$lte", Kind::kLessEqual},
+            {"$gt", Kind::kGreater},
+            {"$gte", Kind::kGreaterEqual}};
         for (const auto& [name, kind] : kComparisons)
             if (op == name) return comparison(target, kind, operand);
         if (op == "$ne") return negated(comparison(target, Kind::kIn, operand));
@@ -113,7 +120,8 @@ class DocumentFilterParser {
         return negated(TRY(operators(target, operand)));
     }
 
-    static Result<DocumentFilter> membership(DocumentFilter node, std::string_view op, JsonbView operand) {
+    static Result<DocumentFilter> membership(DocumentFilter node, std::string_view op,
+                                             JsonbView operand) {
         if (!operand.is_array()) return needs(op, "an array");
         node.kind = Kind::kIn;
         for (std::size_t at = 0; at < operand.size(); ++at) {
@@ -162,7 +170,7 @@ class DocumentFilterParser {
     static Result<DocumentFilter> types(DocumentFilter node, JsonbView operand) {
         // The name and the BSON type number of each JsonKind.
         constexpr std::pair<std::string_view, std::string_view> kTypes[] = {
-            {"null", "10"}, {"bool", "8"}, {"bool", "8"}, {"number", "number"},
+            {"null", "10"},  {"bool", "8"},  {"bool", "8"},  {"number", "number"},
             {"string", "2"}, {"array", "4"}, {"object", "3"}};
         node.kind = Kind::kType;
         for (std::size_t at = 0; at < (operand.is_array() ? operand.size() : 1); ++at) {
@@ -187,7 +195,8 @@ class DocumentFilterParser {
 
     static Result<DocumentFilter> modulo(DocumentFilter node, JsonbView operand) {
         if (operand.is_array() && operand.size() == 2) {
-            const std::optional<std::int64_t> remainder = truncated_document_number(operand.item(1));
+            const std::optional<std::int64_t> remainder =
+                truncated_document_number(operand.item(1));
             node.kind = Kind::kMod;
             node.number = truncated_document_number(operand.item(0)).value_or(0);
             node.remainder = remainder.value_or(0);

@@ -21,10 +21,13 @@ std::size_t bracket_expression_length(std::string_view pattern) {
 
 std::string translate_perl_pattern(std::string_view pattern, bool dot_matches_newline) {
     const std::pair<std::string_view, std::string_view> replacements[] = {
-        {"\\b", "\\y"}, {"\\B", "\\Y"}, {"\\z", "\\Z"}, {".", dot_matches_newline ? "." : "[^\\n]"}};
+        {"\\b", "\\y"},
+        {"\\B", "\\Y"},
+        {"\\z", "\\Z"},
+        {".", dot_matches_newline ? "." : "[^\\n]"}};
     std::string translated;
     while (!pattern.empty()) {
-        const std::size_t length = pattern[0] == '[' ? bracket_expression_length(pattern)
+        const std::size_t length = pattern[0] == '['    ? bracket_expression_length(pattern)
                                    : pattern[0] == '\\' ? 2
                                                         : 1;
         std::string_view token = pattern.substr(0, length);
@@ -41,7 +44,8 @@ std::string translate_perl_pattern(std::string_view pattern, bool dot_matches_ne
 Result<std::shared_ptr<const Regex>> compile_filter_regex(std::string_view pattern,
                                                           std::string_view options) {
     if (options.find_first_not_of("imsxu") != options.npos)
-        return error(SqlState::kInvalidParameterValue, "invalid $options \"{}\" in filter", options);
+        return error(SqlState::kInvalidParameterValue, "invalid $options \"{}\" in filter",
+                     options);
     std::string flags(options);
     if (const std::size_t end = pattern.find_first_not_of("imsx", 2);
         pattern.starts_with("(?") && end != pattern.npos && pattern[end] == ')') {
@@ -49,8 +53,9 @@ Result<std::shared_ptr<const Regex>> compile_filter_regex(std::string_view patte
         pattern.remove_prefix(end + 1);
     }
     auto has = [&](char flag) { return flags.find(flag) != flags.npos; };
-    return Regex::compile(translate_perl_pattern(pattern, has('s')),
-                          {.ignore_case = has('i'), .expanded = has('x'), .anchor_at_newline = has('m')});
+    return Regex::compile(
+        translate_perl_pattern(pattern, has('s')),
+        {.ignore_case = has('i'), .expanded = has('x'), .anchor_at_newline = has('m')});
 }
 
 }  // namespace aerolith

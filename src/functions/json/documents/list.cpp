@@ -73,14 +73,15 @@ Status project_document(std::string_view document, std::string_view projection, 
 }
 
 /// Implements RFC 7396 by merging the sorted members of both objects.
-Status append_merge_patched(DocumentField target, JsonbView patch, std::size_t depth, std::string& out) {
+Status append_merge_patched(DocumentField target, JsonbView patch, std::size_t depth,
+                            std::string& out) {
     if (!patch.is_object()) {
         out += patch.bytes();
         return {};
     }
     if (depth > kMaxDocumentQueryDepth)
-        return error(SqlState::kStatementTooComplex, "merge patch is nested more than {} levels deep",
-                     kMaxDocumentQueryDepth);
+        return error(SqlState::kStatementTooComplex,
+                     "merge patch is nested more than {} levels deep", kMaxDocumentQueryDepth);
     std::vector<std::pair<std::string_view, JsonbView>> members;
     std::list<std::string> patched;
     const std::size_t size = target && target->is_object() ? target->size() : 0;
@@ -108,29 +109,36 @@ Status merge_patch_document(std::string_view document, std::string_view patch, s
 void document_entity_tag(std::string_view document, std::int64_t version, std::int64_t created_at,
                          std::string& out) {
     fmt::format_to(std::back_inserter(out), "{}-{:016x}", version,
-                   XXH3_64bits_withSeed(document.data(), document.size(), static_cast<std::uint64_t>(created_at)));
+                   XXH3_64bits_withSeed(document.data(), document.size(),
+                                        static_cast<std::uint64_t>(created_at)));
 }
 
 constexpr FunctionSpec kDocumentQueryFunctions[] = {
     function(15500, "aerolith.document_matches(jsonb, jsonb) -> boolean", each_matches_filter,
              "Tests whether a document matches a MongoDB-style filter.",
              {R"(SELECT aerolith.document_matches('{"a": [1, 5]}', '{"a": {"$gt": 3}}'))", "t"}),
-    function(15501, "aerolith.document_key(jsonb, text) -> bytea", vectorise<single_field_key>,
-             "Returns the key of a field for an ordered index. Fails if the path leads into an array.",
-             {R"(SELECT aerolith.document_key('{"a": "b"}', 'a'))", "\\x046200"}),
+    function(
+        15501, "aerolith.document_key(jsonb, text) -> bytea", vectorise<single_field_key>,
+        "Returns the key of a field for an ordered index. Fails if the path leads into an array.",
+        {R"(SELECT aerolith.document_key('{"a": "b"}', 'a'))", "\\x046200"}),
     function(15502, "aerolith.document_keys(jsonb, text) -> bytea[]", vectorise<all_field_keys>,
              "Returns the keys of all scalar values of a field, for a multikey index.",
              {R"(SELECT cardinality(aerolith.document_keys('{"a": [1, 5]}', 'a')))", "2"}),
-    function(15503, "aerolith.document_sort_key(jsonb, text, boolean) -> bytea", vectorise<field_sort_key>,
-             "Returns the key of the smallest value of a field, or of the largest if the last argument is true.",
+    function(15503, "aerolith.document_sort_key(jsonb, text, boolean) -> bytea",
+             vectorise<field_sort_key>,
+             "Returns the key of the smallest value of a field, or of the largest if the last "
+             "argument is true.",
              {R"(SELECT aerolith.document_sort_key('{"a": [1, "b"]}', 'a', true))", "\\x046200"}),
-    function(15504, "aerolith.document_project(jsonb, jsonb) -> jsonb", vectorise<project_document>,
-             "Applies a MongoDB-style projection to a document.",
-             {R"(SELECT aerolith.document_project('{"a": 1, "b": 2}', '{"a": 0}'))", R"({"b": 2})"}),
-    function(15505, "aerolith.document_patch(jsonb, jsonb) -> jsonb", vectorise<merge_patch_document>,
-             "Applies a JSON merge patch (RFC 7396) to a document.",
-             {R"(SELECT aerolith.document_patch('{"a": 1}', '{"a": null, "b": 2}'))", R"({"b": 2})"}),
-    function(15506, "aerolith.document_etag(jsonb, bigint, timestamptz) -> text", vectorise<document_entity_tag>,
+    function(
+        15504, "aerolith.document_project(jsonb, jsonb) -> jsonb", vectorise<project_document>,
+        "Applies a MongoDB-style projection to a document.",
+        {R"(SELECT aerolith.document_project('{"a": 1, "b": 2}', '{"a": 0}'))", R"({"b": 2})"}),
+    function(
+        15505, "aerolith.document_patch(jsonb, jsonb) -> jsonb", vectorise<merge_patch_document>,
+        "Applies a JSON merge patch (RFC 7396) to a document.",
+        {R"(SELECT aerolith.document_patch('{"a": 1}', '{"a": null, "b": 2}'))", R"({"b": 2})"}),
+    function(15506, "aerolith.document_etag(jsonb, bigint, timestamptz) -> text",
+             vectorise<document_entity_tag>,
              "Returns the ETag of a document from its content, version and creation time.",
              {"SELECT left(aerolith.document_etag('{}', 7, now()), 2)", "7-"}),
 };

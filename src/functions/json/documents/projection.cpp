@@ -43,7 +43,8 @@ Status DocumentProjection::add(std::string_view field) {
 
 void DocumentProjection::prune(JsonTree& value, const Node& node) const {
     stop_point();
-    if (includes_) std::erase_if(value.items, [](const JsonTree& item) { return item.is_scalar(); });
+    if (includes_)
+        std::erase_if(value.items, [](const JsonTree& item) { return item.is_scalar(); });
     for (JsonTree& item : value.items) prune(item, node);
     std::erase_if(value.members, [&](const JsonMember& member) {
         const auto child = node.children.find(member.first);

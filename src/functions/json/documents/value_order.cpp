@@ -40,9 +40,11 @@ void append_document_key_body(JsonbView value, std::string& out) {
 template <class Each>
 void each_sort_candidate(DocumentField value, FieldSteps path, const Each& each) {
     bool is_member = true;
-    for (; value && !path.empty() && (!value->is_array() || path[0].position); path = path.subspan(1)) {
+    for (; value && !path.empty() && (!value->is_array() || path[0].position);
+         path = path.subspan(1)) {
         is_member = !value->is_array();
-        value = is_member ? value->find(path[0].name) : value->find(std::int64_t{*path[0].position});
+        value =
+            is_member ? value->find(path[0].name) : value->find(std::int64_t{*path[0].position});
     }
     auto offer = [&](DocumentField candidate) {
         std::string key;
@@ -97,7 +99,8 @@ std::string document_sort_key(JsonbView document, FieldSteps path, bool descendi
 std::optional<std::int64_t> truncated_document_number(JsonbView value) {
     std::int64_t number = 0;
     const std::string_view text = value.text();
-    if (value.kind() != JsonKind::kNumber || std::from_chars(text.begin(), text.end(), number).ec != std::errc())
+    if (value.kind() != JsonKind::kNumber ||
+        std::from_chars(text.begin(), text.end(), number).ec != std::errc())
         return std::nullopt;
     return number;
 }

@@ -1,0 +1,10 @@
+#pragma once
+
+#include "api/http/exchange.h"
+
+namespace aerolith::api::collections {
+
+/// Serves a request below /api/v1/collections, other than a watch. docs/guides/collections.md lists the endpoints.
+Status handle_request(Exchange& exchange);
+
+}  // namespace aerolith::api::collections
