@@ -14,6 +14,8 @@ void add_certificate_command(CLI::App& app, int& exit_code);
 void add_cluster_command(CLI::App& app, int& exit_code);
 void add_decrypt_command(CLI::App& app, int& exit_code);
 void add_demo_command(CLI::App& app, int& exit_code);
+void add_doc_command(CLI::App& app, int& exit_code);
+void add_completion_command(CLI::App& app);
 void add_verify_command(CLI::App& app, int& exit_code);
 void add_version_command(CLI::App& app, int& exit_code);
 /// Also takes the arguments of main(), in which the command overwrites its connection strings.

@@ -36,9 +36,11 @@ int run_program(int argc, char** argv) {
     add_cluster_command(app, exit_code);
     add_demo_command(app, exit_code);
     add_decrypt_command(app, exit_code);
+    add_doc_command(app, exit_code);
     add_migrate_command(app, exit_code, argv);
     add_verify_command(app, exit_code);
     add_version_command(app, exit_code);
+    add_completion_command(app);
     if (argc < 2) {
         fmt::print("{}", app.help());
         return 0;

@@ -1,0 +1,82 @@
+#include <cstring>
+#include <filesystem>
+#include <fstream>
+#include "server/doc/actions.h"
+#include "server/doc/output.h"
+
+namespace aerolith::doc {
+
+namespace {
+
+/// Seals the fields of one NDJSON line, for the id under which the server will store it.
+Result<std::string> sealed_line(const FieldCipher& cipher, const std::string& line,
+                                std::uint64_t number) {
+    Json document = TRY(parse_object(line, fmt::format("line {}", number)));
+    if (!api::find_member(document, "_id"))
+        document.members.emplace_back("_id", Json::string(random_document_id()));
+    const Json& member = *api::find_member(document, "_id");
+    const std::string id = member.is_scalar() ? member.text : member_text(member, "$oid");
+    TRY(cipher.seal(document, id));
+    return api::json_text(document);
+}
+
+Result<Json> upload_lines(Invocation& call, const std::string& path) {
+    constexpr std::size_t kChunkBytes = 60'000;
+    std::ifstream input(path);
+    auto read_error = [&] {
+        return error(SqlState::kIoError, "could not read file \"{}\": {}", path,
+                     std::strerror(errno));
+    };
+    if (!input) return read_error();
+    std::error_code is_pipe;
+    const std::uintmax_t size = std::filesystem::file_size(path, is_pipe);
+    ProgressBar progress(call.options.progress, is_pipe ? 0 : size);
+    std::uint64_t number = 0;
+    ApiRequest request{
+        "POST",
+        collection_path(call.options, call.options.replace ? "import?replace=true" : "import")};
+    request.upload = [&]() -> Result<std::string> {
+        std::string chunk;
+        for (std::string line; chunk.size() < kChunkBytes && std::getline(input, line);
+             chunk += '\n') {
+            ++number;
+            if (line.find_first_not_of(" \t\r") == line.npos) continue;
+            progress.advance(line.size() + 1);
+            if (call.cipher.has_key()) line = TRY(sealed_line(call.cipher, line, number));
+            chunk += line;
+        }
+        if (input.bad()) return read_error();
+        return chunk;
+    };
+    return call.client.send(request);
+}
+
+}  // namespace
+
+Status run_import(Invocation& call) {
+    const std::string& file = call.options.file;
+    const Json response =
+        TRY(upload_lines(call, file.empty() || file == "-" ? "/dev/stdin" : file));
+    return print_objects({response}, call.options.format);
+}
+
+Status run_export(Invocation& call) {
+    ApiRequest request{"POST", collection_path(call.options, "export")};
+    request.body = api::json_text(TRY(query_body(call.options, call.options.limit)));
+    ProgressBar progress(call.options.progress, expected_documents(call));
+    request.each_line = [&](std::string_view line) -> Result<bool> {
+        std::string decrypted;
+        if (call.cipher.has_key()) {
+            Json document = TRY(parse_object(line, "an exported line"));
+            TRY(call.cipher.open(document, member_text(document, "_id")));
+            line = decrypted = api::json_text(document);
+        }
+        TRY(print_line(line));
+        progress.advance();
+        return true;
+    };
+    TRY(call.client.send(request));
+    return {};
+}
+
+}  // namespace aerolith::doc
