@@ -237,8 +237,11 @@ Result<std::string> trigger_definition(CatalogView& session, const RelationDescr
     if (trigger.when)
         text += " WHEN (" + TRY(shown_expression(session, trigger.when, &table, pretty)) + ")";
     const RoutinePtr routine = catalog.routines().find(trigger.function);
-    text += " EXECUTE FUNCTION " +
-            (routine ? shown_routine(session, routine->descriptor)
+    text += " EXECUTE FUNCTION ";
+    if (const ScalarFunction* built_in = routine ? nullptr : catalog.function(trigger.function);
+        built_in && !built_in->signature.schema.empty())
+        text += quoted_name(built_in->signature.schema) + ".";
+    text += (routine ? shown_routine(session, routine->descriptor)
                      : quoted_name(function_name(trigger.function))) +
             "(";
     for (std::size_t i = 0; i < trigger.arguments.size(); ++i) {
