@@ -34,10 +34,10 @@ def export(client, collection, **query):
     return [json.loads(line) for line in client.post(f"{collection}/export", query).expect(200).body.splitlines()]
 
 
-def rows_examined(client, collection, **query):
-    """Returns the largest number of rows that a step of the plan returns or removes, and the plan."""
+def check_uses_index(client, collection, query):
     plan = client.post(f"{collection}/explain", query).expect(200).body.decode()
-    return max(map(int, re.findall(r"(?:actual.*rows=|Removed by.*: )(\d+)", plan))), plan
+    rows = max(map(int, re.findall(r"actual.*rows=(\d+)", plan)))
+    assert 0 < rows < 300 and ("Index Cond" in plan or query.keys() <= {"sort", "limit"}), f"{query}\n{plan}"
 
 
 def test_readme(node, client):
@@ -235,8 +235,8 @@ def test_indexes_after_restore_rename_and_crash(node, client):
                   {"filter": {"odd": 1}, "sort": {"n": -1}}, {"filter": {"n": {"$gt": 1}}, "sort": {"n": 1}}]:
         after = client.post(f"{collection}/query", query | {"limit": 1000}).json["next"]
         queries += [query | {"limit": 5}, query | {"limit": 5, "after": after}]
-    plans = [(query, *rows_examined(client, collection, **query)) for query in queries]
-    assert all(0 < rows < 300 for _, rows, _ in plans), "\n".join(f"{q}\n{plan}" for q, rows, plan in plans if not 0 < rows < 300)
+    for query in queries:
+        check_uses_index(client, collection, query)
 
 
 def test_cluster(node, client):

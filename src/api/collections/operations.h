@@ -1,4 +1,4 @@
-// The operations on collections, independent of the protocol (docs/guides/collections.md). Each runs parameterized SQL
+// The operations on collections, independent of the protocol (docs/api/collections.md). Each runs parameterized SQL
 // in the caller's session and is atomic. All JSON is passed as text, and is validated here.
 #pragma once
 

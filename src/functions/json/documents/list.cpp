@@ -1,4 +1,4 @@
-// The SQL functions that collections are built from (docs/guides/collections.md).
+// The SQL functions that collections are built from (docs/api/collections.md).
 #define XXH_INLINE_ALL
 #include <xxhash.h>
 
