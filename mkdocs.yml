@@ -40,6 +40,10 @@ nav:
       - feature-status.md
   - Guides:
       - guides/*.md
+  - HTTP API:
+      - api/index.md
+      - api/access.md
+      - api/*.md
   - Logical replication and changefeeds:
       - guides/logical-replication.md
       - guides/subscriptions.md
