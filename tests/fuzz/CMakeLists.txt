@@ -11,6 +11,10 @@ function(fuzz_target name)
 endfunction()
 
 fuzz_target(wire_fuzz SOURCES ../wire/fake_backend.cpp DEPENDS aerolith_wire)
+set(http_sources auth/jwt.cpp core/errors.cpp core/json.cpp http/exchange.cpp http/request_parser.cpp
+  http/websocket_frames.cpp)
+list(TRANSFORM http_sources PREPEND ${CMAKE_SOURCE_DIR}/src/api/)
+fuzz_target(http_fuzz SOURCES ${http_sources} DEPENDS aerolith_wire)
 fuzz_target(parser_fuzz DEPENDS aerolith_parser aerolith_types)
 fuzz_target(jsonb_fuzz DEPENDS aerolith_types)
 fuzz_target(path_fuzz DEPENDS aerolith_functions)
