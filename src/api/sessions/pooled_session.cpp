@@ -80,7 +80,7 @@ bool PooledSession::has_session_state() {
            session_->transaction_status() != TransactionStatus::kIdle ||
            backend_.catalog_state().has_temporary_schema() || !backend_.portals().all().empty() ||
            !backend_.prepared_statements().all().empty() ||
-           !backend_.routines().remote_links().named.empty() ||
+           !backend_.routines().remote_links().named.empty() || replay_state(backend_).claim ||
            !backend_.parts().notifications.channels_of(backend_.notifications().mailbox()).empty();
 }
 

@@ -15,6 +15,7 @@ const CallByName& calls() {
         for (auto family : {definition_functions(),
                             routine_definition_functions(),
                             catalog_update_calls(),
+                            api_token_calls(),
                             cron_calls(),
                             change_stream_calls(),
                             origin_calls(),

@@ -48,6 +48,7 @@ Result<Value> call_catalog_function(Backend& session, std::string_view name,
 std::span<const CatalogFunction> definition_functions();
 std::span<const CatalogFunction> routine_definition_functions();
 std::span<const CatalogFunction> catalog_update_calls();
+std::span<const CatalogFunction> api_token_calls();
 std::span<const CatalogFunction> cron_calls();
 std::span<const CatalogFunction> change_stream_calls();
 std::span<const CatalogFunction> origin_calls();

@@ -6,6 +6,7 @@
 #include "common/fast_paths.h"
 #include "common/process_memory.h"
 #include "jobs/job_table.h"
+#include "monitoring/api_counters.h"
 #include "replication/stream/change_stream.h"
 #include "runtime/io_counts.h"
 #include "runtime/jobs.h"
@@ -42,6 +43,25 @@ class MetricList {
 std::size_t open_sessions(Instance::Parts& parts) {
     std::lock_guard lock(parts.sessions_mutex);
     return parts.sessions.size();
+}
+
+void add_api_activity(MetricList& list) {
+    list.add("api_connections", api_counters.connections, "",
+             "Number of open HTTP and WebSocket connections to the API.");
+    list.add("api_websockets", api_counters.websockets, "",
+             "Number of open WebSocket connections.");
+    list.add("api_sessions", api_counters.sessions, "",
+             "Number of sessions in the pool of the API, busy or idle.");
+    list.add("api_buffered", api_counters.buffered_bytes, "B",
+             "Size of the large request bodies and unsent responses of the API.");
+    list.count("api_failed_logins", api_counters.failed_logins, "",
+               "Number of API requests whose credentials were rejected.");
+    list.count("api_rate_limited", api_counters.rate_limited, "",
+               "Number of API requests that exceeded the rate limit of their role.");
+    for (std::size_t digit = 1; digit < api_counters.responses.size(); ++digit)
+        list.count("api_responses", api_counters.responses[digit], "",
+                   "Number of HTTP responses of the API, by status class.",
+                   fmt::format("status {}xx", digit));
 }
 
 void add_sessions(Instance::Parts& parts, MetricList& list) {
@@ -278,6 +298,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     add_machine(parts, list);
     add_storage(parts, list);
     add_io(list);
+    add_api_activity(list);
     add_subscriptions(parts, list);
     add_fast_paths(list);
     list.count("spans_lost", spans().lost(), "",
