@@ -19,6 +19,15 @@ std::uint64_t descriptors_for_connections() {
     return (setrlimit(RLIMIT_NOFILE, &raised) == 0 ? raised : limit).rlim_cur / 2;
 }
 
+int affordable_connections(int wanted) {
+    constexpr std::uint64_t kBufferBytesPerConnection =
+        256 * 1024;  // outside the BufferCharge budget
+    const auto memory = static_cast<std::uint64_t>(process_memory::limit_bytes());
+    return static_cast<int>(
+        std::min({static_cast<std::uint64_t>(wanted), descriptors_for_connections(),
+                  memory / kBufferBytesPerConnection}));
+}
+
 void check_connection_timeouts(HttpThread& thread) {
     for (const auto& connection : thread.connections) connection->check_timeout();
     thread.loop.schedule_after(std::chrono::milliseconds(500),
@@ -30,7 +39,6 @@ void check_connection_timeouts(HttpThread& thread) {
 struct ApiServer::Parts {
     const ApiOptions options;
     const WireShared& wire;
-    std::uint64_t max_connections = 0;
     Listener::Threads loops;
     std::unique_ptr<NodeGateway> gateway;
     std::vector<Route> routes;
@@ -67,6 +75,7 @@ Status ApiServer::Parts::listen(const std::string& address) {
 /// Idle and unauthenticated connections must not lock out new clients, so the oldest of them is evicted at the limit.
 bool ApiServer::Parts::admit(HttpThread& thread) const {
     if (gateway->is_stopping()) return false;
+    const auto max_connections = static_cast<std::size_t>(options.max_connections);
     if (api_counters.connections <= max_connections) return true;
     const auto oldest = std::ranges::find_if(thread.connections, &HttpConnection::is_evictable);
     if (oldest == thread.connections.end())
@@ -79,9 +88,8 @@ ApiServer::ApiServer(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {}
 
 Result<std::unique_ptr<ApiServer>> ApiServer::start(ApiOptions options, Instance& instance,
                                                     const WireShared& wire) {
+    options.max_connections = affordable_connections(options.max_connections);
     std::unique_ptr<Parts> parts(new Parts{std::move(options), wire});
-    parts->max_connections = std::min(static_cast<std::uint64_t>(parts->options.max_connections),
-                                      descriptors_for_connections());
     const int count = wire.options.io_threads > 0
                           ? wire.options.io_threads
                           : static_cast<int>(std::max(1u, std::thread::hardware_concurrency()));

@@ -143,8 +143,10 @@ Result<LoginPtr> Authenticator::log_in(std::string_view authorization, const Cli
 }
 
 Status Authenticator::admit(const Login& login, Status verified) {
-    (void)login;
-    if (!verified.ok()) ++api_counters.failed_logins;
+    if (verified.ok()) return verified;
+    ++api_counters.failed_logins;
+    wire_.log(Severity::kLog, fmt::format("API login from {} failed: {}", login.client.host,
+                                          verified.error().message()));
     return verified;
 }
 

@@ -1,5 +1,6 @@
 #include "api/core/json.h"
 
+#include <atomic>
 #include <charconv>
 
 #include "common/process_memory.h"
@@ -9,6 +10,8 @@
 namespace aerolith::api {
 namespace {
 
+constexpr std::int64_t kSmallJsonTreeBytes = 1 << 20;
+
 /// Returns the number of digits that an exponent adds when its number is written in full.
 std::int64_t digits_of_exponent(std::string_view exponent) {
     if (exponent.starts_with('+') || exponent.starts_with('-')) exponent.remove_prefix(1);
@@ -17,9 +20,8 @@ std::int64_t digits_of_exponent(std::string_view exponent) {
     return digits;
 }
 
-/// Rejects text whose tree would be too deep or too large, before the tree is built.
-Status check_json_tree_size(std::string_view text) {
-    constexpr std::int64_t kAlwaysAllowedBytes = 1 << 20;
+/// Fails if the tree would be too deep, or its numbers far longer than the text.
+Result<std::int64_t> estimate_json_tree_bytes(std::string_view text) {
     std::int64_t depth = 0, values = 0, digits = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
         const char character = text[at];
@@ -37,16 +39,25 @@ Status check_json_tree_size(std::string_view text) {
             ++values;
         } else if (character == 'e' || character == 'E') {
             digits += digits_of_exponent(text.substr(at + 1));
-            if (digits > kAlwaysAllowedBytes + 16 * std::ssize(text))
+            if (digits > kSmallJsonTreeBytes + 16 * std::ssize(text))
                 return Error(SqlState::kNumericValueOutOfRange,
                              "JSON numbers have too many digits when written without exponents")
                     .at(static_cast<int>(at));
         }
     }
-    const std::int64_t bytes = values * std::int64_t{2 * sizeof(JsonMember)} + digits;
-    if (bytes <= kAlwaysAllowedBytes || process_memory::has_room_for(bytes)) return {};
+    return values * std::int64_t{2 * sizeof(JsonMember)} + digits;
+}
+
+/// Also counts the trees that other requests are building, which are not yet resident.
+Result<Json> parse_large_json(std::string_view text, std::int64_t tree_bytes) {
+    static std::atomic<std::int64_t> reserved_bytes{0};
+    struct Reservation {
+        std::int64_t bytes;
+        ~Reservation() { reserved_bytes -= bytes; }
+    } const reservation{tree_bytes};
+    if (process_memory::has_room_for(reserved_bytes += tree_bytes)) return parse_json(text);
     return Error(SqlState::kOutOfMemory, "out of memory")
-        .detail(fmt::format("The request contains {} JSON values.", values));
+        .detail(fmt::format("Parsing the JSON of the request needs {} bytes.", tree_bytes));
 }
 
 }  // namespace
@@ -59,8 +70,9 @@ Status check_request_text(std::string_view text) {
 
 Result<Json> parse_request_json(std::string_view text) {
     TRY(check_request_text(text));
-    TRY(check_json_tree_size(text));
-    Result<Json> parsed = parse_json(text);
+    const std::int64_t bytes = TRY(estimate_json_tree_bytes(text));
+    Result<Json> parsed =
+        bytes <= kSmallJsonTreeBytes ? parse_json(text) : parse_large_json(text, bytes);
     if (!parsed.ok()) return parsed.take_error().at(json_error_offset(text));
     return parsed;
 }

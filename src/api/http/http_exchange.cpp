@@ -150,6 +150,11 @@ Status HttpExchange::accept_websocket(std::shared_ptr<WebSocketHandler> handler,
         base64_decode(key).value_or("").size() != 16)
         return Error(SqlState::kProtocolViolation,
                      "request is not a WebSocket handshake of version 13");
+    // WebSockets are not evicted, so they must leave connections for other requests.
+    if (4 * api_counters.websockets >=
+        3 * static_cast<std::uint64_t>(thread_.options.max_connections))
+        return Error(SqlState::kTooManyConnections, "too many WebSocket connections")
+            .hint("Connect to another node, or raise the server option --api-max-connections.");
     set_header("Upgrade", "websocket");
     set_header("Sec-WebSocket-Accept", websocket_accept_value(key));
     if (has_token(request_.header("sec-websocket-protocol"), subprotocol))
