@@ -73,7 +73,7 @@ Status PooledSession::begin_request(const Login& login, std::shared_ptr<const Ca
 bool PooledSession::has_session_state() {
     const SessionSettings& settings = backend_.settings();
     for (const SettingSpec* spec : std::exchange(changed_settings_, {}))
-        if (spec->name == "seed" || settings.source(*spec) == SettingSource::kSession ||
+        if (settings.source(*spec) == SettingSource::kSession ||
             settings.value(spec->name) != settings.initial_value(*spec))
             return true;
     return backend_.transaction_state().is_open() ||
@@ -88,6 +88,7 @@ bool PooledSession::end_request() {
     return_to(executor());
     catalog_.reset();
     if (is_discarded_ || is_terminated() || has_session_state()) return false;
+    backend_.eval().seed_random(seeds_.next());  // undoes setseed()
     backend_.sequence_cache().clear();
     backend_.process().transactions().lock_manager().release_all_advisory(
         backend_.process().slot->locks());
@@ -99,7 +100,8 @@ Status PooledSession::call(std::string_view statement, const std::function<Statu
     cancel_token().clear_statement();
     Status status = cancel_token().check();
     bool threw = false;
-    if (status.ok()) {
+    const bool runs = status.ok();
+    if (runs) {
         const StatementMeter::Scope metered(session_->meter());
         status = guarded(threw, work);
     }
@@ -112,7 +114,7 @@ Status PooledSession::call(std::string_view statement, const std::function<Statu
     if (is_cancelled_ && status.error().state() == SqlState::kAdminShutdown)
         status = Error(SqlState::kQueryCanceled,
                        "canceling statement because its request was abandoned");
-    session_->report(status.error(), statement);
+    if (runs) session_->report(status.error(), statement);
     return status;
 }
 

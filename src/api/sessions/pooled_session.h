@@ -1,9 +1,11 @@
 #pragma once
 
+#include <random>
 #include <set>
 #include <unordered_map>
 
 #include "api/auth/login.h"
+#include "session/random_generator.h"
 
 namespace aerolith {
 class Backend;
@@ -72,6 +74,7 @@ class PooledSession final : public SqlSession {
     std::uint64_t statements_generation_ = 0, uses_ = 0;
     bool is_discarded_ = false;
     std::atomic<bool> is_cancelled_{false};
+    RandomGenerator seeds_{std::random_device{}()};
 };
 
 }  // namespace aerolith::api
