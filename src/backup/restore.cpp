@@ -10,6 +10,7 @@
 #include "ddl/catalog/system_sequences.h"
 #include "executor/rows/table_format.h"
 #include "runtime/failpoint.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "txn/cleanup/slot_holds.h"
 #include "txn/node/cluster_node.h"
 #include "txn/sequences/sequence_manager.h"
@@ -31,9 +32,9 @@ Error out_of_scope(const Manifest& backup) {
                  backup.scope);
 }
 
-class PartRows final : public SortedRun {
+class BackupRows final : public SortedRun {
   public:
-    explicit PartRows(LayeredRows rows) : rows_(std::move(rows)) {}
+    explicit BackupRows(LayeredRows rows) : rows_(std::move(rows)) {}
     Status read(const Reader& visit) const override {
         for (const auto& [key, row] : rows_.entries()) TRY(visit(key, row));
         return {};
@@ -75,6 +76,7 @@ class Restorer {
         if (!is_claimed) TRY(check_pristine());
         TRY(read_catalog());
         for (const auto& [table, catalog] : tables_) TRY(host_.check_table(*table));
+        if (!is_claimed) TRY(postpone_audit_records());
         if (!is_claimed) TRY(restore_sequences());
         TRY(job_.save(progress_));
         Status done = fill();
@@ -152,6 +154,33 @@ class Restorer {
             if (!TRY(keys_in(large_objects, transaction, snapshot)).empty()) return not_pristine();
             progress_.first_catalog = TRY(keys_in(catalog_span_, transaction, snapshot));
             return check_databases(*TRY(load_catalogs(transaction, snapshot.timestamp)).front());
+        });
+    }
+
+    /// A new cluster can already have audit records. Gives them the newest commit timestamps, so that they follow the
+    /// restored entries of the same ledger. That is impossible once they are sealed.
+    Status postpone_audit_records() const {
+        return in_transaction([&](Transaction& transaction, const Snapshot& snapshot) -> Status {
+            std::vector<std::pair<std::string, std::string>> heads;
+            TRY(scan_entries(
+                transaction, snapshot, KeySpan::of_prefix(kLedgerIndexPrefix), run_.cancel,
+                [&](std::string_view key, std::string_view row) -> Result<bool> {
+                    const auto kind = static_cast<LedgerRow>(key[kLedgerKeyPrefixBytes - 1]);
+                    if (!is_chosen(key)) return true;
+                    if (kind == LedgerRow::kSize)
+                        return not_pristine().detail("A ledger checkpoint has been taken.");
+                    if (kind == LedgerRow::kHead) heads.emplace_back(key, row);
+                    return true;
+                }));
+            for (const auto& [key, row] : heads) {
+                TRY(transaction.lock_row(key, RowLockMode::kUpdate));
+                TRY(transaction.erase(key));
+            }
+            std::uint64_t commit = snapshot.timestamp.value - heads.size();
+            for (const auto& [key, row] : heads)
+                TRY(transaction.put(ledger_key(*database_of_key(key), LedgerRow::kHead, ++commit),
+                                    row, PutKind::kReplace));
+            return transaction.commit();
         });
     }
 
@@ -255,7 +284,7 @@ class Restorer {
                 if (rows.entries().empty()) continue;
                 if (!database_of_key(rows.entries().front().key)) {
                     TRY(transaction.put_run(part->span,
-                                            std::make_unique<PartRows>(std::move(rows))));
+                                            std::make_unique<BackupRows>(std::move(rows))));
                     continue;
                 }
                 for (const auto& [key, row] : rows.entries())

@@ -22,6 +22,7 @@ class WorkerPool;
 struct ExecContext;
 struct ExtensionScript;
 struct JobOrigin;
+struct RelationAccess;
 
 /// A validated SET or RESET that is stored in the catalog for other sessions to apply.
 struct SettingChange {
@@ -111,6 +112,11 @@ class StatementContext : public CatalogView {
     /// Reserves the table within this session for a change of its definition or storage. Returns false if an unfinished
     /// statement of the session is using the table.
     virtual bool claim_table_for_ddl(Oid table) = 0;
+    /// Writes the audit records of accesses that are about to happen, or of their denial. `allowed` is the result of
+    /// their privilege checks. Returns it, or the error that prevented the records.
+    virtual Status audit_access(std::span<const RelationAccess> accesses, Status allowed) = 0;
+    /// Records in this database's ledger that the transaction deletes the ledger of `database`.
+    virtual Status record_dropped_ledger(const DatabaseDescriptor& database) = 0;
 
     void notice(Severity severity, std::string message) {
         Diagnostic diagnostic;

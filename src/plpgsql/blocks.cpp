@@ -97,6 +97,7 @@ class BlockStep final : public Step {
             return flow;
         }
         Error failure = flow.take_error();
+        function.sql.note_caught(failure);
         TRY(function.sql.end_subtransaction(subtransaction, true));
         for (const HandlerSteps& handler : handlers) {
             const Diagnostic& diagnostic = failure.diagnostic();

@@ -1,5 +1,7 @@
 #include "server/instance_backend.h"
 
+#include "session/audit/logins.h"
+
 namespace aerolith {
 
 Result<std::optional<RoleCredentials>> InstanceBackend::credentials(const SessionOptions& asked) {
@@ -17,6 +19,10 @@ Result<std::unique_ptr<Session>> InstanceBackend::start_session(SessionOptions o
 
 void InstanceBackend::cancel(std::int32_t process_id, std::int32_t cancel_key) {
     instance_.cancel(process_id, cancel_key);
+}
+
+Status InstanceBackend::admit(const SessionOptions& asked, Status authenticated) {
+    return admit_login(instance_, asked, std::move(authenticated));
 }
 
 }  // namespace aerolith

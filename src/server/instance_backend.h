@@ -20,6 +20,7 @@ class InstanceBackend final : public WireBackend {
     Result<std::unique_ptr<Session>> start_session(SessionOptions options,
                                                    FiberExecutor& executor) override;
     void cancel(std::int32_t process_id, std::int32_t cancel_key) override;
+    Status admit(const SessionOptions& asked, Status authenticated) override;
 
   private:
     Instance& instance_;

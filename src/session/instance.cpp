@@ -16,8 +16,10 @@
 #include "jobs/job_scheduler.h"
 #include "replication/stream/stream_host.h"
 #include "security/md5_password.h"
+#include "session/audit/node_audit.h"
 #include "session/instance_parts.h"
 #include "session/jobs/start_scheduler.h"
+#include "session/ledger/checkpoint_scheduler.h"
 #include "session/monitor/lock_wait_log.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
@@ -221,6 +223,7 @@ Instance::Instance(std::unique_ptr<Parts> parts) : parts_(std::move(parts)) {
 
 Instance::~Instance() {
     terminate_sessions();
+    parts_->ledger_checkpoints->stop();
     parts_->job_scheduler.reset();  // its threads use this object
     const std::lock_guard lock(parts_->open_mutex);
     parts_->is_open = false;
@@ -317,6 +320,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->changes = open_change_stream(
         {parts->storage->transactions(), std::bind_front(&Parts::catalog, parts.get()),
          std::bind_front(&SettingFiles::integer, parts->setting_files.get()), leads, report});
+    parts->audit = std::make_shared<NodeAudit>(*parts);
+    parts->ledger_checkpoints = std::make_shared<LedgerCheckpointScheduler>(*parts);
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));
     instance->parts_->job_scheduler = start_job_scheduler(*instance, leads, report);
     if (!instance->storage().cluster()) TRY(instance->join({}));
@@ -405,7 +410,11 @@ Result<std::optional<Instance::Credentials>> Instance::credentials(const Session
 Result<bool> Instance::may_monitor(std::string_view user, std::string_view password) {
     const CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
     const RoleDescriptor* role = catalog->find_role(user);
-    return matches_password(role ? valid_password(*role) : "", user, password) && role->can_login &&
+    Status checked;
+    if (!matches_password(role ? valid_password(*role) : "", user, password))
+        checked = Error(SqlState::kInvalidPassword, "password authentication failed");
+    const SessionOptions asked{.user = std::string(user), .client_address = "[monitoring]"};
+    return parts_->audit->admit(asked, std::move(checked)).ok() && role->can_login &&
            AccessChecker(*catalog, kInvalidOid).acts_as(role->oid, kMonitorRole);
 }
 
@@ -417,6 +426,13 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
 Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
                                                          FiberExecutor& executor,
                                                          bool needs_login) {
+    Result<std::unique_ptr<Session>> session = open_session(options, executor, needs_login);
+    if (!session.ok()) parts_->audit->record_rejection(options, session.error());
+    return session;
+}
+
+Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
+                                                        FiberExecutor& executor, bool needs_login) {
     if (TRY(parts_->await_roles(options)))
         options.settings.emplace_back("default_transaction_read_only", "on");
     CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
@@ -466,6 +482,8 @@ Result<std::unique_ptr<Session>> Instance::start_session(SessionOptions options,
         NodeCounters::count(parts_->counters.sessions_refused);
         return fatal(counted.take_error());
     }
+    if (Status audited = session->backend().audit().start(); !audited.ok())
+        return fatal(audited.take_error());
     if (Status fired = fire_login_triggers(session->backend()); !fired.ok())
         return fatal(fired.take_error());
     NodeCounters::count(parts_->counters.sessions);

@@ -103,6 +103,9 @@ class Instance {
 
   private:
     explicit Instance(std::unique_ptr<Parts> parts);
+    Result<std::unique_ptr<Session>> open_session(SessionOptions options, FiberExecutor& executor,
+                                                  bool needs_login);
+
     std::unique_ptr<Parts> parts_;
 };
 

@@ -49,6 +49,8 @@ class RowIdAllocator final : public RowIdSource {
 struct BackendProcess;
 class ChangeStream;
 class JobScheduler;
+class LedgerCheckpointScheduler;
+class NodeAudit;
 
 /// A session's entry in the node's registry. The pointers are valid while the session is registered.
 struct SessionEntry {
@@ -108,6 +110,8 @@ struct Instance::Parts {
     std::unique_ptr<BackupScheduler> backups;
     std::shared_ptr<JobScheduler> job_scheduler;
     std::shared_ptr<ChangeStream> changes;
+    std::shared_ptr<NodeAudit> audit;
+    std::shared_ptr<LedgerCheckpointScheduler> ledger_checkpoints;
 
     /// Returns the latest committed catalog of `database`. On a cache miss, loads it in a separate transaction.
     Result<CatalogPtr> catalog(Oid database);

@@ -24,6 +24,7 @@ Result<std::unique_ptr<ReplicationCommands>> SessionImpl::open_replication(
 CancelTimer SessionImpl::begin_message(std::string_view state, std::string_view query) {
     cancel_token().clear_statement();
     transaction_.begin_request();
+    if (backend_.audit().is_on()) backend_.audit().begin_statement(query);
     process_.set_activity(state, query,
                           transaction_.is_open() ? transaction_.current().start_wall_micros() : 0);
     return {process_.executor, cancel_token(),
@@ -50,11 +51,13 @@ void SessionImpl::end_request(const SessionLog::Request& request, std::int64_t b
 
 void SessionImpl::report(const Error& error, std::string_view statement) {
     const PreparedPtr failed = std::exchange(active_statement_, nullptr);
+    backend_.audit().write_denial(error);
     backend_.statistics().count_error(error.diagnostic());
     backend_.log().report(error.diagnostic(), failed ? std::string_view(failed->text) : statement);
 }
 
 Error SessionImpl::fail(Error error) {
+    backend_.audit().write_denial(error);
     transaction_.abort_statement();
     return error;
 }

@@ -17,7 +17,7 @@ Status SessionImpl::simple_query(std::string_view sql, Client& client) {
     TracedRequest traced(sql, backend_.process(), backend_.settings());
     Status ran = run_string(sql, timer, client);
     traced.note_outcome(ran);
-    if (!ran.ok()) transaction_.abort_statement();
+    if (!ran.ok()) ran = fail(ran.take_error());
     end_request({sql}, begin, ran.ok());
     return ran;
 }
@@ -95,6 +95,9 @@ Status SessionImpl::run_statement(QueryStringStatement& part, Client& client) {
 
 Status SessionImpl::run_counted(QueryStringStatement& part, Client& client) {
     backend_.statistics().begin_statement(part.raw.shape);
+    if (backend_.audit().is_on())
+        backend_.audit().begin_statement(part.parsed_text.substr(
+            static_cast<std::size_t>(part.raw.begin), static_cast<std::size_t>(part.raw.length)));
     MeasuringClient answer(client);
     TRY(run_statement(part, answer));
     backend_.statistics().end_statement(part.raw, part.parsed_text, answer.run());

@@ -79,9 +79,9 @@ class StartUp {
         if (shared_.sessions.load() >= shared_.options.max_connections) return too_many_clients();
         if (packet.minor_version > 0 || !packet.unknown_options.empty()) negotiate(packet);
         peer_.set_stage(FrameStage::kAuthentication);
+        packet.session.client_address = peer_.address().text;
         packet.session.system_user = TRY(authenticate(peer_, shared_, packet.session));
         MessageWriter(peer_.channel().output(), 'R').int32(0);
-        packet.session.client_address = peer_.address().text;
         packet.session.client_port = peer_.address().port;
         packet.session.server_address = peer_.address().server_text;
         packet.session.server_port = peer_.address().server_port;

@@ -113,9 +113,11 @@ Status check_snapshot_access(std::span<const RelationAccess> relations, Timestam
 
 Status check_access(const BoundStatement& statement, StatementContext& context) {
     ASSERT(statement.is_executable);
-    TRY(check_privileges(statement.accesses, statement.objects, context));
+    Status allowed = check_privileges(statement.accesses, statement.objects, context);
     const std::optional<Timestamp> snapshot = context.transaction().fixed_snapshot();
-    return snapshot ? check_snapshot_access(statement.accesses, *snapshot, context) : Status();
+    if (allowed.ok() && snapshot)
+        allowed = check_snapshot_access(statement.accesses, *snapshot, context);
+    return context.audit_access(statement.accesses, std::move(allowed));
 }
 
 }  // namespace aerolith

@@ -20,7 +20,7 @@ Status check_history_access(std::span<const RelationAccess> relations, Oid reade
 Status check_snapshot_access(std::span<const RelationAccess> relations, Timestamp snapshot,
                              StatementContext& context);
 
-/// Runs all access checks for a statement that executes once, at its transaction's snapshot.
+/// Runs all access checks for a statement that executes once, at its transaction's snapshot, and audits it.
 Status check_access(const BoundStatement& statement, StatementContext& context);
 
 }  // namespace aerolith

@@ -11,6 +11,7 @@
 #include "executor/counts/transaction_counts.h"
 #include "executor/rows/change_capture.h"
 #include "executor/triggers/row_triggers.h"
+#include "planner/bind/bound_statement.h"
 
 namespace aerolith {
 
@@ -107,6 +108,10 @@ Status fire_triggers(const std::vector<RelationPtr>& tables,
 Result<std::string> execute_truncate(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::TruncateStatement>();
     const std::vector<RelationPtr> tables = TRY(tables_to_truncate(statement, context));
+    std::vector<RelationAccess> accesses;
+    for (const RelationPtr& table : tables)
+        accesses.push_back({.relation = table->oid, .needed = privilege::kTruncate});
+    TRY(context.audit_access(accesses, {}));
     TRY(fire_triggers(tables, &Triggers::before_statement, context));
     TRY(capture_truncate(
         tables,

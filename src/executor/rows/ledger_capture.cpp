@@ -31,30 +31,35 @@ void append_ledger_row(const RelationDescriptor& table, const Chunk& rows, std::
     }
 }
 
-Status record_in_ledger(LedgerKind kind, LedgerTableId table, std::string_view fields,
-                        ExecContext& context) {
+Status append_ledger_record(LedgerKind kind, LedgerTableId table, std::string_view role,
+                            std::string_view fields, Transaction& transaction) {
     // A sealed entry is one stored row. A record that could not be sealed would block all later ones.
     constexpr std::size_t kMaxBytes = 16u << 20;
     if (fields.size() > kMaxBytes)
         return error(SqlState::kProgramLimitExceeded,
                      "row is too big for a ledger table: size {}, maximum size {}", fields.size(),
                      kMaxBytes);
-    const RoleDescriptor* role = context.session.catalog->role(context.session.role);
-    if (!role)
-        return error(SqlState::kUndefinedObject, "role {} was concurrently dropped",
-                     context.session.role);
-    ChangeLog& log = *TRY(context.transaction.ledger_log());
+    ChangeLog& log = *TRY(transaction.ledger_log());
     if (log.empty()) TRY(log.append(secure_random_bytes(kLedgerSeedBytes)));
     if (begins_version(kind) || ends_version(kind)) log.flags |= ChangeHead::kHasLedgerRows;
     char length[sizeof(std::uint32_t)];
     char head[1 + sizeof table + sizeof length] = {static_cast<char>(kind)};
     store_little(head + 1, table);
-    store_little(head + 1 + sizeof table, static_cast<std::uint32_t>(role->name.size()));
+    store_little(head + 1 + sizeof table, static_cast<std::uint32_t>(role.size()));
     store_little(length, static_cast<std::uint32_t>(fields.size()));
     TRY(log.append({head, sizeof head}));
-    TRY(log.append(role->name));
+    TRY(log.append(role));
     TRY(log.append({length, sizeof length}));
     return log.append(fields);
+}
+
+Status record_in_ledger(LedgerKind kind, LedgerTableId table, std::string_view fields,
+                        ExecContext& context) {
+    const RoleDescriptor* role = context.session.catalog->role(context.session.role);
+    if (!role)
+        return error(SqlState::kUndefinedObject, "role {} was concurrently dropped",
+                     context.session.role);
+    return append_ledger_record(kind, table, role->name, fields, context.transaction);
 }
 
 Status record_ledger_change(LedgerTableId id, const TableFormat& format, const IndexedRow* before,

@@ -26,6 +26,8 @@ enum class LedgerKind : char {
     kDefine = 'S',
     kDrop = 'X',
     kErase = 'E',
+    kAudit = 'A',
+    kCommitted = 'C',  ///< lists the audited changes of a transaction
 };
 inline bool begins_version(LedgerKind kind) {
     return kind == LedgerKind::kInsert || kind == LedgerKind::kUpdateTo ||
@@ -43,6 +45,9 @@ void append_ledger_field(std::int16_t number, std::string_view text, std::string
 void append_ledger_row(const RelationDescriptor& table, const Chunk& rows, std::size_t row,
                        std::string& out);
 
+/// Adds a record to the transaction's ledger log. `role` has at most 255 bytes.
+Status append_ledger_record(LedgerKind kind, LedgerTableId table, std::string_view role,
+                            std::string_view fields, Transaction& transaction);
 /// Adds a record, attributed to the current role, to the transaction's ledger log.
 Status record_in_ledger(LedgerKind kind, LedgerTableId table, std::string_view fields,
                         ExecContext& context);

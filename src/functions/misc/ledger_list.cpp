@@ -51,7 +51,35 @@ constexpr std::pair<std::string_view, Oid> kLedgerEntryColumns[] = {
     {"table_id", type_oid::kInt8},
     {"fields", type_oid::kJson}};
 
+// The indexes are the field numbers that append_audit_record() writes.
+constexpr std::pair<std::string_view, Oid> kAuditRecordColumns[] = {
+    {"position", type_oid::kInt8},
+    {"time", type_oid::kTimestamptz},
+    {"class", type_oid::kText},
+    {"command", type_oid::kText},
+    {"object_type", type_oid::kText},
+    {"object_name", type_oid::kText},
+    {"object_id", type_oid::kOid},
+    {"columns", type_oid::kTextArray},
+    {"login", type_oid::kText},
+    {"role", type_oid::kText},
+    {"database", type_oid::kText},
+    {"client_address", type_oid::kText},
+    {"application_name", type_oid::kText},
+    {"pid", type_oid::kInt4},
+    {"statement", type_oid::kText},
+    {"nested_statement", type_oid::kText},
+    {"sqlstate", type_oid::kText},
+    {"detail", type_oid::kText},
+    {"committed", type_oid::kBool}};
+
 constexpr SetFunctionSpec kLedgerSets[] = {
+    {.oid = 15740,
+     .signature = "aerolith.audit_records() -> setof record",
+     .summary = "Lists the records of the audit log.",
+     .columns = kAuditRecordColumns,
+     .volatility = Volatility::kVolatile,
+     .open = open_ledger_rows<"ledger_audit">},
     {.oid = 15720,
      .signature = "aerolith.ledger_entries() -> setof record",
      .summary = "Lists all entries of the ledger.",

@@ -61,11 +61,12 @@ std::string LedgerEntry::leaf() const {
 std::string_view LedgerEntry::operation() const {
     using enum LedgerKind;
     constexpr std::pair<LedgerKind, std::string_view> kNames[] = {
-        {kInsert, "insert"},     {kUpdateFrom, "update from"},
-        {kUpdateTo, "update"},   {kDelete, "delete"},
-        {kBaseline, "baseline"}, {kReset, "reset"},
-        {kDefine, "define"},     {kDrop, "drop"},
-        {kErase, "erase"}};
+        {kInsert, "insert"},         {kUpdateFrom, "update from"},
+        {kUpdateTo, "update"},       {kDelete, "delete"},
+        {kBaseline, "baseline"},     {kReset, "reset"},
+        {kDefine, "define"},         {kDrop, "drop"},
+        {kErase, "erase"},           {kAudit, "audit"},
+        {kCommitted, "audit commit"}};
     for (const auto& [each, name] : kNames)
         if (each == kind) return name;
     return "unknown";

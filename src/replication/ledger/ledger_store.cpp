@@ -31,6 +31,16 @@ Status take_ledger_record(std::string_view& bytes, LedgerEntry& entry) {
     return {};
 }
 
+/// Sets the entry's commitment, and returns its body: the salt and the fields.
+std::string salt_ledger_entry(LedgerEntry& entry, std::string seed) {
+    append_big(seed, entry.position);
+    const Digest salt = digest_of(seed);
+    std::string salted(bytes_of(salt).substr(0, LedgerEntry::kSaltBytes));
+    salted += entry.fields;
+    entry.commitment = digest_of(salted);
+    return salted;
+}
+
 }  // namespace
 
 Result<std::string_view> LedgerStore::read(const std::string& key, std::size_t min_bytes) {
@@ -44,6 +54,37 @@ Result<std::uint64_t> LedgerStore::sealed() {
     const std::string_view row = TRY(read(key(LedgerRow::kSize), 0));
     if (row.empty()) return std::uint64_t{0};
     return byte_swap(TRY(ByteReader(row).get<std::uint64_t>()));
+}
+
+Result<bool> LedgerStore::has_unsealed() {
+    bool found = false;
+    TRY(scan_entries(transaction_, snapshot_, KeySpan::of_prefix(key(LedgerRow::kHead)), cancel_,
+                     [&](std::string_view, std::string_view) -> Result<bool> {
+                         found = true;
+                         return false;
+                     }));
+    return found;
+}
+
+Result<std::pair<Digest, TreeHead>> LedgerStore::summarize() {
+    std::uint64_t size = TRY(sealed());
+    MerkleFrontier tree = TRY(MerkleFrontier::read(0, size, subtrees()));
+    Digest first = size > 0 ? TRY(subtrees()(0, 0)) : Digest();
+    std::string seed;
+    const Visitor add = [&](LedgerEntry entry) {
+        salt_ledger_entry(entry, seed);
+        const Digest hash = merkle_leaf_hash(entry.leaf());
+        if (entry.position == 0) first = hash;
+        tree.append(hash);
+        return Status();
+    };
+    TRY(scan_entries(transaction_, snapshot_, KeySpan::of_prefix(key(LedgerRow::kHead)), cancel_,
+                     [&](std::string_view at, std::string_view row) -> Result<bool> {
+                         const ChangeHead head = TRY(decode_ledger_head(at, row));
+                         TRY(scan_transaction(at, head, size, seed, add));
+                         return true;
+                     }));
+    return std::pair(first, size > 0 ? TreeHead{size, tree.root()} : TreeHead());
 }
 
 Result<std::string> LedgerStore::checkpoint() {
@@ -118,11 +159,7 @@ Status LedgerStore::scan(const std::set<LedgerTableId>& tables, const Visitor& e
 }
 
 Status LedgerStore::seal_entry(LedgerEntry entry, std::string seed, MerkleFrontier& tree) {
-    append_big(seed, entry.position);
-    const Digest salt = digest_of(seed);
-    std::string salted(bytes_of(salt).substr(0, LedgerEntry::kSaltBytes));
-    salted += entry.fields;
-    entry.commitment = digest_of(salted);
+    const std::string salted = salt_ledger_entry(entry, std::move(seed));
     const std::string leaf = entry.leaf();
     TRY(transaction_.put(key(LedgerRow::kEntry, entry.table, entry.position), leaf + salted,
                          PutKind::kInsertNew));

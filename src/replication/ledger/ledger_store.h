@@ -19,6 +19,10 @@ class LedgerStore {
     }
     /// Returns the number of entries in the Merkle tree.
     Result<std::uint64_t> sealed();
+    /// Returns whether committed entries are waiting to be sealed.
+    Result<bool> has_unsealed();
+    /// Returns the first leaf hash and the tree head that sealing would yield, without writing anything.
+    Result<std::pair<Digest, TreeHead>> summarize();
     /// Returns the newest signed checkpoint, or an empty string.
     Result<std::string> checkpoint();
     /// Returns a reader of the Merkle tree, which must not outlive this object.

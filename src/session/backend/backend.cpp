@@ -6,16 +6,20 @@
 #include "common/qualified_name.h"
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
+#include "session/audit/audit_access.h"
+#include "session/audit/audit_utility.h"
 #include "session/backend/dependency_guard.h"
 #include "session/backend/temporary_tables.h"
 #include "session/cancel_timer.h"
 #include "session/catalog_functions/signals.h"
+#include "session/ledger/ledger_drop.h"
 #include "session/names.h"
 #include "session/replication/stream_access.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/measured_plan.h"
 #include "session/run/script.h"
 #include "session/run/statement_run.h"
+#include "session/run/utility.h"
 #include "storage/segments/segment_store.h"
 
 namespace aerolith {
@@ -88,6 +92,10 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         (spec.name == "role" || spec.name == "session_authorization"))
         return error(SqlState::kInsufficientPrivilege, "cannot set parameter \"{}\" within {}",
                      spec.name, role_pinned_by_);
+    if (is_audit_setting(spec.name))
+        audit_.invalidate_settings();
+    else if (audit_.is_on() && transaction_.is_open() && !settings_.is_restoring())
+        TRY(audit_setting(spec, value, *this));
     if (spec.name == "role") return roles_.set_role(value);
     if (spec.name == "session_authorization") return roles_.set_session_authorization(value);
     // A rollback, RESET ALL or a stored setting must not make random() predictable.
@@ -136,7 +144,20 @@ void Backend::undo_settings(std::size_t kept) {
     settings_.rollback_to(kept);
 }
 
+Status Backend::audit_access(std::span<const RelationAccess> accesses, Status allowed) {
+    if (!audit_.is_on()) return allowed;
+    if (allowed.ok())
+        return audit_relations(accesses, *this, routines_->is_running() ? frame_.utility_text : "");
+    audit_denied_access(allowed.error(), accesses, *this);
+    return allowed;
+}
+
+Status Backend::record_dropped_ledger(const DatabaseDescriptor& database) {
+    return record_ledger_drop(database, *this);
+}
+
 Status Backend::next_transaction() {
+    TRY(record_utility_step(*this));
     TRY(hold_all_dependencies(*this));
     return transaction_.next();
 }

@@ -4,6 +4,7 @@
 
 #include "ddl/statement_context.h"
 #include "portal/statement_frame.h"
+#include "session/audit/session_audit.h"
 #include "session/backend/constraint_queries.h"
 #include "session/backend/oid_allocation.h"
 #include "session/backend/portals.h"
@@ -41,6 +42,7 @@ class Backend final : public StatementContext {
     SessionNotifications& notifications() { return notifications_; }
     SessionStatistics& statistics() { return statistics_; }
     SessionLog& log() { return log_; }
+    SessionAudit& audit() { return audit_; }
     ConstraintQueries& constraints() { return constraints_; }
     PreparedStatements& prepared_statements() { return statements_; }
     QueryCache& query_cache() { return query_cache_; }
@@ -118,6 +120,8 @@ class Backend final : public StatementContext {
     Status check_routine(const FunctionDescriptor& function) override;
     Status run_script(std::string_view sql) override;
     bool claim_table_for_ddl(Oid table) override { return tables_in_use_.take(table); }
+    Status audit_access(std::span<const RelationAccess> accesses, Status allowed) override;
+    Status record_dropped_ledger(const DatabaseDescriptor& database) override;
 
   private:
     Status setting_changed(const SettingSpec& spec, const std::string& value);
@@ -143,6 +147,7 @@ class Backend final : public StatementContext {
     QueryCache query_cache_{*this};
     Portals portals_;
     ConstraintQueries constraints_{*this, temp_};
+    SessionAudit audit_{*this};
 };
 
 }  // namespace aerolith

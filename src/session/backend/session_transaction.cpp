@@ -96,6 +96,7 @@ void SessionTransaction::finish(bool committed) noexcept {
     backend_.settings().transaction_timer.set_in_transaction(false);
     backend_.settings().end_transaction(committed);
     savepoints_.clear();
+    backend_.audit().end_transaction();
     history_readers_.clear();
     if (std::exchange(has_exported_, false)) {
         const std::lock_guard lock(process.activity->mutex);
@@ -143,7 +144,8 @@ Status SessionTransaction::ready_to_commit() {
     backend_.portals().close_unholdable();
     TRY(backend_.constraints().settle_deferred(true));
     TRY(record_origin(backend_, false));
-    return end_temporary_tables(backend_);
+    TRY(end_temporary_tables(backend_));
+    return backend_.audit().before_commit();
 }
 
 Status SessionTransaction::commit() {
@@ -254,6 +256,7 @@ Status SessionTransaction::roll_back_to(std::size_t position) {
     const NamedSavepoint& savepoint = savepoints_[position];
     backend_.portals().close_after(savepoint.last_portal);
     backend_.counts().roll_back_to(position);
+    backend_.audit().end_savepoint(position, false);
     large_objects_.roll_back(position, *transaction_);
     transaction_->rollback_to(savepoint.id);
     SessionCatalog& catalog = backend_.catalog_state();
@@ -272,6 +275,7 @@ void SessionTransaction::release(std::size_t position) {
     backend_.settings().show_transaction(transaction_->options());
     large_objects_.release(position);
     backend_.counts().release(position);
+    backend_.audit().end_savepoint(position, true);
     savepoints_.resize(position);
 }
 

@@ -1,4 +1,5 @@
 #include "executor/rows/table_format.h"
+#include "session/audit/audit_access.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "txn/node/cluster_node.h"
@@ -84,6 +85,7 @@ Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
     std::uint64_t index = session.transaction_state().last_log_index();
     if (!arguments.empty()) {
         cluster = TRY(cluster_for(session));
+        TRY(audit_bulk_access(AuditClass::kRead, "RECEIPT", session));
         index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     }
     if (!cluster || index == 0) return Value::null({type_oid::kJson});
@@ -148,6 +150,7 @@ Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments)
     const std::string key = TRY(row_key(session, table, std::span(arguments).subspan(1)));
     const SchemaDescriptor* schema = session.catalog().schema(table->schema);
     const std::string name = (schema ? schema->name + "." : "") + table->name;
+    TRY(audit_bulk_access(AuditClass::kRead, "RECEIPT", session));
     const Receipt receipt = TRY(cluster->row_receipt(key, name, session.cancel_token()));
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }

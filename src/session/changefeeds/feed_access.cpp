@@ -21,7 +21,7 @@ Status check_feed_sink_access(std::string_view uri, CatalogView& session) {
 
 }  // namespace
 
-Status check_feed_access(const FeedDefinition& feed, CatalogView& session) {
+Status check_feed_access(const FeedDefinition& feed, StatementContext& session) {
     if (feed.sink) TRY(check_feed_sink_access(*feed.sink, session));
     std::vector<RelationAccess> accesses;
     for (const FeedTable& entry : feed.tables) {
@@ -37,7 +37,8 @@ Status check_feed_access(const FeedDefinition& feed, CatalogView& session) {
             return permission_denied(*table);
     }
     TRY(check_privileges(accesses, {}, session));
-    return check_history_access(accesses, session.current_role(), session);
+    return session.audit_access(accesses,
+                                check_history_access(accesses, session.current_role(), session));
 }
 
 Result<std::vector<RelationPtr>> feed_leaves(const FeedDefinition& feed, const Catalog& catalog) {

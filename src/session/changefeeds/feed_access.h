@@ -1,13 +1,14 @@
 #pragma once
 
-#include "ddl/catalog/catalog_view.h"
+#include "ddl/statement_context.h"
 #include "replication/feeds/feed_definition.h"
 
 namespace aerolith {
 
 /// Checks that the current role may write to the feed's sink, and may read the history of the columns that the feed
 /// uses, because events contain old rows. Fails with 42501, also if row-level security applies to the role.
-Status check_feed_access(const FeedDefinition& feed, CatalogView& session);
+/// Audits the read.
+Status check_feed_access(const FeedDefinition& feed, StatementContext& session);
 
 /// Returns the tables and partitions that store the feed's rows, in the order of their OIDs. Skips tables that
 /// `catalog` lacks. Fails with 0A000 if the change stream does not cover one of them.

@@ -4,6 +4,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/tables/referencing.h"
 #include "executor/rows/table_writer.h"
+#include "session/audit/audit_access.h"
 #include "session/catalog_functions/list.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -58,6 +59,7 @@ Status check_versions_ended(const RelationDescriptor& table, const ErasureKey& w
 
 /// Only sealed entries can be erased, and only committed ones can be sealed.
 Status prepare_erasure(Backend& session) {
+    TRY(audit_bulk_access(AuditClass::kWrite, "LEDGER ERASE", session));
     if (TRY(session.transaction().ledger_log())->flags & ChangeHead::kHasLedgerRows)
         return Error(
             SqlState::kActiveSqlTransaction,

@@ -1,10 +1,10 @@
 #include "session/ledger/ledger_functions.h"
 
-#include "backup/object_store.h"
 #include "ddl/access/authorize.h"
 #include "replication/ledger/ledger_checkpoint.h"
-#include "runtime/blocking.h"
 #include "security/base64.h"
+#include "session/audit/audit_access.h"
+#include "session/audit/audit_rows.h"
 #include "session/catalog_functions/list.h"
 #include "session/ledger/ledger_erasure.h"
 #include "session/ledger/ledger_history.h"
@@ -12,19 +12,6 @@
 
 namespace aerolith {
 namespace {
-
-Status publish_ledger_checkpoint(const std::string& text, std::string_view uri,
-                                 CancelToken& cancel) {
-    const LedgerCheckpoint checkpoint = TRY(LedgerCheckpoint::parse(text));
-    // The root is part of the name, so that a fork cannot overwrite the evidence against it.
-    const std::string name =
-        fmt::format("{:.16}/{:020}-{}-{:.16}.checkpoint", to_hex(bytes_of(checkpoint.ledger)),
-                    checkpoint.tree.size, checkpoint.time, to_hex(bytes_of(checkpoint.tree.root)));
-    const std::unique_ptr<ObjectStore> store = TRY(open_object_store(uri, cancel));
-    Status written;
-    run_blocking(&cancel, [&](std::atomic<bool>&) { written = store->put(name, text + '\n'); });
-    return written;
-}
 
 Result<Value> ledger_checkpoint_call(Backend& session, const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
@@ -75,6 +62,7 @@ struct ProofTarget {
 Result<Value> ledger_inclusion_call(Backend& session, const std::vector<Value>& arguments) {
     const SessionEval::Away away = session.away();
     const ProofTarget target = TRY(ProofTarget::of(arguments, session));
+    TRY(audit_bulk_access(AuditClass::kRead, "LEDGER PROOF", session));
     const auto position = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     if (position >= target.size)
         return error(SqlState::kInvalidParameterValue, "the ledger checkpoint has no entry {}",
@@ -106,6 +94,7 @@ Result<Value> ledger_table_id_call(Backend& session, const std::vector<Value>& a
 }
 
 Status list_ledger_entries(Backend& session, LedgerResult& result) {
+    TRY(audit_bulk_access(AuditClass::kRead, "LEDGER ENTRIES", session));
     return statement_ledger(session).scan({}, [&](const LedgerEntry& entry) -> Status {
         std::vector<Value> row;
         append_entry_columns(entry, row);
@@ -133,6 +122,7 @@ Result<bool> is_ledger_exportable(LedgerStore& ledger, std::uint64_t size) {
 }
 
 Status export_ledger(Backend& session, LedgerResult& result) {
+    TRY(audit_bulk_access(AuditClass::kRead, "LEDGER EXPORT", session));
     for (;;) {
         const ProofTarget target = TRY(ProofTarget::of({}, session));
         LedgerStore ledger(session.transaction(), {session.transaction().visible()},
@@ -168,6 +158,7 @@ Result<std::unique_ptr<SetSource>> open_ledger_function(std::string_view name,
     const SessionEval::Away away = session.away();
     auto result = std::make_unique<LedgerResult>(session);
     TRY(name == "ledger_versions"  ? read_ledger_versions(arguments, session, *result)
+        : name == "ledger_audit"   ? list_audit_records(session, *result)
         : name == "ledger_entries" ? list_ledger_entries(session, *result)
                                    : export_ledger(session, *result));
     TRY(result->finish());

@@ -1,5 +1,6 @@
 #include "session/ledger/ledger_signing.h"
 
+#include "backup/object_store.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "runtime/blocking.h"
 #include "runtime/clock.h"
@@ -84,45 +85,45 @@ Result<std::string> check_and_sign_ledger(std::string_view request, Instance::Pa
 
 /// Returns the verified signature line of a voter.
 Result<std::string> request_ledger_signature(RaftNode voter, const LedgerCheckpoint& next,
-                                             const std::string& request, Backend& session) {
+                                             const std::string& request,
+                                             const CheckpointTask& task) {
     constexpr std::chrono::seconds kLimit{5};
     constexpr std::chrono::milliseconds kPause{5};
-    ClusterNode& cluster = *session.storage().cluster();
-    if (voter == cluster.configuration().node)
-        return sign_ledger_checkpoint(request, session.parts());
+    ClusterNode& cluster = *task.node.storage->cluster();
+    if (voter == cluster.configuration().node) return sign_ledger_checkpoint(request, task.node);
     const Deadline deadline = Deadline::after(kLimit * failure_timeout_scale);
     while (cluster.connected(voter) && !deadline.passed()) {
         const std::string line = TRY(cluster.network().call(
             voter, PeerService::kSessions, static_cast<char>(SessionRequest::kSignLedger) + request,
-            deadline, &session.cancel_token()));
+            deadline, &task.slot.cancel()));
         if (!line.empty()) {
             const std::string authority =
-                TRY(system_disk().read_file(ledger_key_directory(session.parts()) + "/ca.crt"));
+                TRY(system_disk().read_file(ledger_key_directory(task.node) + "/ca.crt"));
             if (TRY(next.signer_of(line, authority)) != voter)
                 return ledger_invalid("the signature is from another node");
             return line;
         }
         Event never;
-        (void)wait(never, Deadline::after(kPause), &session.cancel_token());
+        (void)wait(never, Deadline::after(kPause), &task.slot.cancel());
     }
     return Error(SqlState::kCannotConnectNow, "it is unreachable or lags behind");
 }
 
 /// Returns the checkpoint with the signatures of a quorum.
-Result<std::string> collect_ledger_signatures(const LedgerCheckpoint& next, Backend& session) {
+Result<std::string> collect_ledger_signatures(const LedgerCheckpoint& next,
+                                              const CheckpointTask& task) {
     std::string text = next.line(), refusals;
     FieldWriter writer;
-    writer(session.database(), session.storage().transactions().visible(), text);
+    writer(task.database, task.node.storage->transactions().visible(), text);
     const std::string request = writer.take();
-    ClusterNode* cluster = session.storage().cluster();
-    if (!cluster) return text + '\n' + TRY(sign_ledger_checkpoint(request, session.parts()));
+    ClusterNode* cluster = task.node.storage->cluster();
+    if (!cluster) return text + '\n' + TRY(sign_ledger_checkpoint(request, task.node));
     const RaftConfiguration members = cluster->replica().status().configuration;
     std::uint64_t signers = 0;
     for (const RaftMember& member : members) {
         if (!is_voter(members, member.id)) continue;
-        const Result<std::string> line =
-            request_ledger_signature(member.id, next, request, session);
-        TRY(session.cancel_token().check());
+        const Result<std::string> line = request_ledger_signature(member.id, next, request, task);
+        TRY(task.slot.cancel().check());
         if (line.ok()) {
             (text += '\n') += *line;
             if (++signers == next.quorum) return text;
@@ -130,8 +131,7 @@ Result<std::string> collect_ledger_signatures(const LedgerCheckpoint& next, Back
         }
         const std::string refusal =
             fmt::format("node {} did not sign: {}", member.id, line.error().message());
-        if (line.error().state() == SqlState::kDataCorrupted)
-            static_cast<StatementContext&>(session).notice(Severity::kWarning, refusal);
+        if (line.error().state() == SqlState::kDataCorrupted) task.warn(refusal);
         refusals.append(refusals.empty() ? "" : "\n").append(refusal);
     }
     return error(SqlState::kObjectNotInPrerequisiteState,
@@ -152,16 +152,16 @@ Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::P
     return line;
 }
 
-Result<std::string> take_ledger_checkpoint(Backend& session) {
-    TRY(seal_ledger(session));
-    const auto side = ledger_side_session(session);
-    const std::string key = ledger_key(session.database(), LedgerRow::kCheckpoint);
+Result<std::string> take_ledger_checkpoint(const CheckpointTask& task) {
+    TRY(LedgerStore::seal(task.node.storage->transactions(), task.slot, task.database,
+                          task.slot.cancel()));
+    const std::string key = ledger_key(task.database, LedgerRow::kCheckpoint);
     for (;;) {
-        const auto transaction = session.storage().transactions().begin(*side);
+        const auto transaction = task.node.storage->transactions().begin(task.slot);
         TRY(transaction->begin_statement());
         TRY(transaction->lock_row(key, RowLockMode::kUpdate));
         const Snapshot locked = TRY(transaction->begin_statement());
-        LedgerStore ledger(*transaction, locked, session.database(), session.cancel_token());
+        LedgerStore ledger(*transaction, locked, task.database, task.slot.cancel());
         const std::uint64_t sealed = TRY(ledger.sealed());
         if (sealed == 0)
             return Error(SqlState::kObjectNotInPrerequisiteState,
@@ -175,12 +175,31 @@ Result<std::string> take_ledger_checkpoint(Backend& session) {
         next.tree.size = TRY(next_checkpoint_size(covered, sealed, ledger));
         next.tree.root = TRY(MerkleFrontier::read(0, next.tree.size, ledger.subtrees())).root();
         next.time = ledger_clock();
-        next.quorum = ledger_quorum(session.storage().cluster());
-        std::string text = TRY(collect_ledger_signatures(next, session));
+        next.quorum = ledger_quorum(task.node.storage->cluster());
+        std::string text = TRY(collect_ledger_signatures(next, task));
         TRY(transaction->put(key, text, PutKind::kReplace));
         TRY(transaction->commit());
         if (next.tree.size == sealed) return text;
     }
+}
+
+Result<std::string> take_ledger_checkpoint(Backend& session) {
+    const auto side = ledger_side_session(session);
+    const auto warn = [&](const std::string& text) { session.notice(Severity::kWarning, text); };
+    return take_ledger_checkpoint({session.parts(), session.database(), *side, warn});
+}
+
+Status publish_ledger_checkpoint(const std::string& text, std::string_view uri,
+                                 CancelToken& cancel) {
+    const LedgerCheckpoint checkpoint = TRY(LedgerCheckpoint::parse(text));
+    // The root is part of the name, so that a fork cannot overwrite the evidence against it.
+    const std::string name =
+        fmt::format("{:.16}/{:020}-{}-{:.16}.checkpoint", to_hex(bytes_of(checkpoint.ledger)),
+                    checkpoint.tree.size, checkpoint.time, to_hex(bytes_of(checkpoint.tree.root)));
+    const std::unique_ptr<ObjectStore> store = TRY(open_object_store(uri, cancel));
+    Status written;
+    run_blocking(&cancel, [&](std::atomic<bool>&) { written = store->put(name, text + '\n'); });
+    return written;
 }
 
 }  // namespace aerolith

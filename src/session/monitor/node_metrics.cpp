@@ -11,7 +11,9 @@
 #include "runtime/io_counts.h"
 #include "runtime/jobs.h"
 #include "runtime/trace.h"
+#include "session/audit/node_audit.h"
 #include "session/instance_parts.h"
+#include "session/ledger/checkpoint_scheduler.h"
 #include "session/subscriptions/subscription_job.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
@@ -84,6 +86,14 @@ void add_sessions(Instance::Parts& parts, MetricList& list) {
     list.count("sessions_opened", counters.sessions, "", "Number of client connections accepted.");
     list.count("sessions_rejected", counters.sessions_refused, "",
                "Number of client connections rejected after successful authentication.");
+    list.count("failed_logins", parts.audit->failed_logins, "",
+               "Number of logins rejected for their credentials or privileges.");
+    list.count("login_alerts", parts.audit->login_alerts, "",
+               "Number of times that a user or an address reached its limit of failed logins.");
+    list.count("unwritten_audit_records", parts.audit->unwritten_records, "",
+               "Number of audit records that could only be written to the server log.");
+    list.count("ledger_checkpoint_failures", parts.ledger_checkpoints->failures(), "",
+               "Number of scheduled ledger checkpoints that could not be signed or published.");
     list.count("statements", counters.statements, "",
                "Number of statements received from clients.");
     list.count("reused_queries", counters.reused_queries, "",

@@ -30,6 +30,10 @@ void SessionSql::restore_snapshot(const std::optional<Snapshot>& before) {
     session_.frame().snapshot = before;
 }
 
+void SessionSql::audit_error(const Error& failure) {
+    if (session_.audit().is_on()) session_.audit().write_denial(failure);
+}
+
 Result<Value> SessionSql::call(const Routine& routine, std::span<Value> arguments, Type result) {
     return calls_.call_one(routine, arguments, result);
 }

@@ -45,6 +45,7 @@ class SessionSql final : public FunctionSql {
   private:
     std::optional<Snapshot> take_own_snapshot() override;
     void restore_snapshot(const std::optional<Snapshot>& before) override;
+    void audit_error(const Error& failure) override;
     /// Runs the EXPLAIN or SHOW of `portal` to its end and stores the rows in the portal.
     Status materialize_utility_rows(Portal& portal);
 

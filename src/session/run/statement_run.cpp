@@ -6,6 +6,7 @@
 #include "executor/expression/evaluator.h"
 #include "planner/custom_plans.h"
 #include "runtime/fiber.h"
+#include "session/audit/audit_access.h"
 #include "session/backend/backend.h"
 #include "session/run/plan_instance.h"
 #include "session/run/prepare.h"
@@ -60,6 +61,16 @@ bool writes_only_temporary_tables(const Prepared& prepared) {
 }  // namespace
 
 Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend) {
+    if (!backend.audit().is_on()) return begin_unaudited(prepared, backend);
+    Result<StatementRun> run = begin_unaudited(prepared, backend);
+    if (run.ok() || run.error().state() == SqlState::kReadOnlySqlTransaction)
+        TRY(audit_query(prepared, backend));
+    else if (run.error().state() == SqlState::kInsufficientPrivilege)
+        audit_denied_access(run.error(), prepared.accesses, backend);
+    return run;
+}
+
+Result<StatementRun> StatementRun::begin_unaudited(Prepared& prepared, Backend& backend) {
     StatementRun run(nullptr, backend);
     run.prepared_ = &prepared;
     // A deferrable transaction waits for others, so take its snapshot before it holds any lock.

@@ -20,9 +20,11 @@ class Backend;
 /// A run is opened once and run once, within one transaction.
 class StatementRun {
   public:
-    /// Replans the statement if needed, locks its tables and checks privileges. Describe the result columns only
-    /// afterwards, because they may change during a lock wait. `prepared` must stay alive through open().
+    /// Replans the statement if needed, locks its tables, checks privileges and audits it. Describe the result columns
+    /// only afterwards, because they may change during a lock wait. `prepared` must stay alive through open().
     static Result<StatementRun> begin(Prepared& prepared, Backend& backend);
+    /// Like begin(), but writes no audit records. For a plan that is only explained.
+    static Result<StatementRun> begin_unaudited(Prepared& prepared, Backend& backend);
     /// Creates a run that can be opened only with open_at().
     /// REQUIRES: the plan's tables are locked and its privileges are checked.
     StatementRun(PhysicalPlanPtr plan, Backend& backend)
@@ -75,7 +77,7 @@ class StatementRun {
     std::optional<Snapshot> follower_snapshot_;
     /// The newest commit timestamp at the time that the table locks were granted.
     std::optional<Timestamp> newest_;
-    bool is_nested_ = false;  // whether the statement is inside a function
+    bool is_nested_ = false;                  // whether the statement is inside a function
     std::shared_ptr<PlanInstance> instance_;  // set when the run is opened
 };
 

@@ -10,6 +10,7 @@
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
 #include "runtime/fiber.h"
+#include "session/audit/audit_utility.h"
 #include "session/backend/dependency_guard.h"
 #include "session/event_triggers/event_triggers.h"
 #include "session/ledger/ledger_access.h"
@@ -22,16 +23,6 @@
 namespace aerolith {
 
 namespace {
-
-/// Converts a statement kind such as "CreateTable" to "CREATE TABLE".
-std::string command_words(ast::StatementKind kind) {
-    std::string words;
-    for (char c : ast::statement_kind_name(kind)) {
-        if (c >= 'A' && c <= 'Z' && !words.empty()) words += ' ';
-        words += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
-    }
-    return words;
-}
 
 /// A security-restricted operation must not change what later statements of the session mean.
 Status check_leaves_no_state(const ast::Statement& statement, Backend& backend) {
@@ -145,10 +136,8 @@ Result<std::string> define_from_prepared(ast::CreateTableAsStatement create, Uti
     return define(create, handler, parameters, backend);
 }
 
-}  // namespace
-
-Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
-                                Backend& backend) {
+Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view text, Client& client,
+                                     Backend& backend) {
     const ast::Statement& statement = *raw.statement;
     const ScopedValue utility(backend.frame().utility, &raw);
     const ScopedValue utility_text(backend.frame().utility_text, text);
@@ -184,6 +173,38 @@ Result<std::string> run_utility(const RawStatement& raw, std::string_view text, 
             return define_from_prepared(*create, handler, backend);
         return define(statement, handler, backend.frame().parameters, backend);
     });
+}
+
+}  // namespace
+
+std::string command_words(ast::StatementKind kind) {
+    std::string words;
+    for (char c : ast::statement_kind_name(kind)) {
+        if (c >= 'A' && c <= 'Z' && !words.empty()) words += ' ';
+        words += static_cast<char>(std::toupper(static_cast<unsigned char>(c)));
+    }
+    return words;
+}
+
+Status record_utility_step(Backend& backend) {
+    using enum ast::StatementKind;
+    const RawStatement* raw = backend.frame().utility;
+    if (!raw || !backend.transaction_state().is_open() ||
+        (raw->kind != kCreateIndex && raw->kind != kDrop && raw->kind != kReindex &&
+         raw->kind != kCluster))
+        return {};
+    return record_ledger_definitions({raw->kind, own_utility_text(backend)},
+                                     ledger_version_probe(backend), backend);
+}
+
+Result<std::string> run_utility(const RawStatement& raw, std::string_view text, Client& client,
+                                Backend& backend) {
+    const auto run = [&] { return dispatch_utility(raw, text, client, backend); };
+    const bool is_audited = backend.audit().is_on() || configures_audit(*raw.statement, backend);
+    Result<std::string> tag = is_audited ? with_audit(*raw.statement, text, backend, run) : run();
+    // Records a change of the audit settings, even if no statement follows.
+    if (tag.ok() && raw.kind == ast::StatementKind::kSet) TRY(backend.audit().settings());
+    return tag;
 }
 
 }  // namespace aerolith

@@ -3,6 +3,7 @@
 #include "common/name_list.h"
 #include "planner/rules/rule.h"
 #include "plpgsql/extra_checks.h"
+#include "session/audit/audit_classes.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"
 #include "types/datetime/zone.h"
@@ -70,6 +71,8 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
             .hint("The only available library is safeupdate.");
     if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
+    if (spec.name == "aerolith.ledger_checkpoint_to" && !value.empty()) return check_place(value);
+    if (spec.name == "pgaudit.log") TRY(AuditClasses::parse(value));
     if (spec.name == "aerolith.default_placement") TRY(parse_labels(value));
     if (spec.name == "aerolith.disabled_fast_paths") TRY(parse_fast_paths(value));
     if (spec.name == "aerolith.disabled_rules") TRY(parse_rules(value));

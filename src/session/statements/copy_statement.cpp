@@ -184,6 +184,10 @@ Result<std::string> copy_from(const ast::CopyStatement& statement, const CopyOpt
     TRY(session.refresh_catalog());
     BoundStatement bound = TRY(bind_and_lock(bind, session));
     TRY(check_access(bound, session));
+    if (replica) {
+        const RelationAccess unchecked{.relation = replica->oid, .needed = privilege::kInsert};
+        TRY(session.audit_access({&unchecked, 1}, {}));
+    }
     TRY(check_readable(bound.tables));
     PhysicalPlanPtr plan = plan_query(std::move(bound.plan), bound.tables, session.eval());
     std::vector<CopyColumn> columns;

@@ -186,7 +186,8 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
     }
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
-    StatementRun run = TRY(StatementRun::begin(*prepared, session));
+    StatementRun run = TRY(request.analyze ? StatementRun::begin(*prepared, session)
+                                           : StatementRun::begin_unaudited(*prepared, session));
     if (request.memory)
         request.output.planning_bytes = static_cast<std::uint64_t>(
             std::max<std::int64_t>(0, statement_bytes(session) - bytes_before));

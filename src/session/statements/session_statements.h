@@ -1,6 +1,7 @@
 #pragma once
 
 #include "parser/ast/prepare.h"
+#include "parser/ast/setting.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {
@@ -86,5 +87,8 @@ Result<std::string> execute_call(const ast::Statement& statement, std::string_vi
                                  Backend& session, Client& client);
 Result<std::string> execute_set_constraints(const ast::Statement& statement, std::string_view text,
                                             Backend& session, Client& client);
+
+/// Returns the value that SET assigns. The names in search_path keep their quotes, so that they read back the same.
+std::string setting_text(const ast::SetStatement& statement);
 
 }  // namespace aerolith

@@ -57,20 +57,6 @@ std::string value_text(const ast::SettingValue& value) {
     }
 }
 
-/// Lists (search_path, DateStyle) keep their quotes, so that they read back the same.
-std::string list_text(const ast::SetStatement& statement) {
-    bool names = find_setting(statement.name) && (statement.name == "search_path");
-    std::string text;
-    for (const ast::SettingValue& value : statement.values) {
-        if (!text.empty()) text += ", ";
-        std::string item = value_text(value);
-        const bool is_number =
-            item.find_first_not_of("0123456789") == std::string::npos && !item.empty();
-        text += names && !is_number ? quoted_name(item) : item;
-    }
-    return text;
-}
-
 Status set_session_characteristics(const ast::TransactionModes& modes, SessionSettings& settings) {
     if (modes.isolation != ast::IsolationLevel::kDefault) {
         static constexpr std::string_view kNames[] = {"", "read uncommitted", "read committed",
@@ -89,6 +75,19 @@ Status set_session_characteristics(const ast::TransactionModes& modes, SessionSe
 
 }  // namespace
 
+std::string setting_text(const ast::SetStatement& statement) {
+    bool names = find_setting(statement.name) && (statement.name == "search_path");
+    std::string text;
+    for (const ast::SettingValue& value : statement.values) {
+        if (!text.empty()) text += ", ";
+        std::string item = value_text(value);
+        const bool is_number =
+            item.find_first_not_of("0123456789") == std::string::npos && !item.empty();
+        text += names && !is_number ? quoted_name(item) : item;
+    }
+    return text;
+}
+
 Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, Backend& session,
                                 Client&) {
     const auto& statement = syntax.as<ast::SetStatement>();
@@ -104,7 +103,7 @@ Result<std::string> execute_set(const ast::Statement& syntax, std::string_view, 
         case ast::SetKind::kValue: {
             const SettingSpec* spec = TRY(setting_named(statement.name, session.settings(), true));
             if (statement.is_local) outside_block("SET LOCAL");
-            TRY(session.settings().set(*spec, list_text(statement), statement.is_local));
+            TRY(session.settings().set(*spec, setting_text(statement), statement.is_local));
             return std::string("SET");
         }
         case ast::SetKind::kDefault: {
@@ -147,7 +146,7 @@ static Result<std::optional<std::string>> value_to_keep(const ast::SetStatement&
     if (statement.set_kind == ast::SetKind::kCurrent)
         value = settings.show(*TRY(setting_named(statement.name, settings)));
     else if (statement.set_kind == ast::SetKind::kValue)
-        value = list_text(statement);
+        value = setting_text(statement);
     return value;
 }
 

@@ -34,7 +34,7 @@ Status ready_to_prepare(std::string_view id, Backend& backend) {
         return Error(SqlState::kFeatureNotSupported,
                      "cannot PREPARE while holding both session-level and transaction-level locks "
                      "on the same object");
-    return {};
+    return backend.audit().before_commit();
 }
 
 }  // namespace

@@ -59,6 +59,7 @@ Result<std::unique_ptr<SubscriptionWorker>> SubscriptionWorker::start(
     auto worker = std::make_unique<SubscriptionWorker>();
     worker->table_ = table;
     worker->session_ = TRY(connect_job(*database->second, *owner, job, node));
+    TRY(worker->session_->audit().start_job());
     Backend& session = *worker->session_;
     for (const auto& [name, value] : kSubscriptionWorkerSettings)
         TRY(session.settings().set_initial(name, value, SettingSource::kRoleInDatabase));

@@ -14,12 +14,13 @@ inline constexpr std::string_view kLedgerIndexPrefix{"\0\0\0\x18", 4};
 
 /// The kinds of rows, each with the rest of its key and its value.
 enum class LedgerRow : char {
-    kEntry = 'e',       ///< table ID (u64), position (u64) -> a sealed entry
-    kHead = 'h',        ///< commit timestamp (u64) -> the ChangeHead of an unsealed transaction
-    kCheckpoint = 'k',  ///< -> the newest signed checkpoint
-    kNode = 'n',        ///< level (u8), index (u64) -> hash; at level 0 also the table ID
-    kChunk = 'p',       ///< ChangeHead::id, number (u32) -> bytes of an unsealed transaction
-    kSize = 's',        ///< -> the number of sealed entries (u64)
+    kAuditSettings = 'a',  ///< in database 0: node (u64) -> its last recorded audit settings
+    kEntry = 'e',          ///< table ID (u64), position (u64) -> a sealed entry
+    kHead = 'h',           ///< commit timestamp (u64) -> the ChangeHead of an unsealed transaction
+    kCheckpoint = 'k',     ///< -> the newest signed checkpoint
+    kNode = 'n',           ///< level (u8), index (u64) -> hash; at level 0 also the table ID
+    kChunk = 'p',          ///< ChangeHead::id, number (u32) -> bytes of an unsealed transaction
+    kSize = 's',           ///< -> the number of sealed entries (u64)
 };
 inline constexpr std::size_t kLedgerKeyPrefixBytes = 9;
 

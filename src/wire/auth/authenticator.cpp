@@ -44,17 +44,17 @@ Error password_failed(std::string_view user) {
                  user);
 }
 
-Result<std::string> ask_for_password(Peer& peer, std::string_view user) {
+Result<std::string> ask_for_password(Peer& peer) {
     MessageWriter(peer.channel().output(), 'R').int32(kCleartextPassword);
     auto frame = TRY(peer.channel().wait_frame(nullptr));
-    if (!frame) return password_failed(user);
+    if (!frame) return peer_gone();
     MessageReader body(frame->body);
     return std::string(TRY(body.text()));
 }
 
 Status authenticate_ldap(Peer& peer, const WireShared& shared, const LdapOptions& options,
                          const std::string& user) {
-    const std::string password = TRY(ask_for_password(peer, user));
+    const std::string password = TRY(ask_for_password(peer));
     Status checked;
     run_blocking(nullptr, [&](std::atomic<bool>&) {
         checked = check_ldap_password(options, user, password);
@@ -80,7 +80,7 @@ Status authenticate_certificate(Peer& peer, const WireShared& shared, ClientCert
 
 Status authenticate_password(Peer& peer, const std::optional<RoleCredentials>& role,
                              std::string_view user) {
-    const std::string password = TRY(ask_for_password(peer, user));
+    const std::string password = TRY(ask_for_password(peer));
     if (matches_password(role ? role->password_verifier : "", user, password)) return {};
     return password_failed(user);
 }
@@ -89,7 +89,7 @@ Status authenticate_md5(Peer& peer, std::string_view stored, std::string_view us
     const std::string salt = secure_random_bytes(4);
     MessageWriter(peer.channel().output(), 'R').int32(kMd5Password).bytes(salt);
     auto frame = TRY(peer.channel().wait_frame(nullptr));
-    if (!frame) return password_failed(user);
+    if (!frame) return peer_gone();
     MessageReader body(frame->body);
     if (equal_secrets(TRY(body.text()), md5_password(stored.substr(3), salt))) return {};
     return password_failed(user);
@@ -123,9 +123,8 @@ std::string authenticated_identity(HbaMethod method, const Peer& peer, const std
     return {};
 }
 
-}  // namespace
-
-Result<std::string> authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked) {
+Result<std::string> run_hba_method(Peer& peer, WireShared& shared, const SessionOptions& asked,
+                                   std::string& last_message) {
     const std::string &user = asked.user, &database = asked.database;
     auto rules = shared.rules();
     const HbaRule* rule = rules->find({.is_local = peer.address().is_local,
@@ -146,11 +145,22 @@ Result<std::string> authenticate(Peer& peer, WireShared& shared, const SessionOp
         TRY(authenticate_md5(peer, role->password_verifier, user));
     } else if (rule->method == HbaMethod::kScram || rule->method == HbaMethod::kMd5) {
         std::string verifier = role ? role->password_verifier : "";
-        if (!TRY(exchange_scram(peer, user, verifier, shared.mock_secret)))
+        if (!TRY(exchange_scram(peer, user, verifier, shared.mock_secret, last_message)))
             return password_failed(user);
     }
     if (!role) return refused(fmt::format("role \"{}\" does not exist", user));
     return authenticated_identity(rule->method, peer, user);
+}
+
+}  // namespace
+
+Result<std::string> authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked) {
+    std::string last_message;
+    Result<std::string> identity = run_hba_method(peer, shared, asked, last_message);
+    TRY(shared.backend.admit(asked, identity.ok() ? Status() : Status(identity.error().clone())));
+    peer.channel().return_to_io_thread();
+    peer.channel().output() += last_message;
+    return identity;
 }
 
 }  // namespace aerolith

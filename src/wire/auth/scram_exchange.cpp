@@ -13,10 +13,6 @@ constexpr std::string_view kMechanism = "SCRAM-SHA-256";
 constexpr std::string_view kPlusMechanism = "SCRAM-SHA-256-PLUS";
 enum AuthenticationCode : std::int32_t { kSasl = 10, kSaslContinue = 11, kSaslFinal = 12 };
 
-Error peer_gone() {
-    return Error(SqlState::kConnectionFailure, "client disconnected during authentication");
-}
-
 void offer(Peer& peer) {
     MessageWriter message(peer.channel().output(), 'R');
     message.int32(kSasl);
@@ -57,8 +53,12 @@ Result<InitialResponse> read_initial(Peer& peer) {
 
 }  // namespace
 
+Error peer_gone() {
+    return Error(SqlState::kConnectionFailure, "client disconnected during authentication");
+}
+
 Result<bool> exchange_scram(Peer& peer, std::string_view user, const std::string& verifier_text,
-                            std::string_view mock_secret) {
+                            std::string_view mock_secret, std::string& last_message) {
     auto verifier = ScramVerifier::parse(verifier_text);
     offer(peer);
     InitialResponse initial = TRY(read_initial(peer));
@@ -69,7 +69,7 @@ Result<bool> exchange_scram(Peer& peer, std::string_view user, const std::string
     MessageWriter(peer.channel().output(), 'R').int32(kSaslContinue).bytes(challenge);
     std::string response = TRY(next_response(peer));
     if (!TRY(scram.accept_final(response)) || !verifier) return false;
-    MessageWriter(peer.channel().output(), 'R').int32(kSaslFinal).bytes(scram.final_message());
+    MessageWriter(last_message, 'R').int32(kSaslFinal).bytes(scram.final_message());
     return true;
 }
 

@@ -1,6 +1,7 @@
 #include "session/replication/sender/replication_commands.h"
 
 #include "backup/cluster_contents.h"
+#include "session/audit/audit_access.h"
 #include "session/backend/backend.h"
 #include "session/replication/sender/client_slots.h"
 #include "session/replication/sender/create_slot_command.h"
@@ -53,6 +54,7 @@ class WalSender final : public ReplicationCommands {
                     .severity(Severity::kLog)
                     .diagnostic(),
                 {});
+        session_.audit().begin_statement(text);
         Status ran = execute(*command, reader, client);
         if (!ran.ok()) transaction_.abort_statement();
         const bool is_open = transaction_.is_open();
@@ -75,6 +77,7 @@ class WalSender final : public ReplicationCommands {
                 "current transaction is aborted, commands ignored until end of transaction block");
         if (!command.execute) return no_physical_replication(command.keyword);
         TRY(transaction_.ensure());
+        TRY(audit_bulk_access(AuditClass::kMisc, command.keyword, session_));
         TRY((this->*command.execute)(reader, client));
         if (transaction_.state() == TransactionState::kImplicit && !exports_snapshot_)
             TRY(transaction_.commit());

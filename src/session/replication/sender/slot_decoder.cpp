@@ -1,5 +1,6 @@
 #include "session/replication/sender/slot_decoder.h"
 
+#include "session/audit/audit_access.h"
 #include "session/backend/backend.h"
 
 namespace aerolith {
@@ -56,6 +57,8 @@ Result<bool> SlotDecoder::step(Timestamp limit) {
             plugin_->invalidate();
             catalog_ = reader_->catalog();
         }
+        if (change->table && session_.audit().is_on())
+            TRY(audit_decoding(*change->table, session_));
         const auto historic = session_.catalog_state().replaced_by(catalog_);
         TRY(plugin_->change(*current_, *change));
     } else {

@@ -1,0 +1,82 @@
+#include "session/ledger/checkpoint_scheduler.h"
+
+#include "backup/backup.h"
+#include "backup/point_catalog.h"
+#include "jobs/job_table.h"
+#include "replication/ledger/ledger_checkpoint.h"
+#include "replication/ledger/ledger_store.h"
+#include "session/ledger/ledger_signing.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+
+LedgerCheckpointScheduler::LedgerCheckpointScheduler(Instance::Parts& node)
+    : node_(node), last_round_(system_clock().monotonic_nanos()) {
+    service_ = thread_scheduler().start_service({"ledger", {}, std::chrono::seconds(1)}, [this] {
+        step();
+        return false;
+    });
+}
+
+void LedgerCheckpointScheduler::stop() {
+    stop_.cancel(CancelReason::kShutdown);
+    service_.reset();
+}
+
+void LedgerCheckpointScheduler::warn(const std::string& message) const {
+    if (node_.options.storage.report) node_.options.storage.report(Severity::kWarning, message);
+}
+
+void LedgerCheckpointScheduler::step() {
+    const std::int64_t interval =
+        node_.setting_files->integer("aerolith.ledger_checkpoint_interval") * 1'000'000'000;
+    const std::int64_t now = system_clock().monotonic_nanos();
+    if (interval == 0 || now - last_round_ < interval || !node_.has_joined || !node_.leads())
+        return;
+    last_round_ = now;
+    if (Status ran = run_round(); !ran.ok() && !stop_.is_cancelled())
+        warn(fmt::format("could not take ledger checkpoints: {}", ran.error().message()));
+}
+
+Status LedgerCheckpointScheduler::run_round() {
+    // RESTORE CLUSTER puts the restored entries before those of the new cluster, which must still be unsealed.
+    if (!TRY(has_created_objects(*node_.storage))) return {};
+    for (const StoredJob& job : TRY(JobTable(node_.storage->transactions()).list()))
+        if (job.record.kind == RestoreTask::kJob && !job.record.has_ended()) return {};
+    const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
+    std::erase_if(published_,
+                  [&](const auto& each) { return !shared->databases().contains(each.first); });
+    for (const auto& [oid, database] : shared->databases()) {
+        const Status updated = update(oid);
+        TRY(stop_.check());
+        if (updated.ok()) continue;
+        ++failures_;
+        warn(fmt::format("scheduled ledger checkpoint of database \"{}\" failed: {}",
+                         database->name, updated.error().message()));
+    }
+    return {};
+}
+
+Status LedgerCheckpointScheduler::update(Oid database) {
+    TransactionManager& transactions = node_.storage->transactions();
+    const auto slot = transactions.attach_session(0, &stop_);
+    slot->set_database(database);
+    const auto reader = transactions.begin(*slot, {.read_only = true});
+    const Snapshot snapshot = TRY(reader->begin_statement());
+    LedgerStore ledger(*reader, snapshot, database, stop_);
+    std::string text = TRY(ledger.checkpoint());
+    const std::uint64_t covered = text.empty() ? 0 : TRY(LedgerCheckpoint::parse(text)).tree.size;
+    const bool has_grown = TRY(ledger.sealed()) > covered || TRY(ledger.has_unsealed());
+    reader->rollback();
+    if (has_grown)
+        text = TRY(take_ledger_checkpoint(
+            {node_, database, *slot, std::bind_front(&LedgerCheckpointScheduler::warn, this)}));
+    const std::string location = node_.setting_files->value("aerolith.ledger_checkpoint_to");
+    if (text.empty() || location.empty() || published_[database] == std::pair(location, text))
+        return {};
+    TRY(publish_ledger_checkpoint(text, location, stop_));
+    published_[database] = {location, text};
+    return {};
+}
+
+}  // namespace aerolith
