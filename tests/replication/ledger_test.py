@@ -1,15 +1,17 @@
 """Proofs of ledger tables: tampering, restarts, copies and clusters. tests/sql/aerolith/ledger.slt covers the SQL."""
 
 import base64
+import http.server
 import os
 import random
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
-from servers import BINARY, PG_BIN, WORK, Cluster, Node, equal, free_port, run, run_tests
+from servers import BINARY, PG_BIN, WORK, Cluster, Node, equal, free_port, run, run_tests, wait_until
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples/ledger"
 sys.path.append(str(EXAMPLE))
@@ -20,6 +22,27 @@ CHECKPOINT = "SELECT aerolith.ledger_checkpoint()"
 HISTORY = "SELECT *, ledger_position, ledger_from, ledger_to, ledger_role FROM t FOR SYSTEM_TIME ALL ORDER BY 3"
 # Starting `aerolith verify` takes most of the time, so it checks only every n-th document of a long series.
 STRIDE = int(os.environ.get("LEDGER_STRIDE", 23))
+
+
+class Bucket(http.server.BaseHTTPRequestHandler):
+    """Stands in for S3, and keeps the uploaded texts."""
+
+    texts, status = [], 403
+
+    def do_PUT(self):
+        text, status = self.rfile.read(int(self.headers["Content-Length"])).decode(), self.status
+        if status == 200:
+            self.texts.append(text)
+        self.send_response(status)
+        self.end_headers()
+
+    def log_message(self, *_):
+        pass
+
+
+def configure(node, **settings):
+    node.sql(*(f"ALTER SYSTEM SET aerolith.{name} = '{value}'" for name, value in settings.items()),
+             "SELECT pg_reload_conf()")
 
 
 def export(database):
@@ -202,6 +225,91 @@ def test_dump_starts_a_new_ledger(node, _):
     equal(target.sql("TABLE past"), [("b",)])
 
 
+def test_dropped_database_leaves_a_record(node, ca):
+    first, second = node.create_database("first"), node.create_database("second")
+    first.sql(TABLE, CHECKPOINT, "SET pgaudit.log = write", "INSERT INTO t VALUES (1, 'a')")
+    node.sql("CREATE DATABASE twin TEMPLATE first")
+    final = node.database("twin").value(CHECKPOINT).split()
+    second.sql("DROP DATABASE first")
+    node.sql("DROP DATABASE second")
+    equal(node.value("SELECT detail FROM aerolith.audit_log WHERE command = 'DROP LEDGER' AND object_name = 'first'"),
+          "ledger {} size {} root {}".format(*final[2:5]))
+    equal(node.sql("SELECT database, command, committed FROM aerolith.who_accessed"), [("first", "INSERT", 1)])
+    check(export(node), ca)
+
+
+def test_concurrent_index_statements(node, _):
+    db = node.create_database("indexed")
+    statements = ["CREATE INDEX CONCURRENTLY i ON t (v)", "REINDEX INDEX CONCURRENTLY i", "DROP INDEX CONCURRENTLY i"]
+    db.sql(TABLE, "INSERT INTO t VALUES (1, 'a'), (2, 'a')", *statements)
+    db.fails("23505", failing := "CREATE UNIQUE INDEX CONCURRENTLY ON t (v)")
+    equal({text for text, in db.sql("SELECT fields->>'4' FROM aerolith.ledger_entries() WHERE operation = 'define'")},
+          {TABLE, *statements, failing})
+
+
+def test_schedule_s3_key_rotation_and_point_in_time(*_):
+    node, target = Node(), Node()
+    ca, place = node.data / "ledger/ca.crt", f"file://{WORK}/archive"
+    target.sql("SET pgaudit.log = 'all'")  # This record is older than the entries that the target will restore.
+    node.sql(TABLE)
+    configure(node, ledger_checkpoint_interval=1, ledger_checkpoint_to="s3://bucket/x", backup_to=place, archive_interval="1s")
+    node.wait_for("SELECT value > 0 FROM aerolith.node_metrics WHERE name = 'ledger_checkpoint_failures'")
+    node.wait_for("SELECT count(*) > 0 FROM aerolith.jobs WHERE kind = 'BACKUP' AND state = 'done'")
+    Bucket.status = 200
+    node.sql("INSERT INTO t VALUES (1, 'sealed')")
+    since = wait_until(lambda: [text for text in Bucket.texts if text.split()[3] == "2"])[0]
+    node.sql("INSERT INTO t VALUES (2, 'unsealed')")
+    until = node.value("SELECT max(ledger_from) + '1ms' FROM t FOR SYSTEM_TIME ALL")
+    node.wait_for(f"SELECT now() - interval '2ms' > '{until}'")
+    covering, later = node.value(CHECKPOINT), node.value("DELETE FROM t", CHECKPOINT)
+    node.sql(f"SELECT aerolith.set_master_key('command:echo {'ab' * 32}')", "SELECT aerolith.rotate_data_key()")
+    node.wait_for("SELECT state FROM aerolith.encryption", "encrypted")
+    check(export(node), ca, since)
+    wait_until(lambda: node.sql(f"SHOW BACKUPS IN '{place}'")[0][5] > until)
+    node.sql(f"RESTORE DATABASE postgres FROM '{place}' WITH (until = '{until}', new_db_name = 'past')")
+    target.sql(f"RESTORE CLUSTER FROM '{place}' WITH (until = '{until}')")
+    for restored, own_ca in (node.database("past"), ca), (target, target.data / "ledger/ca.crt"):
+        check(export(restored), own_ca, covering, since_ca=ca)
+        check(export(restored), own_ca, later, since_ca=ca, valid=False)
+    equal(target.sql("SELECT position, command FROM aerolith.audit_log"), [(3, "SET")])
+    node.kill()
+    target.kill()
+
+
+def test_shard_move_new_member_and_new_node_key(*_):
+    cluster = Cluster(4)
+    first, second = cluster.nodes[:2]
+    ca = first.data / "cluster/ca.crt"
+    since = first.value(TABLE.replace("(ledger", "(replicas = 3, sharding = 'hash', shards = 2, ledger"),
+                        "INSERT INTO t VALUES (1, '')", CHECKPOINT)
+    of_table = "WHERE relation = 't'::regclass ORDER BY start_key LIMIT 3"
+    shard = first.value(f"SELECT shard_id FROM aerolith.shards {of_table}")
+    holders = [node for node, in first.sql(f"SELECT node FROM aerolith.row_places {of_table}")]
+    spare, = {1, 2, 3, 4} - set(holders)
+    with ThreadPoolExecutor() as pool:
+        move = pool.submit(first.sql, f"ALTER SHARD {shard} MOVE REPLICA FROM NODE {max(holders)} TO NODE {spare}")
+        for _ in range(5):
+            second.wait_for("UPDATE t SET v = v || 'x' RETURNING true")
+            check(export(second), ca, since, with_binary=False)
+        move.result()
+    voter = first.value("SELECT max(node) FROM aerolith.nodes WHERE role = 'voter'")
+    first.sql(f"ALTER NODE {voter} REMOVE")
+    cluster.nodes[voter - 1].kill()
+    first.wait_for(f"SELECT count(*) FROM aerolith.nodes WHERE role = 'voter' AND node <> {voter}", 3)
+    second.stop()
+    first.wait_for(CHECKPOINT + " IS NOT NULL")  # The former standby must sign.
+    check(export(first), ca, since)
+    for name in "node.key", "node.crt":
+        (second.data / "cluster" / name).unlink()
+    run(BINARY, "cert", "node", "--ca", WORK / f"test{first.port}", "--node", 2, "--out", second.data / "cluster")
+    second.start()
+    second.wait_for("UPDATE t SET v = v || 'x' RETURNING true")
+    check(second.value(f"SELECT aerolith.ledger_consistency_proof('{since}')"), ca, since)
+    check(second.value(f"SELECT aerolith.ledger_inclusion_proof(1, '{since}')"), ca)
+    equal([len(row[1]) for row in second.sql(HISTORY)], list(range(second.value("SELECT length(v) + 1 FROM t"))))
+    cluster.kill()
+
+
 def test_cluster(*_):
     cluster = Cluster(3)
     ca = cluster.nodes[0].data / "cluster/ca.crt"
@@ -226,5 +334,9 @@ def test_example(*_):
     assert "history before the earlier checkpoint has changed" in run(EXAMPLE / "run.sh", BINARY, free_port())
 
 
+bucket = http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Bucket)
+threading.Thread(target=bucket.serve_forever, daemon=True).start()
+os.environ.update(AWS_ACCESS_KEY_ID="id", AWS_SECRET_ACCESS_KEY="key", no_proxy="*",
+                  AWS_ENDPOINT_URL=f"http://127.0.0.1:{bucket.server_port}")
 standalone = Node("--write-memory", "1MB")
 run_tests(standalone, standalone.data / "ledger/ca.crt")

@@ -92,12 +92,13 @@ ScenarioOutcome difference(std::string signature, Answer ours, Answer theirs) {
 void ScenarioComparator::reset() {
     ours_.reset();
     theirs_.reset();
+    audit_.reset();
 }
 
 ScenarioOutcome ScenarioComparator::compare(const ScenarioStatement& statement,
                                             const Probes& probes) {
     if (statement.is_restore()) return compare_restore();
-    const Answer ours = ours_.execute(statement.role, statement.sql);
+    const Answer ours = audit_.execute(statement, ours_);
     const std::optional<std::string> leak = find_leak(statement, ours, probes);
     // PostgreSQL does not keep a change that our server rejected, so the scenario can continue.
     const Answer theirs = ours.ok() ? theirs_.execute(statement.role, statement.sql)
@@ -167,6 +168,7 @@ ScenarioOutcome ScenarioComparator::compare_restore() {
     const auto before = view_columns();
     ours_.switch_to_restored();
     theirs_.switch_to_restored();
+    audit_.reset();
     if (view_columns() != before) return {.verdict = Verdict::kSkipped, .diverged = true};
     return {.verdict = Verdict::kSameResult, .had_effect = true};
 }

@@ -4,6 +4,7 @@
 #include <optional>
 #include <string>
 
+#include "audit_check.h"
 #include "database.h"
 #include "statement.h"
 
@@ -61,6 +62,7 @@ class ScenarioComparator {
 
     ScenarioDatabase ours_, theirs_;
     bool compares_sqlstates_;
+    AuditCheck audit_;
 };
 
 }  // namespace aerolith::testing
