@@ -66,3 +66,15 @@ groups:
         expr: aerolith_backup_age_seconds > 2 * 24 * 3600
         labels: {severity: warning}
         annotations: {summary: "the newest backup is more than two days old"}
+      - alert: AerolithFailedLogins
+        expr: increase(aerolith_login_alerts_total[10m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} has had repeated failed logins: its log has the address"}
+      - alert: AerolithAuditRecordsUnwritten
+        expr: increase(aerolith_unwritten_audit_records_total[10m]) > 0
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.instance }} could write audit records only to its server log"}
+      - alert: AerolithLedgerCheckpointFails
+        expr: increase(aerolith_ledger_checkpoint_failures_total[30m]) > 0
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} could not sign or publish a ledger checkpoint"}
