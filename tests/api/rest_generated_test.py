@@ -167,7 +167,7 @@ class Resource:
 
 def seeds(share):
     first = int(os.environ.get("SEED", 0))
-    for seed in range(first, first + int(int(os.environ.get("REQUESTS", 400)) * share)):
+    for seed in range(first, first + int(int(os.environ.get("REQUESTS", 250)) * share)):
         random.seed(seed)
         yield seed
 

@@ -74,6 +74,7 @@ def test_representations(node, rest):
           [{"active": False, "sum": 8}, {"active": None, "sum": 16}])
     equal(rest("GET books?select=count(),...editor(id)&editor=lt.3&order=editor(id).desc").json,
           [{"count": 8, "id": 2}, {"count": 8, "id": 1}])
+    equal(rest("GET books?select=e:editor(id)&e.id=eq.2&order=id&limit=2").json, [{"e": None}, {"e": {"id": 2}}])
     equal(rest("OPTIONS books").headers["Allow"], "OPTIONS,GET,HEAD,PATCH")
 
 
@@ -160,6 +161,29 @@ def test_functions(node, rest):
     equal(node.sql("TABLE inbox ORDER BY 1"), [("b",), ("c",)])
     equal(rest("GET rpc/epoch", prefer="timezone=Asia/Tokyo").json, "1970-01-01T09:00:00+09:00")
     equal(rest("GET rpc/epoch", prefer="timezone=Nowhere").json, rest("GET rpc/epoch").json)
+
+
+def test_custom_representations(node, rest):
+    node.sql("CREATE DOMAIN ticket AS int", 'CREATE DOMAIN "text/html" AS text',
+             "CREATE TABLE seats (id ticket PRIMARY KEY)", "GRANT ALL ON seats TO reader")
+    define(node, {"encoded(ticket) RETURNS json": "SELECT to_json('T' || $1)",
+                  "decoded(text) RETURNS ticket": "SELECT substr($1, 2)::int",
+                  "decoded(json) RETURNS ticket": "SELECT decoded($1 #>> '{}')",
+                  'shop_item("text/html", shops) RETURNS "text/html"': "SELECT concat($1, '<li>', $2.id)",
+                  'any_item("text/html", anyelement) RETURNS "text/html"': "SELECT concat($1, $2)"})
+    node.sql("CREATE CAST (ticket AS json) WITH FUNCTION encoded(ticket) AS IMPLICIT",
+             "CREATE CAST (text AS ticket) WITH FUNCTION decoded(text) AS IMPLICIT",
+             "CREATE CAST (json AS ticket) WITH FUNCTION decoded(json) AS IMPLICIT",
+             'CREATE AGGREGATE shop_list(shops) (SFUNC = shop_item, STYPE = "text/html")',
+             'CREATE AGGREGATE any_list(anyelement) (SFUNC = any_item, STYPE = "text/html")')
+    rows = [{"id": "T2"}, {"id": "T10"}]
+    equal(rest("POST seats", rows, prefer=ROWS).json, rows)
+    equal(rest("POST seats", {"id": "T3"}, prefer="return=headers-only").headers["Location"][-5:], "eq.T3")
+    rest("PUT seats?id=eq.T4", {"id": "T4"}).expect(204)
+    equal(rest("GET seats?select=id&id=not.in.(T3,T4)&id=gt.T1&order=id").json, rows)
+    for select, body in (("*", b"<li>6<li>5"), ("id,region", b"(6,0)(5,1)")):
+        response = rest(f"GET shops?select={select}&order=id.desc&limit=2", accept="text/html", prefer="count=exact")
+        equal((response.body, response.headers["Content-Range"]), (body, "0-1/6"))
 
 
 def test_request_and_response_settings(node, rest):

@@ -38,6 +38,21 @@ const schema::Function* find_computed_field(const schema::Table* table, std::str
     return found;
 }
 
+Sql operand_sql(const Condition& condition, const schema::DataType& type) {
+    Sql value = Sql().parameter(condition.value);
+    const FilterOperator::Kind kind = condition.comparison->kind;
+    const bool is_pattern =
+        kind == FilterOperator::Kind::kLike || condition.comparison->name.ends_with("match");
+    if (!type.from_text || !condition.field.path.empty() || is_pattern) return value;
+    if (kind != FilterOperator::Kind::kIn && condition.modifier.empty())
+        return converted(type.from_text, value.add("::text"));
+    return Sql("SELECT ")
+        .add(converted(type.from_text, Sql("item")))
+        .add(" FROM pg_catalog.unnest(")
+        .add(value)
+        .add("::text[]) AS item");
+}
+
 Sql text_search_sql(Sql document, bool is_vector, const Condition& condition) {
     // The configuration is a constant so that the expression can match an index.
     Sql configuration;
@@ -108,7 +123,12 @@ Result<Sql> Source::comparison(const Condition& condition) {
     if (kind == FilterOperator::Kind::kIs) return sql;
     if (condition.modifier == "any") sql.add("ANY ");
     if (condition.modifier == "all") sql.add("ALL ");
-    return sql.add("(").parameter(condition.value).add(")");
+    return sql.add("(").add(operand_sql(condition, *type_of(condition.field.name))).add(")");
+}
+
+Sql converted(const std::optional<schema::FunctionName>& function, const Sql& value) {
+    if (!function) return value;
+    return Sql().name(function->schema, function->name).add("(").add(value).add(")");
 }
 
 Sql type_sql(const schema::DataType& type) {

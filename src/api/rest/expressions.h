@@ -38,6 +38,8 @@ struct Source {
     Result<Sql> comparison(const Condition& condition);
 };
 
+/// Returns a call of `function` with `value`, or `value` if there is no function.
+Sql converted(const std::optional<schema::FunctionName>& function, const Sql& value);
 /// Returns the qualified name of `type`.
 Sql type_sql(const schema::DataType& type);
 /// Returns `value` cast to a type that a request named, or unchanged if `type` is empty.

@@ -58,13 +58,18 @@ struct MediaRange {
     double quality;
 };
 
-std::optional<Representation> data_representation(MediaRange range, std::string_view raw_type) {
+std::optional<Representation> data_representation(MediaRange range,
+                                                  std::span<const schema::MediaHandler> handlers) {
     using Format = Representation::Format;
-    if (raw_type == "*/*") return Representation{Format::kRaw, false, "application/octet-stream"};
-    if (range.type == raw_type && !raw_type.empty())
-        return Representation{
-            Format::kRaw, false,
-            range.type + (raw_type.starts_with("text/") ? "; charset=utf-8" : "")};
+    for (const schema::MediaHandler& handler : handlers) {
+        std::string type = lowered(handler.result->name);
+        if (type == "*/*")
+            type = "application/octet-stream";
+        else if (type != range.type)
+            continue;
+        if (type.starts_with("text/")) type += "; charset=utf-8";
+        return Representation{.format = Format::kRaw, .content_type = type, .handler = handler};
+    }
     const bool is_object = range.is_vendor_json("object"), is_array = range.is_vendor_json("array");
     const bool strips = range.parameters["nulls"] == "stripped";
     if (is_object || (is_array && strips))
@@ -79,10 +84,11 @@ std::optional<Representation> data_representation(MediaRange range, std::string_
     return std::nullopt;
 }
 
-std::optional<Representation> plan_representation(MediaRange range, std::string_view raw_type) {
+std::optional<Representation> plan_representation(MediaRange range,
+                                                  std::span<const schema::MediaHandler> handlers) {
     constexpr SqlText kOptions[] = {"analyze", "verbose", "settings", "buffers", "wal"};
     const std::string_view target = range.parameters["for"];
-    auto result = data_representation(MediaRange(target.empty() ? "*/*" : target), raw_type);
+    auto result = data_representation(MediaRange(target.empty() ? "*/*" : target), handlers);
     if (!result) return result;
     const bool is_json = range.type.ends_with("+json");
     result->content_type =
@@ -133,7 +139,8 @@ Result<Preferences> parse_preferences(std::string_view header) {
     return preferences;
 }
 
-Result<Representation> negotiate(std::string_view accept, std::string_view raw_type) {
+Result<Representation> negotiate(std::string_view accept,
+                                 std::span<const schema::MediaHandler> handlers) {
     std::optional<Representation> best;
     std::pair<double, std::ptrdiff_t> best_rank{0, 0};
     for (const std::string_view entry : split_list(accept.empty() ? "*/*" : accept, ',')) {
@@ -141,7 +148,7 @@ Result<Representation> negotiate(std::string_view accept, std::string_view raw_t
         const bool is_plan =
             range.is_vendor_json("plan") || range.type == "application/vnd.pgrst.plan+text";
         auto found =
-            is_plan ? plan_representation(range, raw_type) : data_representation(range, raw_type);
+            is_plan ? plan_representation(range, handlers) : data_representation(range, handlers);
         if (found && range.rank() > best_rank) {
             best = std::move(found);
             best_rank = range.rank();

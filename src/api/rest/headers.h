@@ -3,6 +3,7 @@
 #include <map>
 
 #include "api/rest/query.h"
+#include "api/schema/model.h"
 
 namespace aerolith::api::rest {
 
@@ -28,11 +29,14 @@ struct Representation {
     bool strips_nulls = false;
     std::string content_type;
     Sql explain;  ///< the EXPLAIN prefix, if the client requested the plan
+    schema::MediaHandler
+        handler;  ///< for kRaw; has no aggregate if the called function returns the body
 };
 
-/// Chooses a representation for an Accept header. `raw_type` is the media type that the called function returns, if
-/// any. Fails with PGRST107.
-Result<Representation> negotiate(std::string_view accept, std::string_view raw_type = {});
+/// Chooses a representation for an Accept header. `handlers` take precedence over the built-in formats, in their
+/// order. Fails with PGRST107.
+Result<Representation> negotiate(std::string_view accept,
+                                 std::span<const schema::MediaHandler> handlers);
 
 /// Returns the intersection of `range` and a Range header. A header in another syntax has no effect (RFC 9110). Fails
 /// with PGRST103.

@@ -83,11 +83,22 @@ void drop_unused_preferences(Operation& operation) {
     if (!operation.is_write()) values.erase("return");
 }
 
-/// Returns the media type of a function whose result is a domain with a name such as "text/html".
-std::string_view raw_media_type(const schema::Function* function) {
-    if (!function || !function->result_columns.empty()) return {};
-    const std::string_view name = function->result->name;
-    return name.find('/') == name.npos ? "" : name;
+/// Returns the media handlers that apply, the most specific one first.
+std::vector<schema::MediaHandler> media_handlers(const Operation& operation) {
+    std::vector<schema::MediaHandler> handlers;
+    const schema::Function* function = operation.function;
+    if (function && function->result_columns.empty() &&
+        function->result->name.find('/') != std::string::npos)
+        handlers.push_back({.result = function->result});
+    const auto add_for = [&](const schema::Table* table) {
+        for (const schema::MediaHandler& handler : operation.profile->media_handlers)
+            if (handler.table == table) handlers.push_back(handler);
+    };
+    const std::vector<SelectItem>& items = operation.query.root.items;
+    if (items.size() == 1 && items[0].kind == SelectItem::Kind::kStar)
+        add_for(function ? function->result_table : operation.table);
+    add_for(nullptr);
+    return handlers;
 }
 
 }  // namespace
@@ -114,7 +125,7 @@ Result<Operation> resolve_operation(const Request& request, std::string_view bod
     TRY(is_call(request) ? resolve_function(request, body, operation)
                          : resolve_table(request, body, operation));
     drop_unused_preferences(operation);
-    operation.representation = TRY(negotiate(accept, raw_media_type(operation.function)));
+    operation.representation = TRY(negotiate(accept, media_handlers(operation)));
     RowRange& range = operation.query.root.range;
     if (is_safe_method(request)) range = TRY(restrict_range(range, request.header("range")));
     return operation;

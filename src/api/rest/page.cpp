@@ -43,10 +43,13 @@ Status read_rows(SqlSession& session, const Statement& statement, std::string_vi
                 .hint(
                     "Request fewer rows with the parameter limit, or fewer columns with the "
                     "parameter select.");
-        if (statement.yield == Statement::Yield::kCount)
-            page.rows = to_number(*row[0]).value_or(0);
-        else
+        if (statement.yield == Statement::Yield::kRows) {
             page.body.append(page.rows++ == 0 ? "" : separator).append(*row[0]);
+            return {};
+        }
+        const std::size_t colon = row[0]->find(':');
+        page.rows = to_number(row[0]->substr(0, colon)).value_or(0);
+        if (colon != std::string_view::npos) page.body = row[0]->substr(colon + 1);
         return {};
     }));
     if (statement.yield == Statement::Yield::kNothing) page.rows = static_cast<std::int64_t>(count);
@@ -82,7 +85,7 @@ Result<Page> fetch_page(SqlSession& session, const Operation& operation,
                   page));
     if (format == Format::kJson) page.body += ']';
     if (format == Format::kObject && page.rows == 0) page.body = "null";
-    if (format == Format::kRaw && operation.function->result->base == type_oid::kBytea)
+    if (format == Format::kRaw && operation.representation.handler.result->base == type_oid::kBytea)
         decode_hex(page.body);
     if (page.is_estimate) {
         const std::int64_t planned = TRY(planned_rows(session, statement.estimate));

@@ -14,6 +14,12 @@ Error request_too_complex(std::size_t limit, std::string_view things) {
                  things);
 }
 
+SelectSql::Output plain_output(const std::string& name, const Sql& value,
+                               const schema::DataType& type) {
+    return {
+        .name = name, .value = converted(type.to_json, value), .is_json = type.to_json.has_value()};
+}
+
 Sql equal_columns(Source& left, const schema::Columns& left_columns, Source& right,
                   const schema::Columns& right_columns) {
     Sql sql;
@@ -132,7 +138,8 @@ Result<SelectSql> ReadBuilder::project(Source& source, const Selection& selectio
         switch (item.kind) {
             case SelectItem::Kind::kStar:
                 for (const schema::Column& column : source.columns)
-                    query.outputs.push_back({column.name, source.column(column)});
+                    query.outputs.push_back(
+                        plain_output(column.name, source.column(column), *column.type));
                 break;
             case SelectItem::Kind::kField:
                 TRY(add_field(source, item, query));
@@ -158,8 +165,12 @@ Status ReadBuilder::add_field(Source& source, const SelectItem& item, SelectSql&
         query.outputs.push_back({item.output_name(), Sql("1"), "count", item.cast});
     } else {
         const Sql value = TRY(source.field(item.field));
-        query.outputs.push_back(
-            {item.output_name(), cast_sql(value, item.cast), item.aggregate, item.aggregate_cast});
+        SelectSql::Output output{item.output_name(), value, item.aggregate, item.aggregate_cast};
+        if (item.aggregate.empty() && item.field.path.empty())
+            output = plain_output(output.name, value, *source.type_of(item.field.name));
+        output.value = cast_sql(output.value, item.cast);
+        output.is_json &= item.cast.empty();
+        query.outputs.push_back(std::move(output));
     }
     return {};
 }

@@ -10,6 +10,19 @@ Sql count_sql(const Sql& rows) {
     return Sql("(SELECT pg_catalog.count(*) FROM (").add(rows).add(") AS counted)");
 }
 
+Sql raw_text(Sql value, const schema::MediaHandler& handler) {
+    if (handler.result->base == type_oid::kBytea)
+        value = Sql("pg_catalog.encode(").add(value).add(", 'hex')");
+    return Sql("coalesce((").add(value).add(")::text, '')");
+}
+
+/// Returns the expression that formats all rows r with an aggregate.
+Sql aggregated_rows(const schema::MediaHandler& handler) {
+    Sql row("r.*");
+    if (handler.table) row = Sql("ROW(r.*)::").name(handler.table->schema, handler.table->name);
+    return raw_text(converted(handler.aggregate, row), handler);
+}
+
 /// Returns the expression that formats the row r, or only its column `scalar` if that is not empty. It is never NULL.
 Sql formatted_row(const Operation& operation, std::string_view scalar) {
     using Format = Representation::Format;
@@ -20,11 +33,7 @@ Sql formatted_row(const Operation& operation, std::string_view scalar) {
         return Sql(
             R"(pg_catalog.replace(pg_catalog.substr(pg_catalog.left(ROW(r.*)::text, -1), 2), E'\\\\', E'\\'))");
     Sql value = scalar.empty() ? Sql("r.*") : Sql().name("r", scalar);
-    if (format == Format::kRaw) {
-        if (operation.function->result->base == type_oid::kBytea)
-            value = Sql("pg_catalog.encode(").add(value).add(", 'hex')");
-        return Sql("coalesce((").add(value).add(")::text, '')");
-    }
+    if (format == Format::kRaw) return raw_text(value, operation.representation.handler);
     value = Sql("pg_catalog.to_json(").add(value).add(")");
     if (operation.representation.strips_nulls)
         value = Sql("pg_catalog.json_strip_nulls(").add(value).add(")");
@@ -48,6 +57,11 @@ Statement assemble(const Operation& operation, const StatementParts& parts) {
     if (operation.is_head || (operation.function && !operation.returns_rows())) {
         statement.yield = Statement::Yield::kCount;
         page.add("pg_catalog.count(*)");
+    } else if (!operation.representation.handler.aggregate.name.empty() &&
+               operation.returns_rows()) {
+        statement.yield = Statement::Yield::kCount;
+        page.add("pg_catalog.count(*) || ':' || ")
+            .add(aggregated_rows(operation.representation.handler));
     } else {
         page.add(formatted_row(operation, parts.is_scalar ? statement.column_names[0] : ""));
     }
@@ -65,6 +79,13 @@ Statement assemble(const Operation& operation, const StatementParts& parts) {
         .add(page)
         .add(") AS page ON true");
     return statement;
+}
+
+/// Returns a key column in the form that a filter accepts.
+Sql key_text_sql(Source& source, const schema::Column& column) {
+    if (!column.type->to_json || !column.type->from_text)
+        return cast_sql(source.column(column), "text");
+    return converted(column.type->to_json, source.column(column)).add(" #>> '{}'");
 }
 
 Source derived(Source source) {
@@ -122,7 +143,7 @@ Result<Statement> write_statement(const Operation& operation, ReadBuilder& reads
         source.used.clear();
         parts.rows = {.from = source.item(), .range = range_sql({0, 1})};
         for (const schema::Column* column : operation.table->primary_key)
-            parts.rows.outputs.push_back({column->name, cast_sql(source.column(*column), "text")});
+            parts.rows.outputs.push_back({column->name, key_text_sql(source, *column)});
     } else if (!operation.returns_rows()) {
         return Statement{Statement::Yield::kNothing, std::move(write)};
     } else if (operation.kind == Operation::Kind::kInsert) {

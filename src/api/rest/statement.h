@@ -14,7 +14,7 @@ struct Statement {
     enum class Yield : std::uint8_t {
         kNothing,  ///< there is no result, only the number of affected rows
         kRows,  ///< one formatted row of the response; NULL if a row exists only to carry the counts
-        kCount,  ///< the number of rows that the response would have
+        kCount,  ///< the number of rows of the response, and after a colon its whole body, if any
     };
     Yield yield = Yield::kRows;
     /// If the result has three columns, the second is the number of rows before LIMIT and OFFSET, and the third the

@@ -64,8 +64,9 @@ class WriteBuilder {
             matches.separate(" AND ").add(TRY(body.comparison(filter)));
         }
         return insert_into()
+            .add(" SELECT * FROM (")
             .add(unpacked_rows())
-            .add(" WHERE ")
+            .add(") AS body WHERE ")
             .add(matches)
             .add(on_conflict(table_.primary_key, true));
     }
@@ -94,9 +95,11 @@ class WriteBuilder {
 
     Sql value(const Json& row, const schema::Column& column) const {
         const Json* given = find_member(row, column.name);
-        return !given && uses_defaults_
-                   ? Sql("DEFAULT")
-                   : value_sql(given, *column.type, operation_.payload.is_text);
+        if (!given && uses_defaults_) return Sql("DEFAULT");
+        if (!column.type->from_json)
+            return value_sql(given, *column.type, operation_.payload.is_text);
+        const schema::DataType json{.kind = schema::DataType::Kind::kJson};
+        return converted(column.type->from_json, value_sql(given, json, false).add("::json"));
     }
 
     bool needs_defaults() const {
@@ -133,15 +136,18 @@ class WriteBuilder {
             return Sql(" SELECT FROM pg_catalog.json_array_elements(").add(json).add(")");
         Sql values, definitions;
         for (const schema::Column* column : columns_) {
-            const Sql type = type_sql(*column->type);
-            const bool is_json_text =
-                operation_.payload.is_text && column->type->kind == schema::DataType::Kind::kJson;
-            definitions.separate(", ")
-                .name(column->name)
-                .add(" ")
-                .add(is_json_text ? Sql("pg_catalog.text") : type);
-            values.separate(", ").name("body", column->name);
-            if (is_json_text) values.add("::").add(type);
+            Sql type = type_sql(*column->type);
+            values.separate(", ").add(
+                converted(column->type->from_json, Sql().name("body", column->name)));
+            if (column->type->from_json) {
+                type = Sql("json");
+            } else if (operation_.payload.is_text &&
+                       column->type->kind == schema::DataType::Kind::kJson) {
+                values.add("::").add(type);
+                type = Sql("text");
+            }
+            values.add(" AS ").name(column->name);
+            definitions.separate(", ").name(column->name).add(" ").add(type);
         }
         return Sql(" SELECT ")
             .add(values)

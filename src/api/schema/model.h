@@ -3,6 +3,7 @@
 #include <deque>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -21,7 +22,12 @@ namespace aerolith::api::schema {
 
 struct Table;
 
-/// A data type. For a domain, all fields except `oid`, `schema`, `name`, `sql` and `comment` describe the base type.
+/// The name of a function that the API calls on its own initiative. It need not be in an exposed schema.
+struct FunctionName {
+    std::string schema, name;
+};
+
+/// A data type. For a domain, `kind`, `is_ordered`, `element` and `labels` describe the base type.
 struct DataType {
     enum class Kind : std::uint8_t {
         kBoolean,
@@ -47,6 +53,8 @@ struct DataType {
     bool is_ordered = false;            ///< whether the type supports = and ORDER BY
     const DataType* element = nullptr;  ///< of an array
     std::vector<std::string> labels;    ///< of an enum, in sort order
+    /// The functions of the implicit casts of a domain, which SQL ignores and REST applies.
+    std::optional<FunctionName> to_json, from_json, from_text;
 };
 
 struct Column {
@@ -131,11 +139,19 @@ struct Table {
     const Column* find_column(std::string_view column) const;
 };
 
+/// An aggregate over rows whose result is a domain with the name of a media type, such as "text/html".
+struct MediaHandler {
+    FunctionName aggregate;
+    const DataType* result = nullptr;
+    const Table* table = nullptr;  ///< null if the aggregate accepts any row
+};
+
 struct Schema {
     std::string name, comment;
     /// All tables and functions by name, including those that the role has no privilege on.
     std::map<std::string, Table, std::less<>> tables;
     std::multimap<std::string, Function, std::less<>> functions;
+    std::vector<MediaHandler> media_handlers;
 
     /// Returns the table with this name, or null.
     const Table* find_table(std::string_view table) const;

@@ -74,9 +74,12 @@ class ModelBuilder {
                 !relation->partition_bound)
                 TRY(add_table(*relation));
         add_keys_and_relationships(catalog_, tables_);
-        for (const auto& [oid, routine] : catalog_.routines())
-            if (schemas_.contains(routine->descriptor.schema) && is_callable(routine->descriptor))
-                add_function(routine->descriptor);
+        for (const auto& [oid, routine] : catalog_.routines()) {
+            const FunctionDescriptor& function = routine->descriptor;
+            if (!schemas_.contains(function.schema)) continue;
+            if (is_callable(function)) add_function(function);
+            if (function.aggregate) add_media_handler(function);
+        }
         return {};
     }
 
@@ -124,9 +127,26 @@ class ModelBuilder {
                                            : base.compare && base.oid != type_oid::kJson;
         if (const TypePtr defined = catalog_.types().find(base.oid))
             for (const EnumLabel& label : defined->labels) result.labels.push_back(label.name);
+        if (oid != base.oid) {
+            result.to_json = implicit_cast(oid, type_oid::kJson);
+            result.from_json = implicit_cast(type_oid::kJson, oid);
+            result.from_text = implicit_cast(type_oid::kText, oid);
+        }
         name_type(oid, result);
         result.oid = oid;
         return &result;
+    }
+
+    FunctionName name_of(const FunctionDescriptor& function) const {
+        return {catalog_.schema(function.schema)->name, function.name};
+    }
+
+    std::optional<FunctionName> implicit_cast(Oid source, Oid target) const {
+        const CastSpec* cast = catalog_.cast(source, target);
+        const RoutinePtr routine = cast && static_cast<char>(cast->context) == 'i'
+                                       ? catalog_.routines().find(cast->function)
+                                       : nullptr;
+        return routine ? std::optional(name_of(routine->descriptor)) : std::nullopt;
     }
 
     void name_type(Oid oid, DataType& result) const {
@@ -219,6 +239,18 @@ class ModelBuilder {
                               {output.type}});
         }
         return fields;
+    }
+
+    void add_media_handler(const FunctionDescriptor& aggregate) {
+        const TypePtr result = catalog_.types().find(aggregate.result);
+        if (!result || result->name.find('/') == std::string::npos ||
+            aggregate.parameters.size() != 1)
+            return;
+        const Oid row = aggregate.parameters[0].type;
+        const Table* table = row_types_.contains(row) ? row_types_.at(row) : nullptr;
+        if (table || row == type_oid::kAnyElement)
+            schemas_.at(aggregate.schema)
+                ->media_handlers.push_back({name_of(aggregate), type(result->oid), table});
     }
 
     void add_function(const FunctionDescriptor& stored) {

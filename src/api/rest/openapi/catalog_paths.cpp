@@ -88,7 +88,8 @@ Node row_schema(std::span<const schema::Column> columns, bool schema::Column::*p
         if (!(column.*privilege) ||
             (column.is_generated && privilege != &schema::Column::can_select))
             continue;
-        Node node = type_schema(*column.type)
+        const bool is_converted = column.type->to_json || column.type->from_json;
+        Node node = (is_converted ? Node() : type_schema(*column.type))
                         .set("description", column.comment)
                         .set("x-sql-type", column.type->display);
         if (column.max_length > 0) node.set("maxLength", column.max_length);
