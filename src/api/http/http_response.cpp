@@ -52,12 +52,15 @@ void HttpExchange::append_head(std::string& out) {
         if (!content_type_.empty() &&
             (is_streaming_ || !content_.empty() || request_.method == "HEAD"))
             append_header_line("Content-Type", content_type_, out);
-        if (!is_streaming_)
-            append_header_line("Content-Length", std::to_string(content_.size()), out);
-        else if (parser_.is_http11())
+        if (!is_streaming_) {
+            // A handler may skip the body for HEAD, which leaves its length unknown.
+            if (!content_.empty() || request_.method != "HEAD")
+                append_header_line("Content-Length", std::to_string(content_.size()), out);
+        } else if (parser_.is_http11()) {
             out += "Transfer-Encoding: chunked\r\n";
-        else
+        } else {
             keeps_alive_ = false;
+        }
     }
     if (websocket_)
         out += "Connection: Upgrade\r\n";
