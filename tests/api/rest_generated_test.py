@@ -49,7 +49,8 @@ STOCKED = "({0}.id, {1}.region, {1}.number) IN (SELECT * FROM stock)"
 RELATIONSHIPS = {
     "authors": [("books!author", "books", False, "{c}.author = {p}.id"),
                 ("books_editor_fkey", "books", False, "{c}.editor = {p}.id"),
-                ("mentor", "authors", True, "{c}.id = {p}.mentor"), ("authors", "authors", False, "{c}.mentor = {p}.id"),
+                ("mentor", "authors", True, "{c}.id = {p}.mentor"),
+                ("authors", "authors", False, "{c}.mentor = {p}.id"),
                 ("offers", "offers", False, "{c}.writer = {p}.id")],
     "books": [("authors!books_author_fkey", "authors", True, "{c}.id = {p}.author"),
               ("editor", "authors", True, "{c}.id = {p}.editor"), ("covers", "covers", True, "{c}.id = {p}.id"),
@@ -58,7 +59,8 @@ RELATIONSHIPS = {
     "covers": [("books", "books", True, "{c}.id = {p}.id"), ("offers", "offers", True, "{c}.id = {p}.id")],
     "shops": [("books!stock", "books", False, STOCKED.format("{c}", "{p}")),
               ("offers", "offers", False, STOCKED.format("{c}", "{p}"))],
-    "offers": [("authors", "authors", True, "{c}.id = {p}.writer"), ("shops", "shops", False, STOCKED.format("{p}", "{c}"))],
+    "offers": [("authors", "authors", True, "{c}.id = {p}.writer"),
+               ("shops", "shops", False, STOCKED.format("{p}", "{c}"))],
 }
 
 

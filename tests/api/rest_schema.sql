@@ -27,7 +27,8 @@ FROM generate_series(1, 12) i;
 INSERT INTO books
 SELECT i, nullif(i * 7 % 10, 0), nullif(i % 4, 0), (ARRAY['red foxes', 'Ada', NULL, 'a fox runs', 'a,b'])[i % 5 + 1],
        nullif(i * 11 % 17, 0) * 2.5, (enum_range(NULL::genre))[i % 4], ARRAY[i % 3, i % 5],
-       CASE WHEN i % 6 > 0 THEN jsonb_build_object('n', i % 4, 'list', ARRAY[i % 2, 7], 'o', '{"k-1": "Ada"}'::json) END,
+       CASE WHEN i % 6 > 0
+          THEN jsonb_build_object('n', i % 4, 'list', ARRAY[i % 2, 7], 'o', '{"k-1": "Ada"}'::json) END,
        int4range(i % 7, i % 7 + i % 4), date '2020-01-01' + i % 9
 FROM generate_series(1, 30) i;
 INSERT INTO covers SELECT i, (ARRAY['Ada', 'red', NULL])[i % 3 + 1] FROM generate_series(1, 30, 2) i;

@@ -1,5 +1,7 @@
 #include "api/rest/embedding.h"
 
+#include <algorithm>
+
 #include "api/core/json.h"
 #include "api/rest/codes.h"
 

@@ -1,5 +1,7 @@
 #include "api/rest/expressions.h"
 
+#include <algorithm>
+
 #include "api/rest/text.h"
 
 namespace aerolith::api::rest {

@@ -1,5 +1,7 @@
 #include "api/rest/filter_parser.h"
 
+#include <algorithm>
+
 #include "api/rest/scanner.h"
 #include "api/rest/text.h"
 

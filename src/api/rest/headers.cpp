@@ -1,5 +1,7 @@
 #include "api/rest/headers.h"
 
+#include <algorithm>
+
 #include "api/rest/codes.h"
 #include "api/rest/text.h"
 

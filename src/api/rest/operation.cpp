@@ -1,5 +1,7 @@
 #include "api/rest/operation.h"
 
+#include <algorithm>
+
 #include "api/rest/calls.h"
 #include "api/rest/codes.h"
 #include "api/rest/text.h"

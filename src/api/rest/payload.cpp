@@ -1,5 +1,7 @@
 #include "api/rest/payload.h"
 
+#include <algorithm>
+
 #include "api/rest/codes.h"
 #include "api/rest/text.h"
 

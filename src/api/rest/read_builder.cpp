@@ -1,5 +1,7 @@
 #include "api/rest/read_builder.h"
 
+#include <algorithm>
+
 #include "api/rest/codes.h"
 
 namespace aerolith::api::rest {

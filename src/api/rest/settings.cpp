@@ -1,5 +1,7 @@
 #include "api/rest/settings.h"
 
+#include <algorithm>
+
 #include "api/rest/codes.h"
 #include "api/rest/text.h"
 #include "common/qualified_name.h"

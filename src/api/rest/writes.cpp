@@ -1,5 +1,7 @@
 #include "api/rest/writes.h"
 
+#include <algorithm>
+
 #include "api/rest/codes.h"
 #include "common/stop_point.h"
 

@@ -1,5 +1,7 @@
 #include "api/schema/model_builder.h"
 
+#include <algorithm>
+
 #include "api/schema/relationships.h"
 #include "catalog/authority.h"
 #include "functions/text/text_functions.h"

@@ -1,5 +1,7 @@
 #include "api/rest/openapi/catalog_paths.h"
 
+#include <algorithm>
+
 #include "api/rest/calls.h"
 #include "api/rest/operation.h"
 #include "api/rest/text.h"
