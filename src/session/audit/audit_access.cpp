@@ -5,6 +5,7 @@
 #include "catalog/authority.h"
 #include "catalog/inheritance.h"
 #include "ddl/access/check_access.h"
+#include "ddl/names.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
