@@ -156,8 +156,9 @@ Result<std::unique_ptr<HttpServer>> start_http(const ServerOptions& options,
                                                const std::atomic<Instance*>& instance) {
     const int port = options.http_port.value_or(kDefaultHttpPort);
     if (port == 0) return std::unique_ptr<HttpServer>();
-    auto started =
-        HttpServer::start(options.http_listen, port, http_routes(instance, !options.no_console));
+    const ApiLink link{options.api.port, !options.certificate_file.empty()};
+    auto started = HttpServer::start(options.http_listen, port,
+                                     http_routes(instance, !options.no_console, link));
     if (started.ok()) {
         write_log(Severity::kLog,
                   fmt::format("serving {}/metrics, /health and /ready on {} port {}",

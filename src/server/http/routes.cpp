@@ -38,7 +38,8 @@ HttpResponse after_login(Instance& instance, const HttpLogin& login,
 
 }  // namespace
 
-std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console) {
+std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console,
+                                   ApiLink api) {
     const auto when_open = [&instance](HttpResponse (*answer)(Instance&), bool needs_login) {
         return [&instance, answer, needs_login](const HttpLogin& login) {
             Instance* open = instance.load();
@@ -57,6 +58,10 @@ std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool 
     if (!with_console) return routes;
     routes.push_back({"/", when_open(console_page, true), true});
     routes.push_back({"/status.json", when_open(cluster_status, true), true});
+    const std::string link = fmt::format(R"({{"port":{},"tls":{}}})", api.port, api.has_tls);
+    routes.push_back({"/api.json", [link](const HttpLogin&) {
+                          return HttpResponse{200, link, "application/json"};
+                      }});
     return routes;
 }
 

@@ -10,9 +10,16 @@ namespace aerolith {
 
 class JsonWriter;
 
+/// Locates the SQL editor and the collection browser, which the API serves.
+struct ApiLink {
+    int port = 0;
+    bool has_tls = false;
+};
+
 /// Returns the routes of the HTTP port (see docs/operations/monitoring.md). `instance` holds nullptr until the database
-/// is open. Both the atomic and the Instance must outlive the routes.
-std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console);
+/// is open. Both the atomic and the Instance must outlive the routes. The console links to the API unless its port is 0.
+std::vector<HttpRoute> http_routes(const std::atomic<Instance*>& instance, bool with_console,
+                                   ApiLink api);
 
 /// Formats `metrics` in the Prometheus text exposition format, version 0.0.4.
 std::string prometheus_text(std::vector<NodeMetric> metrics);
