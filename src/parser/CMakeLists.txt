@@ -1,5 +1,5 @@
 file(GLOB grammar_imports CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/grammar/*.g4 ${CMAKE_SOURCE_DIR}/grammar/statements/*.g4)
-list(FILTER grammar_imports EXCLUDE REGEX "/(Sql(Lexer|Parser)|JsonPath(Lexer|Parser)|PlPgSqlParser)\\.g4$")
+list(FILTER grammar_imports EXCLUDE REGEX "/(Sql(Lexer|Parser)|(JsonPath|GraphQl)(Lexer|Parser)|PlPgSqlParser)\\.g4$")
 aerolith_antlr(aerolith_sql_grammar NAMESPACE aerolith::sql
   LEXER ${CMAKE_SOURCE_DIR}/grammar/SqlLexer.g4
   PARSER ${CMAKE_SOURCE_DIR}/grammar/SqlParser.g4

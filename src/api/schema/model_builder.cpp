@@ -190,6 +190,7 @@ class ModelBuilder {
             added.is_generated = source.generated || source.identity == 'a';
             added.not_null = source.not_null && exposed.lineage->is_simple &&
                              (!table.is_view || relation.kind == RelationKind::kView);
+            added.may_repeat = !base->partition_key && !catalog_.children(base->oid).empty();
             events = exposed.lineage->events;
         }
         table.can_select |= added.can_select = granted & privilege::kSelect;
