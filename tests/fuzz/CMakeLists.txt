@@ -16,6 +16,7 @@ set(http_sources auth/jwt.cpp core/errors.cpp core/json.cpp http/exchange.cpp ht
 list(TRANSFORM http_sources PREPEND ${CMAKE_SOURCE_DIR}/src/api/)
 fuzz_target(http_fuzz SOURCES ${http_sources} DEPENDS aerolith_wire)
 fuzz_target(parser_fuzz DEPENDS aerolith_parser aerolith_types)
+fuzz_target(graphql_fuzz DEPENDS aerolith_api)
 fuzz_target(jsonb_fuzz DEPENDS aerolith_types)
 fuzz_target(rest_fuzz DEPENDS aerolith_api)
 fuzz_target(path_fuzz DEPENDS aerolith_functions)
