@@ -79,6 +79,18 @@ def test_bad_credentials_are_not_anonymous(node):
         probe(Client(node.api_port, header)).expect(401, "28000")
 
 
+def test_throttling_and_audit(node):
+    client = node.create_user("guessed")
+    node.sql("ALTER ROLE guessed SET pgaudit.log = 'login, role'")
+    token = value(client, "aerolith.create_api_token('guessed', 't')")
+    for attempt in range(10):
+        probe(node.client("guessed", attempt)).expect(401, "28P01")
+    equal(probe(client).expect(401).json, probe(node.client("guessed", "wrong")).json)
+    value(node.client(token=token))
+    commands = node.value("SELECT array_agg(command) FROM aerolith.audit_log")
+    assert {"LOGIN", "LOGIN FAILED", "CREATE API TOKEN"} <= set(commands), commands
+
+
 def test_pg_hba(node):
     file = node.data / "pg_hba.conf"
     clients = [node.create_user("barred"), node.client(token=create_token(node, "barred"))]
@@ -230,6 +242,7 @@ threading.Thread(target=http.server.HTTPServer(("127.0.0.1", ISSUER_PORT), Provi
 (WORK / "secret").write_bytes(SECRET + b"\n")
 # With one I/O thread, all connections share their sessions.
 server = ApiNode("--io-threads=1", "--api-anonymous-role=guest", "--api-jwt-secret-file", WORK / "secret",
-                 "--api-oidc-issuer", ISSUER, "--api-jwt-audience=shop", "--api-jwt-roles=member,postgres")
+                 "--api-oidc-issuer", ISSUER, "--api-jwt-audience=shop", "--api-jwt-roles=member,postgres",
+                 "-c", "aerolith.failed_login_window=1h")
 server.sql(SCHEMA, "CREATE ROLE guest", "CREATE ROLE member")
 run_tests(server)

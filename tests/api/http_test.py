@@ -122,6 +122,14 @@ def test_websocket_frames(node):
     node.wait_for(metric("websockets"), 0)
 
 
+def test_websockets_leave_connections_free(node):
+    links = [websocket(node.client(None)) for _ in range(16)]
+    equal([link.status for link in links], [101] * 15 + [503])
+    for link in links:
+        link.close()
+    node.wait_for(metric("websockets"), 0)
+
+
 def test_stalled_clients_time_out(_):
     node = ApiNode("--api-timeout=1")
     node.sql(SCHEMA)

@@ -10,6 +10,7 @@
 #include "security/hash.h"
 #include "security/md5_password.h"
 #include "security/secure_random.h"
+#include "session/audit/logins.h"
 #include "session/instance_parts.h"
 #include "session/settings/settings.h"
 #include "types/json/json_writer.h"
@@ -24,6 +25,25 @@ constexpr std::chrono::seconds kExternalCheckInterval{60};
 
 Error bad_credentials(std::string message) {
     return Error(SqlState::kInvalidAuthorizationSpecification, std::move(message));
+}
+
+/// Returns the rest of an Authorization header, or nullopt if it has another scheme.
+std::optional<std::string_view> credential_of_scheme(std::string_view header,
+                                                     std::string_view scheme) {
+    if (!same_setting_word(header.substr(0, header.find(' ')), scheme)) return std::nullopt;
+    return header.substr(std::min(header.find_first_not_of(' ', scheme.size()), header.size()));
+}
+
+struct BasicCredentials {
+    std::string user, password;
+};
+
+std::optional<BasicCredentials> decode_basic_credentials(std::string_view header) {
+    const std::string pair =
+        base64_decode(credential_of_scheme(header, "basic").value_or("")).value_or("");
+    const std::size_t colon = pair.find(':');
+    if (colon > kMaxLoginNameBytes || !check_request_text(pair).ok()) return std::nullopt;
+    return BasicCredentials{pair.substr(0, colon), pair.substr(colon + 1)};
 }
 
 Status check_login_expiry(const Login& login) {
@@ -62,6 +82,9 @@ Result<LoginPtr> Authenticator::authenticate(std::string_view authorization,
     if (!login) {
         login = TRY(log_in(authorization, client, catalog));
         cache(key, login);
+    } else if (login->has_password()) {
+        TRY(admit(*login,
+                  {}));  // Otherwise a throttled client could still recognize the right password.
     }
     if (rates_.admit(login->role_id, login->requests_per_second, system_clock().monotonic_nanos()))
         return login;
@@ -126,10 +149,18 @@ Result<LoginPtr> Authenticator::log_in(std::string_view authorization, const Cli
     session.settings.emplace_back("client_encoding", "UTF8");
     if (client.is_encrypted) session.encryption.emplace();
 
+    const std::optional<BasicCredentials> basic = decode_basic_credentials(authorization);
+    if (basic) {
+        login->method = LoginMethod::kPassword;
+        login->role = session.user = basic->user;
+        TRY(admit(*login, {}));  // A throttled attempt takes as long as one with a cached password.
+    }
+
     // Key derivation takes milliseconds, which the other clients of this I/O thread must not wait for.
     FiberExecutor& home = Fiber::current()->executor();
     Fiber::current()->move_to(*instance_.parts().workers);
-    Status verified = verify(authorization, catalog, *login);
+    Status verified = basic ? verify_basic(basic->password, catalog, *login)
+                            : verify_bearer(authorization, catalog, *login);
     session.user = login->role;
     if (verified.ok())
         verified = derive_role_access(*login, catalog, *instance_.parts().setting_files);
@@ -143,6 +174,9 @@ Result<LoginPtr> Authenticator::log_in(std::string_view authorization, const Cli
 }
 
 Status Authenticator::admit(const Login& login, Status verified) {
+    // Wrong passwords must not lock a role's tokens out, which cannot be guessed.
+    if (login.has_password() || !verified.ok())
+        verified = admit_login(instance_, login.session, std::move(verified));
     if (verified.ok()) return verified;
     ++api_counters.failed_logins;
     wire_.log(Severity::kLog, fmt::format("API login from {} failed: {}", login.client.host,
@@ -150,18 +184,18 @@ Status Authenticator::admit(const Login& login, Status verified) {
     return verified;
 }
 
-Status Authenticator::verify(std::string_view authorization, const Catalog& catalog, Login& login) {
+/// Also handles a request without credentials.
+Status Authenticator::verify_bearer(std::string_view authorization, const Catalog& catalog,
+                                    Login& login) {
     if (authorization.empty()) {
         login.role = options_.anonymous_role;
         login.is_anonymous = true;
         return {};
     }
-    const std::string_view scheme = authorization.substr(0, authorization.find(' '));
-    std::string_view credential = authorization.substr(scheme.size());
-    while (credential.starts_with(' ')) credential.remove_prefix(1);
-    if (same_setting_word(scheme, "basic")) return verify_basic(credential, catalog, login);
-    if (!same_setting_word(scheme, "bearer"))
-        return bad_credentials("authorization scheme must be Basic or Bearer");
+    const std::string_view credential = credential_of_scheme(authorization, "bearer").value_or("");
+    if (credential.empty())
+        return bad_credentials("Authorization header is malformed")
+            .hint("Use Bearer with a token, or Basic with \"user:password\" in UTF-8 and base64.");
     if (credential.starts_with(kApiTokenPrefix))
         return verify_api_token(credential, catalog, login);
 
@@ -175,14 +209,8 @@ Status Authenticator::verify(std::string_view authorization, const Catalog& cata
     return {};
 }
 
-Status Authenticator::verify_basic(std::string_view encoded, const Catalog& catalog, Login& login) {
-    const std::string pair = base64_decode(encoded).value_or("");
-    const std::size_t colon = pair.find(':');
-    if (colon > kMaxLoginNameBytes || !check_request_text(pair).ok())
-        return bad_credentials("Basic credentials must be \"user:password\" in UTF-8 and base64");
-    login.role = pair.substr(0, colon);
-    login.method = LoginMethod::kPassword;
-    const std::string password = pair.substr(colon + 1);
+Status Authenticator::verify_basic(const std::string& password, const Catalog& catalog,
+                                   Login& login) {
     const HbaRule& rule = *TRY(find_admitting_rule(login));
     if (rule.method == HbaMethod::kLdap) {
         login.method = LoginMethod::kLdap;

@@ -33,8 +33,9 @@ class Authenticator {
     void cache(const std::string& key, LoginPtr login);
     Result<LoginPtr> log_in(std::string_view authorization, const ClientAddress& client,
                             const Catalog& catalog);
-    Status verify(std::string_view authorization, const Catalog& catalog, Login& login);
-    Status verify_basic(std::string_view encoded, const Catalog& catalog, Login& login);
+    Status verify_bearer(std::string_view authorization, const Catalog& catalog, Login& login);
+    Status verify_basic(const std::string& password, const Catalog& catalog, Login& login);
+    /// Applies login throttling to the outcome of a check, and logs and audits a failure.
     Status admit(const Login& login, Status verified);
 
     const ApiOptions& options_;

@@ -3,6 +3,7 @@
 #include "security/digest.h"
 #include "security/hash.h"
 #include "security/secure_random.h"
+#include "session/audit/session_audit.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 
@@ -25,6 +26,22 @@ Status store_api_tokens(Backend& session, RoleDescriptor& role, std::span<const 
     set_api_tokens(role, tokens);
     TRY(session.store().put(role));
     return session.catalog_changed();
+}
+
+Status audit_token_change(Backend& session, const char* command, const RoleDescriptor& role,
+                          std::string_view token) {
+    SessionAudit& audit = session.audit();
+    if (!audit.is_on() || !TRY(audit.settings())->classes.has(AuditClass::kRole)) return {};
+    const std::uint64_t change = audit.new_change();
+    TRY(audit.write({{.kind = AuditClass::kRole,
+                      .command = command,
+                      .object_type = "role",
+                      .object_name = role.name,
+                      .object = role.oid,
+                      .detail = std::string(token),
+                      .change = change}}));
+    audit.note_change(change);
+    return {};
 }
 
 Status check_api_token_name(std::string_view name) {
@@ -52,6 +69,7 @@ Result<Value> create_api_token(Backend& session, const std::vector<Value>& argum
     const std::string secret = std::string(kApiTokenPrefix) + to_hex(secure_random_bytes(32));
     tokens.push_back({name, to_hex(sha256(secret)), session.eval().transaction_time()});
     if (arguments.size() > 2) tokens.back().expires_at = arguments[2].as<std::int64_t>();
+    TRY(audit_token_change(session, "CREATE API TOKEN", role, name));
     TRY(store_api_tokens(session, role, tokens));
     return Value::text(secret);
 }
@@ -64,6 +82,7 @@ Result<Value> revoke_api_token(Backend& session, const std::vector<Value>& argum
     if (std::erase_if(tokens, [&](const ApiToken& token) { return token.name == name; }) == 0)
         return error(SqlState::kUndefinedObject, "API token \"{}\" of role \"{}\" does not exist",
                      name, role.name);
+    TRY(audit_token_change(session, "REVOKE API TOKEN", role, name));
     TRY(store_api_tokens(session, role, tokens));
     return Value::boolean(true);
 }
