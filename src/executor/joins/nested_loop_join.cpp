@@ -1,5 +1,6 @@
 #include "common/scoped_value.h"
 #include "executor/expression/evaluator.h"
+#include "executor/joins/join_matches.h"
 #include "executor/joins/memoized_rows.h"
 #include "executor/operators/lookup_prefetcher.h"
 #include "executor/operators/operators.h"
@@ -71,11 +72,22 @@ class NestedLoopJoinOperator final : public Operator {
         }
 
         Result<bool> join_rows(const Chunk& chunk, const std::vector<Vector>& outer) {
+            constexpr std::size_t kMinCollectedLoops = 32;
+            collects = chunk.size >= kMinCollectedLoops && op.node_.join == JoinKind::kInner &&
+                       op.node_.child(1).kind == PlanKind::kScan && target.wanted() == UINT64_MAX;
             for (std::size_t row = 0; row < chunk.size; ++row) {
                 TRY(op.context_.eval.check_interrupts());
                 if (!TRY(join_row(chunk, row, outer))) return false;
             }
-            return true;
+            return push_matches(chunk);
+        }
+
+        Result<bool> push_matches(const Chunk& chunk) {
+            if (matches.empty()) return true;
+            Chunk pairs = matches.take(chunk);
+            TRY(op.conditions_.filter(pairs));
+            if (pairs.size > 0) stopped = !TRY(target.push(pairs));
+            return !stopped;
         }
 
         /// Runs at the first left row, so that the right side is skipped if the left is empty.
@@ -125,7 +137,8 @@ class NestedLoopJoinOperator final : public Operator {
         std::optional<MemoizedRows> memoized;
         std::optional<RowSpool> remaining;  // the rows after max_loops
         std::uint64_t seen = 0;
-        bool stopped = false;
+        JoinMatches matches;
+        bool stopped = false, collects = false;
     };
 
     struct Right final : PushTarget {
@@ -134,6 +147,11 @@ class NestedLoopJoinOperator final : public Operator {
 
         Result<bool> push(Chunk& rows) override {
             if (rows.size == 0) return true;
+            if (left.collects && rows.size <= JoinMatches::kMaxAddedRows) {
+                left.matches.add(row, rows);
+                return left.matches.is_full() ? left.push_matches(chunk) : Result<bool>(true);
+            }
+            if (!TRY(left.push_matches(chunk))) return false;
             auto repeat = std::make_shared<Selection>(rows.size, static_cast<std::uint32_t>(row));
             Chunk pairs;
             pairs.size = rows.size;

@@ -1,0 +1,26 @@
+#include "executor/joins/join_matches.h"
+
+namespace aerolith {
+
+void JoinMatches::add(std::size_t left, const Chunk& rows) {
+    if (empty())
+        for (const Vector& column : rows.columns)
+            right_.emplace_back(column.type(), column.physical(), kCapacity);
+    bytes_ = 0;
+    for (std::size_t i = 0; i < right_.size(); ++i) {
+        copy_rows(rows.columns[i], 0, rows.size, right_[i], left_rows_.size());
+        if (right_[i].physical() == Physical::kBytes) bytes_ += right_[i].bytes_reserved();
+    }
+    left_rows_.insert(left_rows_.end(), rows.size, static_cast<std::uint32_t>(left));
+}
+
+Chunk JoinMatches::take(const Chunk& left) {
+    Chunk pairs = left;
+    pairs.select(std::make_shared<Selection>(std::exchange(left_rows_, {})));
+    std::ranges::move(right_, std::back_inserter(pairs.columns));
+    right_.clear();
+    bytes_ = 0;
+    return pairs;
+}
+
+}  // namespace aerolith
