@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 import signal
 import subprocess
 from pathlib import Path
@@ -136,6 +137,11 @@ def test_changes_and_differences_are_noticed(postgres, node):
     contains(migration.run("--accept-schema", status=1), '"public.added" does not exist')
     target.sql(change)
     contains(migration.run("--accept-schema", "--verify"), "2 of 2 streamed tables are equal")
+
+    source.sql("ALTER TABLE t ALTER v TYPE text USING 'converted'", "TRUNCATE added")
+    output = migration.run("--cutover", "--skip-verify", status=1)
+    # Some releases of PostgreSQL keep a version in the column's options, so that the table counts as altered.
+    assert re.search("(rewritten|altered): table public.t", output) and "public.added" not in output, output
 
     migration.run("--abort")
     migration.check_cleaned_up()

@@ -40,17 +40,23 @@ constexpr const char* kOtherDefinitions = R"(
     UNION ALL SELECT d.tableoid, oid, jsonb_build_array(datdba, datacl, s)
         FROM pg_database d LEFT JOIN pg_db_role_setting s ON setdatabase = oid WHERE datname = current_database())";
 
+/// ALTER COLUMN ... USING can convert all rows and keep the definition. Unlike VACUUM FULL and TRUNCATE, it replaces
+/// both the table's file and the column's catalog row, so the fingerprint of a table includes their identifiers.
 constexpr const char* kFingerprintQuery = R"(
-    SELECT jsonb_object_agg(type || ' ' || identity, hash)
+    SELECT jsonb_object_agg(type || ' ' || identity, concat_ws(' ', hash,
+        (SELECT relfilenode || ' ' || sum(a.xmin::text::int8) FROM pg_class c JOIN pg_attribute a ON attrelid = c.oid
+         WHERE type = 'table' AND c.oid = objects.oid AND relpersistence = 'p' GROUP BY relfilenode)))
     FROM (SELECT catalog, oid, md5(string_agg(definition::text, '' ORDER BY definition::text COLLATE "C")) AS hash
           FROM ({}) parts (catalog, oid, definition) GROUP BY catalog, oid) objects,
         pg_identify_object(catalog, oid, 0)
     WHERE identity !~ '\mpg_(temp|toast)\w*\.')";
 
 constexpr const char* kChangedObjectsQuery = R"(
-    SELECT string_agg(CASE WHEN a.value IS NULL THEN 'created: ' WHEN b.value IS NULL THEN 'dropped: '
-                           ELSE 'altered: ' END || key, E'\n  ' ORDER BY key)
-    FROM jsonb_each_text($1) a FULL JOIN jsonb_each_text($2) b USING (key) WHERE a.value IS DISTINCT FROM b.value)";
+    SELECT string_agg(CASE WHEN a IS NULL THEN 'created: ' WHEN b IS NULL THEN 'dropped: '
+                           WHEN a[1] <> b[1] THEN 'altered: '
+                           WHEN a[2] <> b[2] AND a[3] <> b[3] THEN 'rewritten: ' END || key, E'\n  ' ORDER BY key)
+    FROM jsonb_each_text($1) stored FULL JOIN jsonb_each_text($2) seen USING (key),
+        string_to_array(stored.value, ' ') a, string_to_array(seen.value, ' ') b)";
 
 }  // namespace
 

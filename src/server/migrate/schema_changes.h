@@ -5,8 +5,8 @@
 namespace aerolith::migrate {
 
 /// Returns a JSON object that maps each role and user-defined object of the source to a hash of its catalog rows.
-/// Temporary objects, VACUUM, TRUNCATE and REINDEX do not affect it. Unlike pg_dump, it needs no new connection, so it
-/// works while the database is closed.
+/// Tables also have the identifiers that reveal a rewrite. Temporary objects are omitted. Unlike pg_dump, it needs no
+/// new connection, so it works while the database is closed.
 Result<std::string> schema_fingerprint(Connection& source);
 
 /// Returns the statement that stores `fingerprint` in the state of the migration.
