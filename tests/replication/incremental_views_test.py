@@ -216,4 +216,15 @@ def test_failover(_):
     check_generated(cluster, random.Random(SEED + 1), 3, ROUNDS, fail_over)
 
 
+def test_one_role_cannot_take_all_jobs(_):
+    node = Node()
+    create = "CREATE MATERIALIZED VIEW v{} WITH (incremental) AS TABLE t".format
+    node.sql("CREATE ROLE greedy; CREATE ROLE modest; CREATE TABLE t (a int); GRANT SELECT ON t TO PUBLIC",
+             "GRANT CREATE ON SCHEMA public TO PUBLIC", "BEGIN; SET ROLE greedy", *map(create, range(101)),
+             "SET ROLE modest", create("_last"), "COMMIT")
+    node.wait_for("SELECT exact_at IS NOT NULL FROM aerolith.incremental_views WHERE view = 'v_last'::regclass")
+    node.wait_for("SELECT count(job) FROM aerolith.incremental_views", 51)
+    node.kill()
+
+
 run_tests(Node())

@@ -55,9 +55,26 @@ Status StreamJobScheduler::add_due_jobs(std::span<const StoredJob> stored,
     // DROP DATABASE cancels the jobs, and needs a moment without them.
     for (const Oid view : maintained)
         next_start_.insert_or_assign(view, Deadline::after(std::chrono::seconds(2)));
+    TRY(start_views(std::move(maintained), due));
+    if (!next_sweep_.passed()) return {};
+    next_sweep_ = Deadline::after(std::chrono::seconds(5));
+    return drop_unused_slots(cancel);
+}
+
+/// A role gets another job only while it has fewer than remain free, so that it cannot starve the other roles.
+Status StreamJobScheduler::start_views(std::set<Oid> maintained,
+                                       std::vector<std::unique_ptr<DurableJob>>& due) {
+    const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
+    std::map<Oid, std::size_t> held;  // by owner
+    for (const auto& [database, known] : databases_)
+        for (const auto& [oid, view] : known.views) held[view->owner] += maintained.count(oid);
     for (const auto& [database, known] : databases_) {
         for (const auto& [oid, view] : known.views) {
-            if (next_start_.contains(oid) || maintained.size() >= kMaxStreamJobs) continue;
+            const RoleDescriptor* owner = shared->role(view->owner);
+            const std::size_t reserved = owner && owner->superuser ? 0 : held[view->owner];
+            if (next_start_.contains(oid) || maintained.size() + reserved >= kMaxStreamJobs)
+                continue;
+            ++held[view->owner];
             const JobOrigin origin{
                 database, view->owner, view->owner, {}, "incremental view: " + view->name};
             due.push_back(std::make_unique<DurableJob>(
@@ -66,9 +83,7 @@ Status StreamJobScheduler::add_due_jobs(std::span<const StoredJob> stored,
             maintained.insert(oid);
         }
     }
-    if (!next_sweep_.passed()) return {};
-    next_sweep_ = Deadline::after(std::chrono::seconds(5));
-    return drop_unused_slots(cancel);
+    return {};
 }
 
 /// The slot of an ended changefeed stays for a while, so that a new feed can start at one of its cursors. Of the slots

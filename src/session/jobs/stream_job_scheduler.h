@@ -1,6 +1,7 @@
 #pragma once
 
 #include <map>
+#include <set>
 
 #include "catalog/catalog.h"
 #include "jobs/durable_job.h"
@@ -27,6 +28,8 @@ class StreamJobScheduler {
     Status refresh_views();
     /// Ends a paused job whose view or database has been dropped. A running job ends by itself.
     Status end_if_obsolete(const StoredJob& job, CancelToken& cancel);
+    /// Appends jobs for the views that are not among the `maintained` ones, as far as the limits allow.
+    Status start_views(std::set<Oid> maintained, std::vector<std::unique_ptr<DurableJob>>& due);
     Status drop_unused_slots(CancelToken& cancel);
 
     Instance::Parts& node_;
