@@ -9,6 +9,7 @@
 #include "ddl/dependency_lock.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/names.h"
+#include "ddl/subscriptions/conflict_functions.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/table_parts.h"
 #include "planner/deparse/catalog_names.h"
@@ -27,6 +28,8 @@ bool has_part(const RelationPtr& relation, Oid oid, std::int16_t column) {
     if (!relation) return false;
     if (column > 0) return !relation->column(column).dropped;
     if (oid == relation->row_type) return relation->expiry != nullptr;  // see reader_item()
+    if (oid == relation->row_array)
+        return !relation->option("conflict_function").empty();  // see find_parts()
     const auto is_in = [oid](const auto& parts) {
         return std::ranges::any_of(parts, [oid](const auto& part) { return part.oid == oid; });
     };
@@ -178,10 +181,18 @@ void DropPlan::visit(Item item) {
     items_.push_back(std::move(item));
 }
 
-/// Finds the triggers, indexes and the partition key that use a function or an operator class.
+/// Finds the triggers, indexes, options and the partition key that use a function or an operator class.
 void DropPlan::find_parts(const RelationPtr& relation, const SchemaObject& object,
                           std::vector<Item>& found) {
     const Oid oid = object.head.oid;
+    // An option has no OID. That of the table's array type is unique, and no other item has it.
+    if (conflict_function_of(*relation, context_.catalog()) == oid &&
+        !seen_.contains({relation->oid, 0}))
+        found.push_back(
+            {relation, 0, relation->row_array, false,
+             "option conflict_function of " + describe(*relation), object.text(), std::nullopt,
+             fmt::format("ALTER TABLE {} RESET (conflict_function)",
+                         CatalogNames{context_.catalog(), {}}.relation(relation->oid))});
     if (relation->partition_key)
         for (const IndexColumn& key : relation->partition_key->columns)
             if (key.user_class == oid || key.hash_function == oid)

@@ -6,6 +6,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/subscriptions/conflict_functions.h"
 #include "ddl/tables/table_parts.h"
 #include "functions/text/text_functions.h"
 #include "planner/bind/binder.h"
@@ -69,13 +70,12 @@ Status store_as(const SchemaObject& object, Oid schema, std::string_view name,
         !TRY(context.store().claim_name(object.object_class, schema, key, object.head.oid)))
         return name_taken(object, schema, name, context);
     TRY(context.store().release_name(object.object_class, object.head.schema, object.key));
-    return change_head(
-        object,
-        [&](ObjectHead& head) {
-            head.schema = schema;
-            head.name = name;
-        },
-        context);
+    const auto set_name = [&](ObjectHead& head) {
+        head.schema = schema;
+        head.name = name;
+    };
+    return rename_with_conflict_functions([&] { return change_head(object, set_name, context); },
+                                          context);
 }
 
 }  // namespace

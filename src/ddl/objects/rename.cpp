@@ -5,6 +5,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/database.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/subscriptions/conflict_functions.h"
 #include "ddl/subscriptions/subscription_objects.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/table_builder.h"
@@ -185,7 +186,8 @@ Status rename_schema(const ast::RenameStatement& statement, StatementContext& co
 Result<std::string> execute_rename(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::RenameStatement>();
     if (statement.object_type == ast::ObjectType::kSchema) {
-        TRY(rename_schema(statement, context));
+        TRY(rename_with_conflict_functions([&] { return rename_schema(statement, context); },
+                                           context));
         return alter_tag(statement.object_type);
     }
     if (statement.object_type == ast::ObjectType::kDatabase) {

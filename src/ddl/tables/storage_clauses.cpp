@@ -7,6 +7,7 @@
 
 #include "catalog/conflict_resolution.h"
 #include "catalog/incremental_view.h"
+#include "common/qualified_name.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/objects/tablespace.h"
@@ -165,8 +166,11 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
             return error(SqlState::kInvalidParameterValue,
                          "invalid value for enum option \"{}\": {}", parameter.name, text)
                 .detail("Valid values are \"append_only\" and \"updatable\".");
-        case Parameter::Kind::kAssigned:
         case Parameter::Kind::kName:
+            if (TRY(split_name(text, NameKind::kInSchema, {})).size() == 2) return true;
+            return error(SqlState::kInvalidParameterValue,
+                         "option \"{}\" requires a schema-qualified name", parameter.name);
+        case Parameter::Kind::kAssigned:
         case Parameter::Kind::kSharding:
         case Parameter::Kind::kExpiry:
         case Parameter::Kind::kTimeZone:
