@@ -57,6 +57,11 @@ Result<std::unique_ptr<ApplyTarget>> ApplyTarget::make(const RemoteRelation& rem
     return target;
 }
 
+std::size_t ApplyTarget::position_of(std::int16_t column) const {
+    return static_cast<std::size_t>(std::ranges::find(columns_, column, &ColumnDescriptor::number) -
+                                    columns_.begin());
+}
+
 Status ApplyTarget::inspect_table() {
     const bool resolves = resolution_ != ConflictResolution::kNone;
     const IndexDescriptor* chosen = table_->replica_identity == 'i' && !resolves
@@ -65,9 +70,7 @@ Status ApplyTarget::inspect_table() {
     for (const IndexDescriptor* index : {chosen, table_->primary_key()}) {
         if (!index || !index->unique || !key_.empty()) continue;
         for (const IndexColumn& column : index->columns) {
-            const auto at = static_cast<std::size_t>(
-                std::ranges::find(columns_, column.number, &ColumnDescriptor::number) -
-                columns_.begin());
+            const std::size_t at = position_of(column.number);
             if (at < columns_.size() && remote_.columns[at].is_key) key_.push_back(at);
         }
         if (key_.size() < index->columns.size()) key_.clear();
@@ -147,11 +150,13 @@ Result<ApplyTarget::Outcome> ApplyTarget::run(const std::string& sql,
     context.statement.parameters = std::move(parameters);
     CollectTarget returned;
     TRY(statement.run(returned));
-    Outcome outcome{context.statement.rows_affected, {}};
-    for (const Chunk& chunk : returned.chunks)
-        for (std::size_t row = 0; row < chunk.size; ++row)
-            outcome.rows.push_back(row_of(chunk, row));
-    return outcome;
+    return Outcome{context.statement.rows_affected, std::move(returned.chunks)};
+}
+
+std::optional<AppliedRow> ApplyTarget::Outcome::first_row() const {
+    for (const Chunk& chunk : chunks)
+        if (chunk.size > 0) return row_of(chunk, 0);
+    return std::nullopt;
 }
 
 Result<std::string> ApplyTarget::match(const AppliedRow& identity, std::vector<Value>& parameters) {
@@ -193,9 +198,10 @@ Result<std::string> ApplyTarget::match_whole_row(const AppliedRow& identity,
     const Outcome found = TRY(run(
         fmt::format("SELECT tableoid, ctid FROM {} WHERE {} LIMIT 1 FOR UPDATE", scan_, condition),
         std::move(values)));
-    if (found.rows.empty()) return std::string("false");
-    condition = "tableoid = " + add_apply_parameter(found.rows[0][0], parameters);
-    return condition + " AND ctid = " + add_apply_parameter(found.rows[0][1], parameters);
+    const std::optional<AppliedRow> row = found.first_row();
+    if (!row) return std::string("false");
+    condition = "tableoid = " + add_apply_parameter((*row)[0], parameters);
+    return condition + " AND ctid = " + add_apply_parameter((*row)[1], parameters);
 }
 
 Result<std::optional<AppliedRow>> ApplyTarget::lock(const AppliedRow& identity) {
@@ -204,7 +210,36 @@ Result<std::optional<AppliedRow>> ApplyTarget::lock(const AppliedRow& identity) 
     Outcome found = TRY(run(fmt::format("SELECT {} FROM {} WHERE {} FOR NO KEY UPDATE",
                                         fmt::join(names_, ", "), scan_, condition),
                             std::move(parameters)));
-    return found.rows.empty() ? std::nullopt : std::optional(std::move(found.rows[0]));
+    return found.first_row();
+}
+
+std::string ApplyTarget::match_index(const IndexDescriptor& index, const AppliedRow& row,
+                                     std::vector<Value>& parameters) const {
+    std::string condition = "true";
+    for (const IndexColumn& column : index.columns) {
+        const std::size_t at = position_of(column.number);
+        if (at == columns_.size()) return {};
+        condition += " AND " + (row[at].is_null() && index.nulls_not_distinct
+                                    ? fmt::format("t.{} IS NULL", names_[at])
+                                    : equalities_[at] + add_apply_parameter(row[at], parameters));
+    }
+    return condition;
+}
+
+Result<std::optional<AppliedRow>> ApplyTarget::find_duplicate(const AppliedRow& row,
+                                                              const AppliedRow& replaced) {
+    for (const IndexDescriptor& index : table_->indexes) {
+        if (!index.unique || index.predicate) continue;
+        std::vector<Value> parameters;
+        const std::string same = match_index(index, row, parameters);
+        if (same.empty()) continue;
+        const std::string own = TRY(match(replaced, parameters));
+        Outcome found = TRY(run(fmt::format("SELECT {} FROM {} WHERE {} AND NOT ({}) LIMIT 1",
+                                            fmt::join(names_, ", "), scan_, same, own),
+                                std::move(parameters)));
+        if (std::optional<AppliedRow> other = found.first_row()) return other;
+    }
+    return std::optional<AppliedRow>();
 }
 
 Status ApplyTarget::insert(AppliedRow row) {
@@ -264,6 +299,31 @@ std::string ApplyTarget::batch_sql(RemoteChange::Kind kind,
     return fmt::format("UPDATE {} SET {} FROM {}", scan_, fmt::join(assignments, ", "), joined);
 }
 
+Result<Value> ApplyTarget::parse_column(Changes changes, std::size_t position) const {
+    const Type type = columns_[position]->type;
+    const TypeInfo& info = type_info(type.oid);
+    const FormatSettings& format = session_.eval().format();
+    ArrayBuilder array(type.oid);
+    std::string bytes;
+    for (const RemoteChange* change : changes) {
+        const RemoteCell& cell =
+            (change->new_row.empty() ? change->old_row : change->new_row)[position];
+        if (type.oid >= kFirstCatalogType || !info.parse) {  // may need the checks of a domain
+            array.add_value(TRY(parse(cell, position)));
+        } else if (cell.kind == RemoteCell::Kind::kText) {
+            TRY(check_utf8(cell.text));
+            const Datum scalar = TRY(info.parse(cell.text, type.typmod, format, bytes));
+            array.add(info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes)
+                                                        : scalar);
+            bytes.clear();
+        } else {
+            array.add_null();
+        }
+    }
+    array.finish(bytes);
+    return Value::of<std::string_view>({info.array}, bytes);
+}
+
 Result<std::vector<bool>> ApplyTarget::apply_batch(Changes changes) {
     const RemoteChange::Kind kind = changes.front()->kind;
     const bool deletes = kind == RemoteChange::Kind::kDelete;
@@ -271,19 +331,15 @@ Result<std::vector<bool>> ApplyTarget::apply_batch(Changes changes) {
     std::vector<Value> arrays;
     for (std::size_t i = 0; i < columns_.size(); ++i) {
         if (deletes && !is_key(i)) continue;
-        const Oid type = columns_[i]->type.oid;
-        ArrayBuilder array(type);
-        for (const RemoteChange* change : changes)
-            array.add_value(TRY(parse((deletes ? change->old_row : change->new_row)[i], i)));
-        std::string bytes;
-        array.finish(bytes);
-        arrays.push_back(Value::of<std::string_view>({type_info(type).array}, bytes));
+        arrays.push_back(TRY(parse_column(changes, i)));
         positions.push_back(i);
     }
     const Outcome outcome = TRY(run(batch_sql(kind, positions), std::move(arrays)));
     std::vector<bool> existed(changes.size(), kind == RemoteChange::Kind::kInsert);
-    for (const AppliedRow& row : outcome.rows)
-        existed.at(static_cast<std::size_t>(row[0].as<std::int64_t>()) - 1) = true;
+    for (const Chunk& chunk : outcome.chunks)
+        for (std::size_t row = 0; row < chunk.size; ++row)
+            existed.at(static_cast<std::size_t>(chunk.columns[0].at(row).as<std::int64_t>()) - 1) =
+                true;
     return existed;
 }
 
@@ -302,29 +358,28 @@ Result<std::optional<AppliedRow>> ApplyTarget::call_resolver(
         std::vector<std::string> fields;
         for (const ColumnDescriptor& column : table_->columns) {
             if (column.dropped || !row) continue;
-            const auto at =
-                static_cast<std::size_t>(std::ranges::find(columns_, &column) - columns_.begin());
+            const std::size_t at = position_of(column.number);
             fields.push_back(at < columns_.size() ? add_apply_parameter((*row)[at], parameters)
                                                   : "NULL");
         }
         arguments.push_back(row ? fmt::format("ROW({})::{}", fmt::join(fields, ", "), name_)
                                 : "NULL::" + name_);
     }
-    Outcome result =
-        TRY(run(fmt::format("SELECT (r).{} FROM (SELECT {}({})::{} AS r OFFSET 0) s",
-                            fmt::join(names_, ", (r)."), name.rows[0][0].as<std::string_view>(),
-                            fmt::join(arguments, ", "), name_),
-                std::move(parameters)));
-    if (result.rows.empty() || std::ranges::all_of(result.rows[0], &Value::is_null))
-        return std::optional<AppliedRow>();
-    return std::optional(std::move(result.rows[0]));
+    Outcome result = TRY(run(
+        fmt::format("SELECT (r).{} FROM (SELECT {}({})::{} AS r OFFSET 0) s",
+                    fmt::join(names_, ", (r)."), name.first_row()->front().as<std::string_view>(),
+                    fmt::join(arguments, ", "), name_),
+        std::move(parameters)));
+    std::optional<AppliedRow> merged = result.first_row();
+    if (merged && std::ranges::all_of(*merged, &Value::is_null)) merged.reset();
+    return merged;
 }
 
 Result<std::string> ApplyTarget::to_json(AppliedRow row) {
     if (row.empty()) return std::string("{}");
     const std::string sql = fmt::format("SELECT to_json(r.*)::text FROM (SELECT {}) r({})",
                                         apply_placeholders(row.size()), fmt::join(names_, ", "));
-    return std::string(TRY(run(sql, std::move(row))).rows[0][0].as<std::string_view>());
+    return std::string(TRY(run(sql, std::move(row))).first_row()->front().as<std::string_view>());
 }
 
 }  // namespace aerolith

@@ -34,6 +34,10 @@ class ApplyTarget {
     Result<AppliedRow> parse(const RemoteRow& row, bool only_key = false) const;
     /// Locks and returns the row with the key of `identity`, or returns nullopt. REQUIRES: key() is not empty.
     Result<std::optional<AppliedRow>> lock(const AppliedRow& identity);
+    /// Returns a row, other than that with the key of `replaced`, that equals `row` in a unique index. Ignores partial
+    /// and expression indexes. REQUIRES: key() is not empty.
+    Result<std::optional<AppliedRow>> find_duplicate(const AppliedRow& row,
+                                                     const AppliedRow& replaced);
     Status insert(AppliedRow row);
     /// Replaces the row that matches `identity`, except for the columns that are unchanged in `sent`, if given.
     /// Returns false if there is no such row.
@@ -52,11 +56,20 @@ class ApplyTarget {
   private:
     struct Outcome {
         std::uint64_t changed = 0;
-        std::vector<AppliedRow> rows;
+        std::vector<Chunk> chunks;
+
+        std::optional<AppliedRow> first_row() const;
     };
 
     Status inspect_table();
     Result<Value> parse(const RemoteCell& cell, std::size_t position) const;
+    /// Returns an array of one column's values.
+    Result<Value> parse_column(Changes changes, std::size_t position) const;
+    /// Returns columns_.size() if the column is not replicated.
+    std::size_t position_of(std::int16_t column) const;
+    /// Like match(), for the columns of an index. Returns an empty string unless all of them are replicated.
+    std::string match_index(const IndexDescriptor& index, const AppliedRow& row,
+                            std::vector<Value>& parameters) const;
     Result<Outcome> run(const std::string& sql, std::vector<Value> parameters);
     /// Returns a condition for the row that matches `identity`, and appends its parameters.
     Result<std::string> match(const AppliedRow& identity, std::vector<Value>& parameters);

@@ -86,6 +86,28 @@ Result<ChangeApplier::Versions> ChangeApplier::versions_of(const RemoteChange& c
 
 Status ChangeApplier::apply_one(const RemoteChange& change, bool diagnoses) {
     Versions rows = TRY(versions_of(change));
+    std::optional<ConflictRecord> collision;
+    if (diagnoses && rows.remote && !target_->key().empty()) collision = TRY(find_collision(rows));
+    Status applied = write(change, std::move(rows));
+    if (!applied.ok() && applied.error().state() == SqlState::kUniqueViolation && collision)
+        fatal_ = std::move(collision);
+    return applied;
+}
+
+/// Runs before the change, because the transaction cannot read after an error.
+Result<std::optional<ConflictRecord>> ChangeApplier::find_collision(Versions rows) {
+    if (!rows.base && target_->resolution() == ConflictResolution::kNone)
+        rows.local = TRY(target_->lock(*rows.remote));
+    if (!rows.local)
+        rows.local =
+            TRY(target_->find_duplicate(*rows.remote, rows.base ? *rows.base : *rows.remote));
+    if (!rows.local) return std::optional<ConflictRecord>();
+    ConflictRecord conflict = TRY(describe(rows, "stop"));
+    if (rows.base) conflict.kind = "update_exists";
+    return std::optional(std::move(conflict));
+}
+
+Status ChangeApplier::write(const RemoteChange& change, Versions rows) {
     if (target_->resolution() != ConflictResolution::kNone) {
         // The old and the new key each have their own history.
         if (target_->changes_key(change))
@@ -98,11 +120,7 @@ Status ChangeApplier::apply_one(const RemoteChange& change, bool diagnoses) {
                             : target_->erase(*rows.base));
         return existed ? Status() : note_missing(change);
     }
-    if (diagnoses && !target_->key().empty()) rows.local = TRY(target_->lock(*rows.remote));
-    if (rows.local) fatal_ = TRY(describe(rows, "stop"));
-    TRY(target_->insert(std::move(*rows.remote)));
-    fatal_.reset();  // a trigger has avoided the collision
-    return {};
+    return target_->insert(std::move(*rows.remote));
 }
 
 Status ChangeApplier::note_missing(const RemoteChange& change) {

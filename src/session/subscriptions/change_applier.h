@@ -19,8 +19,8 @@ class ChangeApplier {
                   std::optional<ConflictRecord>& fatal)
         : session_(session), remote_wins_ties_(remote_wins_ties), fatal_(fatal) {}
 
-    /// Applies changes to one table, as its owner. With `one_by_one` it uses no batches, and looks up the row that an
-    /// insertion collides with.
+    /// Applies changes to one table, as its owner. With `one_by_one` it uses no batches, and looks up the row that a
+    /// change collides with.
     Status apply(ApplyTarget& target, std::span<const RemoteChange> changes, bool one_by_one);
     /// Returns the conflicts that were resolved since the last call.
     std::vector<ConflictRecord> take_conflicts() { return std::exchange(conflicts_, {}); }
@@ -35,6 +35,8 @@ class ChangeApplier {
 
     Status apply_run(std::span<const RemoteChange> changes);
     Status apply_one(const RemoteChange& change, bool diagnoses);
+    Result<std::optional<ConflictRecord>> find_collision(Versions rows);
+    Status write(const RemoteChange& change, Versions rows);
     Status note_missing(const RemoteChange& change);
     Result<Versions> versions_of(const RemoteChange& change);
     Status resolve(Versions rows);
