@@ -1,6 +1,7 @@
 #include "jobs/job_scheduler.h"
 
 #include "runtime/job_retention.h"
+#include "runtime/wait.h"
 #include "txn/node/cluster_node.h"
 
 namespace aerolith {
@@ -17,14 +18,26 @@ JobScheduler::JobScheduler(Host host)
     : host_(std::move(host)),
       table_(host_.storage.transactions()),
       self_(node_of(host_.storage)),
-      service_(
-          thread_scheduler().start_service({"jobs", {}, std::chrono::milliseconds(250)}, [this] {
-              if (host_.is_ready()) (void)step();
-              return false;
-          })) {}
+      service_(thread_scheduler().start_service({"jobs", {}, std::chrono::milliseconds(250)},
+                                                [this] { return poll(); })) {}
 
 JobScheduler::~JobScheduler() {
     stop_.cancel(CancelReason::kShutdown);
+}
+
+void JobScheduler::expect_job() {
+    constexpr int kQuickPolls = 10;
+    quick_polls_ = kQuickPolls;
+    service_->wake();
+}
+
+bool JobScheduler::poll() {
+    if (host_.is_ready()) (void)step();
+    if (quick_polls_ == 0) return false;
+    --quick_polls_;
+    Event never;
+    (void)wait(never, Deadline::after(std::chrono::milliseconds(3)), &stop_);
+    return true;
 }
 
 Status JobScheduler::step() {

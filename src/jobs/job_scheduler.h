@@ -29,7 +29,13 @@ class JobScheduler {
     explicit JobScheduler(Host host);
     ~JobScheduler();
 
+    /// Looks for due jobs at short intervals for a moment, because a transaction that needs one is about to commit.
+    /// Thread-safe.
+    void expect_job();
+
   private:
+    /// Returns true if it should be called again without the usual delay.
+    bool poll();
     Status step();
     bool is_left(const StoredJob& job);
     Status take_over(const StoredJob& seen);
@@ -42,6 +48,7 @@ class JobScheduler {
     // Disconnected nodes, and their deadlines to reconnect
     std::map<std::uint64_t, Deadline> missed_;
     std::list<std::future<void>> running_;
+    std::atomic<int> quick_polls_{0};
     std::unique_ptr<Service> service_;
 };
 

@@ -1,7 +1,9 @@
 #include "ddl/access/authorize.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/command_tag.h"
+#include "ddl/subscriptions/dumped_options.h"
 #include "ddl/subscriptions/subscription_objects.h"
+#include "jobs/job_scheduler.h"
 #include "parser/ast/subscription.h"
 #include "replication/stream/lsn.h"
 #include "session/event_triggers/event_triggers.h"
@@ -93,7 +95,8 @@ class SubscriptionCommand {
     }
 
     Status set_connection(std::string_view text) {
-        record_.connection = text;
+        read_dumped_connection(text, record_);
+        TRY(check_password_rule());
         return check_connection_files(TRY(publisher_options(record_, session_)), session_);
     }
 
@@ -261,6 +264,7 @@ Result<std::string> execute_subscription(const ast::Statement& statement, std::s
             TRY(command.alter(*alter));
         else
             TRY(command.drop(statement.as<ast::DropSubscriptionStatement>()));
+        if (const auto& scheduler = session.parts().job_scheduler) scheduler->expect_job();
         return tag;
     });
 }

@@ -1,4 +1,5 @@
 #include "ddl/access/authorize.h"
+#include "ddl/subscriptions/dumped_options.h"
 #include "ddl/subscriptions/subscription_store.h"
 #include "replication/stream/lsn.h"
 #include "session/system_view_context.h"
@@ -44,7 +45,8 @@ Status produce_pg_subscription(SystemViewContext& context, const VirtualTable::E
         row.set("subbinary", each.binary)
             .set("substream", each.streaming)
             .set("subtwophasestate", 'd');
-        row.set("subdisableonerr", each.disable_on_error).set("subconninfo", each.connection);
+        row.set("subdisableonerr", each.disable_on_error)
+            .set("subconninfo", dumped_connection(each));
         if (!each.slot.empty()) row.set("subslotname", each.slot);
         TRY(row.set("subsynccommit", each.synchronous_commit)
                 .set("subpublications", array_text(each.publications))
