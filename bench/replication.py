@@ -51,6 +51,15 @@ def write(server, activity):
         run(PG_BIN / "pgbench", "-nN", "-Mprepared", f"-c{CLIENTS}", f"-t{transactions // CLIENTS}", server.conninfo)
 
 
+def write_in_bulk(activity):
+    """Counts ten rows, which are inserted, updated and deleted, as one transaction."""
+    ours.sql("CREATE TABLE bulk (id int PRIMARY KEY, n int, note text)")
+    with measure(ours, activity):
+        ours.sql(f"INSERT INTO bulk SELECT i, i, repeat('x', 60) || i FROM generate_series(1, {10 * transactions}) i",
+                 "UPDATE bulk SET n = n + 1", "DELETE FROM bulk")
+    ours.sql("DROP TABLE bulk")
+
+
 def write_and_drain(server):
     server.sql("SELECT pg_create_logical_replication_slot('drain', 'pgoutput')")
     write(server, "slot")
@@ -125,11 +134,17 @@ for _ in range(3 if options.short else 5):
     for phase in phases:
         phase()
     phases.reverse()
+for has_slot in (False, True, True, False) * 2:
+    if has_slot:
+        ours.sql("SELECT pg_create_logical_replication_slot('bulk', 'pgoutput')")
+    write_in_bulk("bulk with slot" if has_slot else "bulk")
+    ours.sql("SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots")
 
 print_row("medians", "transactions/s", "server CPU us/tx", "ratio", "goal", "rounds")
 report("drain a slot: AerolithDB / PostgreSQL", (ours, "drain"), (postgres, "drain"), "1.5")
 report("apply a backlog: AerolithDB / PostgreSQL", *((each, "apply") for each in subscribers), "3")
 report("AerolithDB writers: with / without a slot", (ours, "slot"), (ours, "no slot"), "0.9")
+report("AerolithDB bulk: with / without a slot", (ours, "bulk with slot"), (ours, "bulk"), "0.9")
 report("PostgreSQL writers: with / without a slot", (postgres, "slot"), (postgres, "no slot"), "")
 if options.baseline:
     report("writers without a slot: binary / baseline", (ours, "no slot"), (baseline, "no slot"), "1")

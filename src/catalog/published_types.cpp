@@ -39,7 +39,7 @@ std::vector<RowTypeField> fields_of(const std::vector<ColumnDescriptor>& columns
     return fields;
 }
 
-class Publisher {
+class TypePublisher {
   public:
     const DraftTypes* publish(const Catalog& catalog, bool is_committed,
                               std::span<const Oid> changed, const DraftTypes* before) {
@@ -55,7 +55,20 @@ class Publisher {
         return drafts.by_oid.empty() ? nullptr : &*draft_sets_.insert(std::move(drafts)).first;
     }
 
+    const TypeInfo* version_of(const TypeDescriptor& type) {
+        std::lock_guard lock(mutex_);
+        return type.kind == 'e' ? enum_version(type, definition_of(type))
+                                : row_version(type.oid, type.array, definition_of(type));
+    }
+
   private:
+    static Known definition_of(const TypeDescriptor& type) {
+        Known known{type.name, {}, fields_of(type.attributes), type.base};
+        for (const EnumLabel& label : type.labels)
+            known.labels.push_back({label.name, label.place});
+        return known;
+    }
+
     void one(const RelationDescriptor& relation, bool is_committed, DraftTypes& drafts) {
         if (relation.row_type == kInvalidOid) return;
         Known now{relation.name, {}, fields_of(relation.columns), {}};
@@ -73,8 +86,7 @@ class Publisher {
             if (representation_of(type.oid) != type.oid) return;
             is_committed = false;
         }
-        Known now{type.name, {}, fields_of(type.attributes), type.base};
-        for (const EnumLabel& label : type.labels) now.labels.push_back({label.name, label.place});
+        Known now = definition_of(type);
         drafts.by_oid.erase(type.oid);
         if (!is_news(type.oid, now, is_committed)) {
             if (type.kind == 'c') add_draft(type.oid, type.array, now, drafts);
@@ -97,14 +109,17 @@ class Publisher {
     }
 
     void add_draft(Oid oid, Oid array, const Known& now, DraftTypes& drafts) {
-        if (same(known_.at(oid), now)) return;
+        if (!same(known_.at(oid), now)) drafts.by_oid[oid] = row_version(oid, array, now);
+    }
+
+    const TypeInfo* row_version(Oid oid, Oid array, const Known& now) {
         auto& made = drafts_[oid];
         auto draft = std::ranges::find_if(made, [&](const auto& type) {
             return type->name == now.name && row_type_fields(*type) == now.fields;
         });
         if (draft == made.end())
             draft = made.insert(draft, draft_type(make_row_type(oid, now.name, array, now.fields)));
-        drafts.by_oid[oid] = draft->get();
+        return draft->get();
     }
 
     /// Renamed labels can be used at once, but added ones only after the commit.
@@ -113,7 +128,10 @@ class Publisher {
         for (EnumLabelValue& label : now.labels)
             label.is_uncommitted =
                 std::ranges::count(committed.labels, label.place, &EnumLabelValue::place) == 0;
-        if (same(committed, now)) return;
+        if (!same(committed, now)) drafts.by_oid[type.oid] = enum_version(type, now);
+    }
+
+    const TypeInfo* enum_version(const TypeDescriptor& type, const Known& now) {
         auto& made = drafts_[type.oid];
         auto draft = std::ranges::find_if(made, [&](const auto& each) {
             return same({std::string(each->name), enum_labels(*each), {}, {}}, now);
@@ -121,7 +139,7 @@ class Publisher {
         if (draft == made.end())
             draft = made.insert(
                 draft, draft_type(make_enum_type(type.oid, now.name, type.array, now.labels)));
-        drafts.by_oid[type.oid] = draft->get();
+        return draft->get();
     }
 
     bool is_news(Oid oid, const Known& now, bool is_committed) {
@@ -145,6 +163,11 @@ class Publisher {
     std::set<DraftTypes> draft_sets_;
 };
 
+TypePublisher& type_publisher() {
+    static auto* const publisher = new TypePublisher;
+    return *publisher;
+}
+
 }  // namespace
 
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed) {
@@ -156,8 +179,15 @@ const DraftTypes* publish_types(const Catalog& catalog, bool is_committed) {
 
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed,
                                 std::span<const Oid> changed, const DraftTypes* drafts) {
-    static auto* const publisher = new Publisher;
-    return publisher->publish(catalog, is_committed, changed, drafts);
+    return type_publisher().publish(catalog, is_committed, changed, drafts);
+}
+
+DraftTypes type_versions_of(const Catalog& catalog) {
+    DraftTypes versions;
+    for (const auto& [oid, type] : catalog.types())
+        if (type->kind == 'e' || type->kind == 'c')
+            versions.by_oid[oid] = type_publisher().version_of(*type);
+    return versions;
 }
 
 }  // namespace aerolith

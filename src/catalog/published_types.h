@@ -16,4 +16,8 @@ const DraftTypes* publish_types(const Catalog& catalog, bool is_committed);
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed,
                                 std::span<const Oid> changed, const DraftTypes* drafts);
 
+/// Returns the enum and composite types as `catalog` defines them, whatever has been registered since. The types are
+/// never freed. Thread-safe.
+DraftTypes type_versions_of(const Catalog& catalog);
+
 }  // namespace aerolith

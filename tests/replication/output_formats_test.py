@@ -1,5 +1,6 @@
 """Runs the same changes on PostgreSQL and AerolithDB, and compares the output of every plugin."""
 
+import json
 import re
 
 import psycopg2
@@ -54,6 +55,14 @@ TRUNCATE low
 TRUNCATE scratch, indexed, root RESTART IDENTITY CASCADE
 ALTER PUBLICATION plain DROP TABLE indexed
 INSERT INTO indexed (k) VALUES (4)
+ALTER PUBLICATION plain ADD TABLE indexed; INSERT INTO indexed (k) VALUES (5); ALTER PUBLICATION plain DROP TABLE indexed; INSERT INTO indexed (k) VALUES (6)
+ALTER PUBLICATION plain SET (publish = 'insert'); DELETE FROM kinds; ALTER PUBLICATION plain SET (publish = 'insert, delete, update, truncate')
+BEGIN; SAVEPOINT s; DROP PUBLICATION plain; ROLLBACK TO s; TRUNCATE keyless; INSERT INTO root VALUES (5, 'f'), (6, 'g'); ALTER PUBLICATION plain DROP TABLE root; COMMIT
+TRUNCATE keyless; INSERT INTO root VALUES (15, 'h'), (16, 'i'); ALTER TABLE root DETACH PARTITION high; INSERT INTO high VALUES ('alone', 17)
+TRUNCATE keyless; INSERT INTO "Odd s"."Full.t" VALUES (2, 'a'), (3, 'b'); ALTER TABLE "Odd s"."Full.t" DROP v CASCADE
+ALTER TYPE "Mood" RENAME VALUE 'ok' TO 'fine'; INSERT INTO kinds (id, m, ms) VALUES (9, 'fine', '{fine}'); ALTER TYPE "Mood" RENAME VALUE 'fine' TO 'good'
+ALTER TYPE "Mood" RENAME VALUE 'sad' TO 'ok'
+TRUNCATE keyless; INSERT INTO indexed (k) VALUES (7); DROP TABLE indexed
 DROP TABLE kinds; DROP TYPE "Mood"; DROP SCHEMA "Odd s" CASCADE
 """
 
@@ -127,6 +136,16 @@ def test_output_after_restart(node, postgres):
     node.kill()
     node.start()
     compare((node, postgres), "test_decoding", "")
+
+
+def test_json_is_valid_where_wal2json_is_not(node, _):
+    """See findings/wal2json-writes-invalid-json.sh."""
+    node.sql("SELECT pg_replication_slot_advance('wal2json', pg_current_wal_lsn())",
+             """CREATE SCHEMA "Shop"; CREATE TYPE "Shop".size AS ENUM ('s'); CREATE TABLE shirt (size "Shop".size);
+                INSERT INTO shirt VALUES ('s'), ('s')""", "SELECT pg_logical_emit_message(false, 'p', 'alone')")
+    rows, message = (json.loads(each)["change"][0] for each in peek(node, "wal2json", ""))
+    equal((rows["columntypes"], message["content"]), (['"Shop".size'], "alone"))
+    equal(json.loads(peek(node, "wal2json", "format-version=2")[1])["columns"][0]["type"], '"Shop".size')
 
 
 def prepared(server):

@@ -47,6 +47,7 @@ CREATE TABLE x.typed (m x.mood, p x.pair, ms x.mood[])
 INSERT INTO x.typed VALUES ('ok', (1, 'one'), '{ok}')
 ALTER TYPE x.mood ADD VALUE 'sad'; ALTER TYPE x.pair ADD ATTRIBUTE c date, DROP ATTRIBUTE a
 ALTER TABLE x.typed RENAME TO last; INSERT INTO x.last VALUES ('sad', ('two', '2020-01-01')); DROP SCHEMA x CASCADE
+CREATE SCHEMA brief; CREATE TABLE brief.t (a serial); INSERT INTO brief.t VALUES (1); DROP SCHEMA brief CASCADE
 BEGIN; SELECT pg_logical_emit_message(true, 'p', 'lost'), pg_logical_emit_message(false, 'p', 'kept'); ROLLBACK
 INSERT INTO t VALUES (16); SELECT pg_logical_emit_message(true, 'p', repeat('long', 20000)::bytea)
 SET synchronous_commit = off; INSERT INTO t VALUES (15)
@@ -89,6 +90,19 @@ def test_out_of_line_values_are_complete(node):
     node.sql(DROP)
 
 
+def test_concurrent_ddl_during_a_transaction_with_ddl(node):
+    database = node.create_database("concurrent")
+    database.sql("CREATE TYPE e AS ENUM ('early'); CREATE TABLE t (v e)", CREATE.replace("test_decoding", "pgoutput"))
+    writer = database.connect().cursor()
+    writer.execute("BEGIN; CREATE TABLE other (); INSERT INTO t VALUES ('early')")
+    database.sql("CREATE PUBLICATION p FOR TABLE t", "ALTER TYPE e ADD VALUE 'late' BEFORE 'early'")
+    writer.execute("INSERT INTO t VALUES ('late'); COMMIT")
+    sent = database.value("""SELECT string_agg(encode(data, 'escape'), '')
+        FROM pg_logical_slot_get_binary_changes('s', NULL, NULL, 'proto_version', '1', 'publication_names', 'p')""")
+    equal(re.findall("early|late", sent), ["early", "late"])
+    database.sql(DROP)
+
+
 def test_types_that_no_committed_catalog_has(node):
     cases = [("x.e", "a"), ("x.e[]", "{a}"), ("x.d", "{a}"), ("x.c", "({a},t)"), ("x.v", "(a)"), ("x.r", "[a,b)"),
              ("x.m", "{[a,b)}"), ("lasting", "(1,a)")]
@@ -98,7 +112,9 @@ def test_types_that_no_committed_catalog_has(node):
             CREATE COLLATION x.o FROM "C"; CREATE TYPE x.c AS (d x.d, t text COLLATE x.o);
             CREATE VIEW x.v AS SELECT 'a'::x.e; CREATE TYPE x.r AS RANGE (subtype = x.e, multirange_type_name = x.m);
             ALTER TYPE lasting ADD ATTRIBUTE e x.e; ALTER TABLE holder ADD v {name} DEFAULT '{value}'::{name};
-            INSERT INTO holder DEFAULT VALUES;
+            INSERT INTO holder DEFAULT VALUES; CREATE FUNCTION x.f() RETURNS int RETURN 1;
+            CREATE TABLE x.t (a serial, b int DEFAULT x.f(), c text DEFAULT 'a'::x.e::text COLLATE x.o);
+            INSERT INTO x.t DEFAULT VALUES;
             ALTER TABLE holder DROP v; ALTER TYPE lasting DROP ATTRIBUTE e; DROP SCHEMA x CASCADE""")
     node.kill()  # The writer's process still knows the types.
     node.start()
@@ -107,7 +123,7 @@ def test_types_that_no_committed_catalog_has(node):
         assert node.sql(f"SELECT pg_copy_logical_replication_slot('s', 'copy', false, '{plugin}')",
                         f"SELECT pg_logical_slot_get_binary_changes('copy', NULL, NULL, VARIADIC '{{{options}}}')")
         node.sql(DROP.replace("'s'", "'copy'"))
-    equal([data.split("'")[1] for data in changes(node) if "INSERT" in data], [value for _, value in cases])
+    equal([data.split("'")[1] for data in changes(node) if "holder: INSERT" in data], [value for _, value in cases])
     node.sql(DROP, "DROP PUBLICATION everything")
 
 

@@ -10,6 +10,7 @@
 #include "ddl/sharding/sharding.h"
 #include "ddl/tables/referencing.h"
 #include "executor/foreign_keys/foreign_keys.h"
+#include "executor/rows/change_capture.h"
 
 namespace aerolith {
 
@@ -35,6 +36,18 @@ bool relies_on_referenced_owner(const ForeignKeyUse& use, StatementContext& cont
            !can_read(*use.referenced, constraint.referenced_columns);
 }
 
+Status capture_new_values(const RelationDescriptor& before, const RelationDescriptor& after,
+                          const NewValues& values, Transaction& transaction) {
+    std::vector<std::int16_t> converted;
+    for (const auto& [number, value] : values) {
+        const ColumnDescriptor& column = after.column(number);
+        const bool stays_null =
+            number >= before.next_column && !column.generated && value.value->is_null_constant();
+        if (!value.is_old && !stays_null && column.generated != 'v') converted.push_back(number);
+    }
+    return capture_conversion(after, converted, transaction);
+}
+
 }  // namespace
 
 Status TableAlteration::rewrite_or_validate_rows() {
@@ -53,6 +66,7 @@ Status TableAlteration::rewrite_or_validate_rows() {
     TRY(check_hash_columns(*table_));
     if (table_->kind != RelationKind::kForeignTable)
         TRY(writes_rows_ ? write_rows() : check_rows());
+    TRY(capture_new_values(*before_, *table_, values_, context_.transaction()));
     TRY(verify_references());
     before_ = table_;
     values_.clear();
@@ -78,6 +92,7 @@ Status TableAlteration::adopt(const RelationDescriptor& rewritten) {
     for (ColumnDescriptor& column : placed.columns) column.missing_value.reset();
     placed.copy.reset();  // a command may have reloaded the descriptor
     TRY(save(placed));
+    TRY(capture_new_values(*before_, *table_, values_, context_.transaction()));
     return verify_references();
 }
 

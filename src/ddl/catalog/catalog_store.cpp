@@ -9,6 +9,7 @@
 #include "common/bytes.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/catalog/statistics_codec.h"
+#include "executor/rows/change_capture.h"
 #include "functions/text/text_functions.h"
 #include "txn/cleanup/retention.h"
 #include "types/user_defined/type_nesting.h"
@@ -314,6 +315,8 @@ Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view b
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
     changes_.push_back(key);
+    TRY(capture_catalog_change(database_, static_cast<char>(object_class), oid, bytes,
+                               transaction_));
     return transaction_.put(key, bytes, PutKind::kReplace);
 }
 
@@ -353,6 +356,7 @@ Status CatalogStore::erase(ObjectClass object_class, Oid oid) {
     std::string key = descriptor_key(object_class, oid);
     TRY(lock_unchanged(object_class, key));
     changes_.push_back(key);
+    TRY(capture_catalog_change(database_, static_cast<char>(object_class), oid, {}, transaction_));
     return transaction_.erase(key);
 }
 

@@ -7,6 +7,7 @@
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/names.h"
 #include "ddl/tables/table_builder.h"
+#include "executor/rows/change_capture.h"
 #include "runtime/stack_depth.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
@@ -144,6 +145,7 @@ Status reshape_table(const RelationPtr& table, const RowReshaper& reshaper,
     for (ColumnDescriptor& column : changed.columns) {
         if (column.dropped || !reshaper.affects(column.type.oid)) continue;
         column.missing_value.reset();
+        TRY(capture_conversion(*table, {&column.number, 1}, context.transaction()));
         TRY(drop_column_statistics(table->oid, column.number, context));
         TRY(context.catalog_changed());
     }

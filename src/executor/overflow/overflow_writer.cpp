@@ -53,9 +53,9 @@ Result<OverflowWriter::OldValues> OverflowWriter::old_values(const IndexedRow* r
 }
 
 Status OverflowWriter::encode_row(const IndexedRow* before, const IndexedRow& after,
-                                  std::string& out) {
+                                  std::string& out, bool is_encoded) {
     if (format_.large_columns().empty()) {
-        format_.encode_row(after.rows, after.row, out);
+        if (!is_encoded) format_.encode_row(after.rows, after.row, out);
         return {};
     }
     OldValues old = TRY(old_values(before));
@@ -73,7 +73,8 @@ Status OverflowWriter::encode_row(const IndexedRow* before, const IndexedRow& af
         stored.columns[*column.position] = Vector::constant(
             Value::from({type_oid::kBytea}, Physical::kBytes, Datum::of<std::string_view>(bytes)));
     }
-    format_.encode_row(stored.size ? stored : after.rows, stored.size ? 0 : after.row, out);
+    if (stored.size || !is_encoded)
+        format_.encode_row(stored.size ? stored : after.rows, stored.size ? 0 : after.row, out);
     return erase_all(old);
 }
 

@@ -21,8 +21,9 @@ class OverflowWriter {
     const UnreadValues* unread() const { return unread_; }
 
     /// Like TableFormat::encode_row(), but stores large values out of line. `before` is the stored
-    /// row that `after` replaces, or null.
-    Status encode_row(const IndexedRow* before, const IndexedRow& after, std::string& out);
+    /// row that `after` replaces, or null. With `is_encoded`, `out` already has the row with all values inline.
+    Status encode_row(const IndexedRow* before, const IndexedRow& after, std::string& out,
+                      bool is_encoded = false);
     /// Erases the out-of-line values of a row. Call it before the row itself is erased.
     Status erase(const IndexedRow& row);
 

@@ -3,6 +3,7 @@
 #include "catalog/descriptor_codec.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/overflow/overflow_reader.h"
+#include "txn/session_slot.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -23,6 +24,13 @@ Status log_string(std::string_view bytes, ChangeLog& log) {
     return log.append(bytes);
 }
 
+Status log_schema(Oid oid, const Catalog& catalog, ChangeLog& log) {
+    const SchemaDescriptor* schema = catalog.schema(oid);
+    if (!schema || !log.needs_definition(oid)) return {};
+    TRY(log_record(ChangeRecordKind::kSchema, oid, log));
+    return log_string(encode_descriptor(*schema), log);
+}
+
 Status log_type(Oid oid, const Catalog& catalog, ChangeLog& log);
 
 Status log_column_types(const std::vector<ColumnDescriptor>& columns, const Catalog& catalog,
@@ -37,6 +45,7 @@ Status log_column_types(const std::vector<ColumnDescriptor>& columns, const Cata
 Status log_type(Oid oid, const Catalog& catalog, ChangeLog& log) {
     if (oid < kFirstUserOid || !log.needs_definition(oid)) return {};
     if (const TypePtr type = catalog.types().find(oid)) {
+        TRY(log_schema(type->schema, catalog, log));
         TRY(log_type(type->base.oid, catalog, log));
         if (const auto& range = type->range)
             TRY(log_type(oid == range->range ? range->subtype : range->range, catalog, log));
@@ -47,23 +56,48 @@ Status log_type(Oid oid, const Catalog& catalog, ChangeLog& log) {
     const RelationPtr relation = catalog.relation_of_type(oid);
     if (!relation) return log_type(type_info(oid).element, catalog, log);
     TRY(log_column_types(relation->columns, catalog, log));
+    TRY(log_schema(relation->schema, catalog, log));
     TRY(log_record(ChangeRecordKind::kRowType, oid, log));
     return log_string(encode_descriptor(*relation), log);
 }
 
 Status log_definition(const RelationDescriptor& table, const Catalog& catalog, ChangeLog& log) {
+    if (const RelationPtr parent =
+            table.partition_bound ? catalog.relation(table.parents[0]) : nullptr;
+        parent && log.needs_definition(parent->oid))
+        TRY(log_definition(*parent, catalog, log));
+    TRY(log_schema(table.schema, catalog, log));
     TRY(log_column_types(table.columns, catalog, log));
     TRY(log_record(ChangeRecordKind::kDefinition, table.oid, log));
     return log_string(encode_descriptor(table), log);
 }
 
-/// Appends a row, in which the columns `unread` may hold references to out-of-line values.
-Status log_row(const TableFormat& format, const IndexedRow& row,
-               std::span<const std::int16_t> unread, Transaction& transaction) {
-    const std::optional<Chunk> loaded = TRY(load_captured_row(format, row, unread, transaction));
-    ChangeLog& log = transaction.change_log();
-    format.encode_row(loaded ? *loaded : row.rows, loaded ? 0 : row.row, log.scratch);
-    return log_string(log.scratch, log);
+/// Encodes a row, in which the columns `unread` may hold references to out-of-line values. Returns false if any do.
+Result<bool> encode_captured_row(const TableFormat& format, const IndexedRow& row,
+                                 std::span<const std::int16_t> unread, Transaction& transaction,
+                                 std::string& out) {
+    std::optional<Chunk> loaded;
+    if (!unread.empty()) loaded = TRY(load_captured_row(format, row, unread, transaction));
+    format.encode_row(loaded ? *loaded : row.rows, loaded ? 0 : row.row, out);
+    return !loaded;
+}
+
+/// Appends the difference of two rows. It compares whole words, so a few equal bytes can remain.
+Status log_patch(std::string_view before, std::string_view after, ChangeLog& log) {
+    constexpr std::uint32_t kWord = 8;
+    const std::size_t limit = std::min(before.size(), after.size());
+    std::uint32_t leading = 0, trailing = 0;
+    while (limit - leading >= kWord && std::memcmp(&before[leading], &after[leading], kWord) == 0)
+        leading += kWord;
+    while (limit - leading - trailing >= kWord &&
+           std::memcmp(&before[before.size() - trailing - kWord],
+                       &after[after.size() - trailing - kWord], kWord) == 0)
+        trailing += kWord;
+    char shared[sizeof leading + sizeof trailing];
+    store_little(shared, leading);
+    store_little(shared + sizeof leading, trailing);
+    TRY(log.append({shared, sizeof shared}));
+    return log_string(after.substr(leading, after.size() - leading - trailing), log);
 }
 
 }  // namespace
@@ -89,17 +123,51 @@ Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const 
     return std::optional(std::move(one));
 }
 
-Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,
-                   const UnreadValues& unread, ExecContext& context) {
+Result<bool> capture_row(const TableFormat& format, const IndexedRow* before,
+                         const IndexedRow* after, const UnreadValues& unread, ExecContext& context,
+                         std::string& encoded) {
     using enum ChangeRecordKind;
     Transaction& transaction = context.transaction;
     ChangeLog& log = transaction.change_log();
     if (log.needs_definition(format.table().oid))
         TRY(log_definition(format.table(), context.session.internal->catalog(), log));
-    TRY(log_record(!before ? kInsert : after ? kUpdate : kDelete, format.table().oid, log));
-    if (!before) return log_row(format, *after, {}, transaction);
-    TRY(log_row(format, *before, unread.in_old_rows, transaction));
-    return after ? log_row(format, *after, unread.in_new_rows, transaction) : Status();
+    TRY(log_record(!before ? kInsert : after ? kPatch : kDelete, format.table().oid, log));
+    std::span<const std::int16_t> unread_after;
+    if (before) {
+        // A new row can only have references that the old row has.
+        if (!TRY(
+                encode_captured_row(format, *before, unread.in_old_rows, transaction, log.scratch)))
+            unread_after = unread.in_new_rows;
+        TRY(log_string(log.scratch, log));
+    }
+    if (!after) return false;
+    const bool is_plain =
+        TRY(encode_captured_row(format, *after, unread_after, transaction, encoded));
+    TRY(before ? log_patch(log.scratch, encoded, log) : log_string(encoded, log));
+    return is_plain;
+}
+
+Status capture_conversion(const RelationDescriptor& table, std::span<const std::int16_t> columns,
+                          Transaction& transaction) {
+    if (columns.empty() || !is_streamed(table) || !TRY(transaction.records_changes(table.oid)))
+        return {};
+    std::string numbers;
+    for (const std::int16_t column : columns) append_little(numbers, column);
+    TRY(log_record(ChangeRecordKind::kConversion, table.oid, transaction.change_log()));
+    return log_string(numbers, transaction.change_log());
+}
+
+Status capture_catalog_change(Oid database, char object_class, Oid oid, std::string_view descriptor,
+                              Transaction& transaction) {
+    if (object_class != PublicationDescriptor::kClass &&
+        object_class != PublicationTableDescriptor::kClass &&
+        object_class != PublicationSchemaDescriptor::kClass)
+        return {};
+    if (database != transaction.session().locks().database ||
+        !TRY(transaction.records_changes(kUnrecordedChangesLock)))
+        return {};
+    TRY(log_record(ChangeRecordKind::kPublication, oid, transaction.change_log()));
+    return log_string(object_class + std::string(descriptor), transaction.change_log());
 }
 
 Status capture_truncate(const std::vector<RelationPtr>& tables, std::uint32_t flags,

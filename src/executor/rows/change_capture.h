@@ -11,14 +11,22 @@ namespace aerolith {
 
 /// The kind of a record. Rows have the stored format, with all values inline.
 enum class ChangeRecordKind : char {
-    kInsert = 'I',      ///< table OID; the new row
-    kUpdate = 'U',      ///< table OID; the old row, the new row
+    kInsert = 'I',  ///< table OID; the new row
+    kUpdate = 'U',  ///< table OID; the old row, the new row
+    /// Table OID; the old row, the middle of the new row. Before the second string come the numbers of leading and
+    /// trailing bytes (u32 each) that the rows share.
+    kPatch = 'V',
     kDelete = 'D',      ///< table OID; the old row
     kTruncate = 'T',    ///< kTruncate* flags; the table OIDs (u32 each)
     kMessage = 'M',     ///< 0; the prefix, the content
     kDefinition = 'R',  ///< table OID; the descriptor that applies to the following records
     kType = 'Y',        ///< type OID; the descriptor of a type that the next definition uses
     kRowType = 'W',     ///< type OID; like kType, with the descriptor of the type's relation
+    kSchema = 'S',      ///< schema OID; the descriptor of a schema that the next definition uses
+    /// OID of a publication or of one of its entries; its kClass, then its new descriptor unless it was dropped.
+    kPublication = 'P',
+    kConversion =
+        'C',  ///< table OID; the numbers (i16 each) of the columns in which DDL has set all values
 };
 inline constexpr std::uint32_t kTruncateCascades = 1, kTruncateRestartsIdentity = 2;
 
@@ -31,10 +39,19 @@ inline bool is_streamed(const RelationDescriptor& table) {
 Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const IndexedRow& row,
                                                std::span<const std::int16_t> unread,
                                                Transaction& transaction);
-/// Records the change of a row; `before` is null for an insert, `after` for a delete.
+/// Records the change of a row; `before` is null for an insert, `after` for a delete. Returns true if it has left the
+/// result of TableFormat::encode_row() for `after` in `encoded`.
 /// REQUIRES: Transaction::records_changes() returned true, and the stored row has not been changed yet.
-Status capture_row(const TableFormat& format, const IndexedRow* before, const IndexedRow* after,
-                   const UnreadValues& unread, ExecContext& context);
+Result<bool> capture_row(const TableFormat& format, const IndexedRow* before,
+                         const IndexedRow* after, const UnreadValues& unread, ExecContext& context,
+                         std::string& encoded);
+/// Records that DDL has computed new values for `columns` of the locked table, if the database has a slot.
+Status capture_conversion(const RelationDescriptor& table, std::span<const std::int16_t> columns,
+                          Transaction& transaction);
+/// Records a change of the catalog of `database` if it concerns a publication, and the database has a slot.
+/// `descriptor` is empty if the object is dropped.
+Status capture_catalog_change(Oid database, char object_class, Oid oid, std::string_view descriptor,
+                              Transaction& transaction);
 /// Records a TRUNCATE of the locked `tables` if the database has a slot.
 Status capture_truncate(const std::vector<RelationPtr>& tables, std::uint32_t flags,
                         const Catalog& catalog, Transaction& transaction);

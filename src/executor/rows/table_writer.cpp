@@ -384,14 +384,14 @@ Status TableWriter::note_change(std::string_view row_key) {
     return context_.transaction.put(noted_, change, PutKind::kReplace);
 }
 
-Status TableWriter::capture(const IndexedRow* before, const IndexedRow* after) {
+Result<bool> TableWriter::capture(const IndexedRow* before, const IndexedRow* after) {
     const RelationDescriptor& table = format_->table();
     const UnreadValues* unread = overflow_.unread();  // set by begin_dml()
-    if (!unread) return {};
+    if (!unread) return false;
     if (const LedgerTableId id = ledger_table_id(table))
         TRY(record_ledger_change(id, *format_, before, after, *unread, context_));
-    if (!is_streamed(table) || !TRY(context_.transaction.records_changes(table.oid))) return {};
-    return capture_row(*format_, before, after, *unread, context_);
+    if (!is_streamed(table) || !TRY(context_.transaction.records_changes(table.oid))) return false;
+    return capture_row(*format_, before, after, *unread, context_, row_bytes_);
 }
 
 void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
@@ -434,10 +434,10 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.is_duplicate_row(keys[row]))) return duplicate_row(after);
         TRY(check_composite_columns(*format_, after));
-        TRY(capture(nullptr, &after));
+        const bool is_encoded = TRY(capture(nullptr, &after));
         {
             const TemporaryWrites allowed(context_.transaction, format_->table());
-            TRY(overflow_.encode_row(nullptr, after, row_bytes_));
+            TRY(overflow_.encode_row(nullptr, after, row_bytes_, is_encoded));
             TRY(transaction.put(keys[row], row_bytes_, PutKind::kInsertNew));
         }
         if (written_) written_->push_back({std::string(keys[row]), row_bytes_});
@@ -474,10 +474,10 @@ Status TableWriter::update(std::string_view old_key, const Chunk& old_rows, cons
     bool moved = key_ != old_key;
     if (moved && TRY(claims_.is_duplicate_row(key_))) return duplicate_row(after);
     TRY(check_composite_columns(*format_, after));
-    TRY(capture(&before, &after));
+    const bool is_encoded = TRY(capture(&before, &after));
     {
         const TemporaryWrites allowed(context_.transaction, format_->table());
-        TRY(overflow_.encode_row(&before, after, row_bytes_));
+        TRY(overflow_.encode_row(&before, after, row_bytes_, is_encoded));
         if (moved) TRY(transaction.erase(old_key, key_));
         TRY(transaction.put(key_, row_bytes_, moved ? PutKind::kInsertNew : PutKind::kReplace));
     }

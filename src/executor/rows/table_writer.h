@@ -67,8 +67,9 @@ class TableWriter {
     IndexedTable indexed() { return {*format_, index_keys_, context_}; }
     /// Records the change in the journal of an online table copy, if one is running.
     Status note_change(std::string_view row_key);
-    /// Records a change that is about to be made, if the ledger or a replication slot needs it.
-    Status capture(const IndexedRow* before, const IndexedRow* after);
+    /// Records a change that is about to be made, if the ledger or a replication slot needs it. Returns true if
+    /// it has encoded `after` into `row_bytes_`.
+    Result<bool> capture(const IndexedRow* before, const IndexedRow* after);
     /// Returns the storage keys of new rows, as views into key_bytes_.
     Result<std::vector<std::string_view>> new_keys(const Chunk& rows);
     Result<bool> all_new(const std::vector<std::string_view>& keys);

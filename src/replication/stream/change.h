@@ -1,5 +1,7 @@
 #pragma once
 
+#include <map>
+#include <set>
 #include <vector>
 
 #include "catalog/catalog.h"
@@ -18,6 +20,8 @@ struct StreamTransaction {
     /// False if this is a single non-transactional message, which is sent without BEGIN and COMMIT.
     bool transactional = true;
     bool changed_catalog = false;
+    /// The columns, by table, that DDL has converted or filled without row changes. Complete after the last change.
+    std::map<Oid, std::set<std::int16_t>> converted = {};
 };
 
 /// A complete row: element i belongs to RelationDescriptor::columns[i]. Dropped columns are NULL, and out-of-line

@@ -17,8 +17,8 @@ class ChangeReader {
     virtual Result<const StreamTransaction*> next_transaction(Timestamp limit = {UINT64_MAX}) = 0;
     /// Returns the next change of the current transaction in execution order, valid until the next call, or nullptr.
     virtual Result<const StreamChange*> next_change() = 0;
-    /// Returns the catalog as of the last change, for schemas, types and publications. After DDL in the same
-    /// transaction, and after the last change, it is the catalog as of the commit. Its address changes only with DDL.
+    /// Returns the catalog as of the last change, for schemas, types and publications. Before the first change it
+    /// is the catalog before the commit, and after the last one that as of the commit. Its address changes only with DDL.
     virtual const CatalogPtr& catalog() const = 0;
     /// Returns the resolved timestamp: every transaction at or before it has been read to its end or skipped.
     virtual Timestamp resolved() const = 0;

@@ -1,12 +1,11 @@
 #include "replication/stream/slot_reader.h"
 
-#include "catalog/descriptor_codec.h"
-#include "catalog/published_types.h"
 #include "executor/rows/change_capture.h"
 #include "replication/stream/catalog_history.h"
 #include "replication/stream/head_scan.h"
 #include "replication/stream/row_decoder.h"
 #include "replication/stream/slot_rows.h"
+#include "replication/stream/transaction_catalog.h"
 #include "runtime/blocking.h"
 #include "storage/mvcc/change_keys.h"
 #include "storage/spill/spill_space.h"
@@ -32,7 +31,7 @@ class SlotReader final : public ChangeReader {
     Result<const StreamTransaction*> next_transaction(Timestamp limit) override;
     Result<const StreamChange*> next_change() override;
     const CatalogPtr& catalog() const override {
-        return uses_older_catalog_ ? catalog_before_ : catalogs_.current();
+        return own_catalog_ ? own_catalog_->current() : catalogs_.current();
     }
     Timestamp resolved() const override { return progress_->resolved; }
     Status wait(std::chrono::milliseconds timeout) override;
@@ -47,14 +46,11 @@ class SlotReader final : public ChangeReader {
     Result<std::string_view> take_string();
     /// Reads one record, and returns whether it has filled change_.
     Result<bool> read_record();
-    Result<bool> read_rows(StreamChange::Kind kind, Oid table);
+    Result<bool> read_rows(StreamChange::Kind kind, Oid table, bool is_patch = false);
+    /// Turns the old row in `patched_` into the new one, and returns it.
+    Result<std::string_view> take_patch();
     Result<bool> read_truncate(std::uint32_t flags);
-    /// Switches to the catalog as of the commit, and returns the descriptor in the current record.
-    Result<std::string_view> take_descriptor();
-    Status read_definition(Oid table);
-    /// Registers a type that the transaction both created and dropped.
-    Status read_type(ChangeRecordKind kind, Oid type);
-    /// Returns nullptr for a table that the transaction both created and dropped.
+    Status read_descriptor(ChangeRecordKind kind, Oid oid);
     Result<const ChangeRowDecoder*> decoder_of(Oid table);
     bool is_hidden(const RelationDescriptor& table) const {
         return table.unlogged && !slot_.definition.is_internal();
@@ -72,7 +68,7 @@ class SlotReader final : public ChangeReader {
     CancelToken& cancel_;
     const Pause pause_ = yielding_pause(&cancel_);
     CatalogHistory catalogs_;
-    std::map<Oid, ChangeRowDecoder> decoders_;  // of tables in committed catalogs
+    std::map<Oid, ChangeRowDecoder> decoders_;
 
     KeyValueBatch heads_;
     std::size_t next_head_ = 0;
@@ -81,13 +77,12 @@ class SlotReader final : public ChangeReader {
     std::chrono::milliseconds poll_{1};
 
     // The current transaction
-    bool is_open_ = false, uses_older_catalog_ = false;
+    bool is_open_ = false;
     StreamTransaction transaction_;
     ChangeHead head_;
-    CatalogPtr catalog_before_;
-    std::map<Oid, std::optional<ChangeRowDecoder>> defined_;
-    std::uint32_t next_chunk_ = 0;  // the tail counts as the last chunk
-    std::string chunk_, joined_;
+    std::unique_ptr<TransactionCatalog> own_catalog_;  // null until a record has a descriptor
+    std::uint32_t next_chunk_ = 0;                     // the tail counts as the last chunk
+    std::string chunk_, joined_, patched_;
     std::string_view rest_;
     StreamChange change_;
 };
@@ -168,9 +163,7 @@ Status SlotReader::begin(const StoredHead& stored) {
 
 Status SlotReader::finish() {
     if (!std::exchange(is_open_, false)) return {};
-    defined_.clear();
-    catalog_before_.reset();
-    uses_older_catalog_ = false;
+    if (std::exchange(own_catalog_, nullptr)) decoders_.clear();
     TRY(use_catalog(transaction_.commit));
     progress_->resolved = transaction_.commit;
     return {};
@@ -220,12 +213,12 @@ Result<const StreamChange*> SlotReader::next_change() {
 Result<bool> SlotReader::read_record() {
     const std::string_view start = TRY(take(1 + sizeof(std::uint32_t)));
     const auto number = load_little<std::uint32_t>(start.data() + 1);
-    uses_older_catalog_ = false;
     switch (const auto kind = static_cast<ChangeRecordKind>(start[0])) {
         case ChangeRecordKind::kInsert:
             return read_rows(StreamChange::Kind::kInsert, number);
         case ChangeRecordKind::kUpdate:
-            return read_rows(StreamChange::Kind::kUpdate, number);
+        case ChangeRecordKind::kPatch:
+            return read_rows(StreamChange::Kind::kUpdate, number, kind == ChangeRecordKind::kPatch);
         case ChangeRecordKind::kDelete:
             return read_rows(StreamChange::Kind::kDelete, number);
         case ChangeRecordKind::kTruncate:
@@ -235,29 +228,48 @@ Result<bool> SlotReader::read_record() {
             change_.prefix = TRY(take_string());
             change_.content = TRY(take_string());
             return true;
-        case ChangeRecordKind::kDefinition:
-            TRY(read_definition(number));
+        case ChangeRecordKind::kConversion: {
+            ByteReader columns(TRY(take_string()));
+            while (!columns.at_end())
+                transaction_.converted[number].insert(TRY(columns.get<std::int16_t>()));
             return false;
+        }
+        case ChangeRecordKind::kDefinition:
         case ChangeRecordKind::kType:
         case ChangeRecordKind::kRowType:
-            TRY(read_type(kind, number));
+        case ChangeRecordKind::kSchema:
+        case ChangeRecordKind::kPublication:
+            TRY(read_descriptor(kind, number));
             return false;
     }
     return corrupt();
 }
 
-Result<bool> SlotReader::read_rows(StreamChange::Kind kind, Oid table) {
-    const ChangeRowDecoder* decoder = TRY(decoder_of(table));
-    if (decoder && is_hidden(*decoder->table())) decoder = nullptr;
-    const auto read = [&](ChangeRow& row) -> Status {
-        const std::string_view bytes = TRY(take_string());
-        return decoder ? decoder->decode(bytes, row) : Status();
-    };
-    if (kind != StreamChange::Kind::kInsert) TRY(read(change_.old_row));
-    if (kind != StreamChange::Kind::kDelete) TRY(read(change_.new_row));
+Result<bool> SlotReader::read_rows(StreamChange::Kind kind, Oid table, bool is_patch) {
+    const ChangeRowDecoder& decoder = *TRY(decoder_of(table));
+    const bool is_shown = !is_hidden(*decoder.table());
+    if (kind != StreamChange::Kind::kInsert) {
+        const std::string_view row = TRY(take_string());
+        if (is_patch) patched_ = row;
+        if (is_shown) TRY(decoder.decode(row, change_.old_row));
+    }
+    if (kind != StreamChange::Kind::kDelete) {
+        const std::string_view row = TRY(is_patch ? take_patch() : take_string());
+        if (is_shown) TRY(decoder.decode(row, change_.new_row));
+    }
     change_.kind = kind;
-    if (decoder) change_.table = decoder->table();
-    return decoder != nullptr;
+    change_.table = decoder.table();
+    return is_shown;
+}
+
+Result<std::string_view> SlotReader::take_patch() {
+    const char* const shared = TRY(take(2 * sizeof(std::uint32_t))).data();
+    const std::size_t leading = load_little<std::uint32_t>(shared);
+    const std::size_t trailing = load_little<std::uint32_t>(shared + sizeof(std::uint32_t));
+    if (leading + trailing > patched_.size()) return corrupt();
+    const std::string_view middle = TRY(take_string());
+    return std::string_view(
+        patched_.replace(leading, patched_.size() - leading - trailing, middle));
 }
 
 Result<bool> SlotReader::read_truncate(std::uint32_t flags) {
@@ -268,68 +280,27 @@ Result<bool> SlotReader::read_truncate(std::uint32_t flags) {
     ByteReader oids(TRY(take_string()));
     while (!oids.at_end()) {
         const Oid table = TRY(oids.get<Oid>());
-        if (const ChangeRowDecoder* decoder = TRY(decoder_of(table));
-            decoder && !is_hidden(*decoder->table()))
+        if (const ChangeRowDecoder* decoder = TRY(decoder_of(table)); !is_hidden(*decoder->table()))
             change_.truncated.push_back(decoder->table());
     }
-    // One catalog must describe them all. If none does, omit the tables that the transaction drops anyway.
-    const auto is_unknown = [&](const RelationPtr& table) {
-        return !catalog()->relation(table->oid) || !catalog()->schema(table->schema);
-    };
-    if (std::ranges::any_of(change_.truncated, is_unknown)) uses_older_catalog_ = false;
-    std::erase_if(change_.truncated, is_unknown);
     return !change_.truncated.empty();
 }
 
-Result<std::string_view> SlotReader::take_descriptor() {
-    if (!catalog_before_) catalog_before_ = catalogs_.current();
-    TRY(use_catalog(transaction_.commit));
-    return take_string();
-}
-
-Status SlotReader::read_type(ChangeRecordKind kind, Oid type) {
-    const std::string_view bytes = TRY(take_descriptor());
-    for (const CatalogPtr& catalog : {catalog_before_, catalogs_.current()})
-        if (catalog->types().find(type) || catalog->relation_of_type(type)) return {};
-    Catalog recorded;
-    if (kind == ChangeRecordKind::kType)
-        recorded.add(TRY(decode_object<TypeDescriptor>(bytes)));
-    else
-        recorded.add(std::make_shared<const RelationDescriptor>(TRY(decode_relation(bytes))));
-    publish_types(recorded, false);
-    return {};
-}
-
-Status SlotReader::read_definition(Oid table) {
-    const std::string_view bytes = TRY(take_descriptor());
-    const Catalog& catalog =
-        catalogs_.current()->relation(table) ? *catalogs_.current() : *catalog_before_;
-    RelationPtr known = catalog.relation(table);
-    defined_[table].reset();
-    if (!known) return {};
-    if (encode_descriptor(*known) != bytes) {
-        RelationDescriptor recorded = TRY(decode_relation(bytes));
-        if (!catalog.schema(recorded.schema)) recorded.schema = known->schema;
-        if (!std::ranges::all_of(recorded.parents,
-                                 [&](Oid parent) { return catalog.relation(parent) != nullptr; })) {
-            recorded.parents = known->parents;
-            recorded.partition_bound = known->partition_bound;
-        }
-        known = std::make_shared<RelationDescriptor>(std::move(recorded));
+Status SlotReader::read_descriptor(ChangeRecordKind kind, Oid oid) {
+    if (!own_catalog_) {
+        CatalogPtr before = catalogs_.current();
+        TRY(use_catalog(transaction_.commit));
+        own_catalog_ =
+            std::make_unique<TransactionCatalog>(std::move(before), *catalogs_.current());
     }
-    defined_[table] = TRY(ChangeRowDecoder::of(std::move(known)));
-    return {};
+    decoders_.erase(oid);
+    return own_catalog_->apply(kind, oid, TRY(take_string()));
 }
 
 Result<const ChangeRowDecoder*> SlotReader::decoder_of(Oid table) {
-    if (const auto defined = defined_.find(table); defined != defined_.end()) {
-        const std::optional<ChangeRowDecoder>& decoder = defined->second;
-        if (decoder && !catalogs_.current()->relation(table)) uses_older_catalog_ = true;
-        return decoder ? &*decoder : nullptr;
-    }
     auto found = decoders_.find(table);
     if (found == decoders_.end()) {
-        RelationPtr known = catalogs_.current()->relation(table);
+        RelationPtr known = catalog()->relation(table);
         if (!known) return corrupt();
         found = decoders_.emplace(table, TRY(ChangeRowDecoder::of(std::move(known)))).first;
     }

@@ -28,34 +28,6 @@ std::vector<std::string> published_column_names(const PublicationDescriptor& pub
     return names;
 }
 
-/// Returns the catalog's definition of the table, which is newer if the transaction altered it after the change.
-const RelationDescriptor& latest_definition(const RelationDescriptor& table,
-                                            const Catalog& catalog) {
-    const RelationDescriptor* latest = catalog.relation(table.oid).get();
-    return latest ? *latest : table;
-}
-
-/// Fails with 0A000 if a filter on `latest` reads a column that rows of `written` lack or have with another type.
-Status check_filter_columns(const Expr& filter, const RelationDescriptor& written,
-                            const RelationDescriptor& latest) {
-    std::set<ColumnId> read;
-    collect_columns(filter, read);
-    for (const ColumnId id : read) {
-        const ColumnDescriptor& column = latest.column(static_cast<std::int16_t>(id));
-        if (column.number < written.next_column &&
-            written.column(column.number).type.oid == column.type.oid)
-            continue;
-        return error(SqlState::kFeatureNotSupported,
-                     "cannot apply the row filter of table \"{}\": a transaction changed rows "
-                     "before it defined column \"{}\"",
-                     latest.name, column.name)
-            .hint(
-                "Skip the transaction with pg_replication_slot_advance(), and copy the table "
-                "again.");
-    }
-    return {};
-}
-
 }  // namespace
 
 Result<PublishedTable> PublishedTable::resolve(const RelationPtr& table,
@@ -108,14 +80,12 @@ Status PublishedTable::choose_columns(const Publications& publications, const Ca
     const bool uses_target = target_->replica_identity == 'f' || !key.empty();
     if (uses_target) identity_kind_ = target_->replica_identity;
     is_full = identity_kind_ == 'f';
-    // Such changes precede the table's publication in the same transaction, or they would have been rejected.
+    // Such changes precede the table's publication, or they would have been rejected.
     if (!uses_target && !has_identity)
         events_ &= TriggerDescriptor::kInsert | TriggerDescriptor::kTruncate;
-    const RelationDescriptor& named =
-        target_ == table_ ? *table_ : latest_definition(*table_, catalog);
     const std::vector<PluginColumn> all = std::exchange(columns, {});
     for (const std::string& name : names) {
-        const ColumnDescriptor* own = named.find_column(name);
+        const ColumnDescriptor* own = table_->find_column(name);
         const auto found = std::ranges::find_if(all, [&](const PluginColumn& column) {
             return own && column.descriptor->number == own->number;
         });
@@ -135,12 +105,10 @@ Status PublishedTable::add_filter(const PublicationDescriptor& publication,
     }
     BindEnvironment environment = context.session.bind_environment();
     ParameterTypes parameters({}, false);
-    const RelationDescriptor& latest = latest_definition(*table_, environment.catalog);
     const StoredTree tree =
-        target_ == table_ ? entry->filter : renumbered(entry->filter, *target_, latest);
-    ExprPtr condition =
-        TRY(Binder(environment, parameters).bind_stored(*tree, &latest, table_columns(latest)));
-    TRY(check_filter_columns(*condition, *table_, latest));
+        target_ == table_ ? entry->filter : renumbered(entry->filter, *target_, *table_);
+    ExprPtr condition = TRY(
+        Binder(environment, parameters).bind_stored(*tree, table_.get(), table_columns(*table_)));
     rewrite(condition, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn) return;
         const ColumnDescriptor& column = table_->column(static_cast<std::int16_t>(node->column()));

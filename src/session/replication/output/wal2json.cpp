@@ -48,8 +48,9 @@ Result<Wal2Json::Column> Wal2Json::describe(const PluginColumn& source,
         descriptor.identity)
         return column;
     auto shown = shown_expression(context_.session, descriptor.default_value, &relation);
-    // A definition from the middle of a transaction can refer to objects that are gone at its commit.
-    if (shown.ok() || context_.session.catalog().relation(relation.oid).get() == &relation)
+    // A default can refer to objects that its transaction both created and dropped. Only errors of class 5, such as a
+    // cancellation, are reported: any other would recur and block the slot.
+    if (shown.ok() || sqlstate_code(shown.error().state()).starts_with('5'))
         column.default_value = json_string(TRY(std::move(shown)));
     return column;
 }

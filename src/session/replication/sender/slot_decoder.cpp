@@ -56,10 +56,12 @@ Result<bool> SlotDecoder::step(Timestamp limit) {
         if (catalog_ != reader_->catalog()) {
             plugin_->invalidate();
             catalog_ = reader_->catalog();
+            types_ = type_versions_of(*catalog_);
         }
         if (change->table && session_.audit().is_on())
             TRY(audit_decoding(*change->table, session_));
         const auto historic = session_.catalog_state().replaced_by(catalog_);
+        const ScopedPastTypes labels(session_.process().use, types_);
         TRY(plugin_->change(*current_, *change));
     } else {
         if (current_->transactional) TRY(plugin_->commit(*current_));

@@ -2,6 +2,7 @@
 
 #include "executor/context.h"
 #include "replication/stream/change_stream.h"
+#include "replication/stream/past_types.h"
 #include "session/replication/output/output_plugin.h"
 
 namespace aerolith {
@@ -38,6 +39,7 @@ class SlotDecoder {
     TempSpace temp_;
     ExecContext evaluation_;
     CatalogPtr catalog_;
+    DraftTypes types_;  // of `catalog_`
     std::unique_ptr<OutputPlugin> plugin_;
     std::unique_ptr<ChangeReader> reader_;
     const StreamTransaction* current_ = nullptr;
