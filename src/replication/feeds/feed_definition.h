@@ -46,13 +46,21 @@ struct FeedDefinition {
 /// The checkpoint of a changefeed. This is an on-disk format.
 struct FeedProgress {
     Timestamp position;  ///< the sink has acknowledged all changes up to this timestamp
-    /// The storage key at which the initial scan continues, at `position`; nullopt if it is complete.
+    /// The storage key at which the current scan continues, at `position`; nullopt if it is complete.
     std::optional<std::string> scan_from;
     Oid scan_table = kInvalidOid;  ///< the table of `scan_from`; those with lower OIDs are complete
     std::int64_t messages = 0;
     std::string error;  ///< why the last attempt failed
+    std::vector<Oid>
+        scan_only;  ///< the leaves that a scan after DDL covers; empty for the initial scan
 
-    void fields(auto& archive) { archive(position, scan_from, scan_table, messages, error); }
+    template <class Archive>
+    void fields(Archive& archive) {
+        archive(position, scan_from, scan_table, messages, error);
+        if constexpr (Archive::kReads)
+            if (archive.is_complete()) return;  // written by an earlier version
+        archive(scan_only);
+    }
 };
 
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 #include "executor/expression/evaluator.h"
 #include "functions/json/to_json.h"
 #include "planner/bind/binder.h"
+#include "replication/feeds/feed_refresh.h"
 #include "runtime/clock.h"
 #include "types/json/json_writer.h"
 
@@ -31,17 +32,6 @@ Result<std::string> feed_object(std::span<const FeedField> fields, const Chunk& 
     return text + '}';
 }
 
-/// Returns the entry for the table or for its nearest partitioned ancestor, or null.
-const FeedTable* feed_table_of(const FeedDefinition& feed, RelationPtr table,
-                               const Catalog& catalog) {
-    while (table) {
-        for (const FeedTable& entry : feed.tables)
-            if (entry.rows.table == table->oid) return &entry;
-        table = table->partition_bound ? catalog.relation(table->parents.front()) : nullptr;
-    }
-    return nullptr;
-}
-
 }  // namespace
 
 /// Describes how the rows of one version of a table or partition are encoded.
@@ -59,9 +49,11 @@ struct FeedEncoder::Row {
     std::string object;
 };
 
-FeedEncoder::FeedEncoder(const FeedDefinition& feed, StatementContext& session, Emit emit)
+FeedEncoder::FeedEncoder(const FeedDefinition& feed, StatementContext& session, StatementUse& use,
+                         Emit emit)
     : feed_(feed),
       session_(session),
+      use_(use),
       emit_(std::move(emit)),
       context_(session.make_exec_context()) {}
 
@@ -73,12 +65,16 @@ void FeedEncoder::begin(Timestamp timestamp, std::optional<std::uint32_t> xid) {
     sequence_ = 0;
 }
 
+void FeedEncoder::use_catalog(const CatalogPtr& catalog) {
+    if (catalog == catalog_) return;
+    layouts_.clear();
+    catalog_ = catalog;
+    types_ = type_versions_of(*catalog);
+}
+
 Result<FeedEncoder::Layout*> FeedEncoder::layout_of(const RelationPtr& leaf,
                                                     const CatalogPtr& catalog) {
-    if (catalog != catalog_) {
-        layouts_.clear();
-        catalog_ = catalog;
-    }
+    use_catalog(catalog);
     const auto [entry, is_new] = layouts_.try_emplace(leaf);
     if (const FeedTable* table = is_new ? feed_table_of(feed_, leaf, *catalog) : nullptr) {
         entry->second = std::make_unique<Layout>();
@@ -92,7 +88,7 @@ Status FeedEncoder::describe(Layout& layout, const RelationDescriptor& leaf) {
     const PublicationTableDescriptor& selection = layout.table->rows;
     const RelationDescriptor& root =
         leaf.oid == selection.table ? leaf : *catalog_->relation(selection.table);
-    layout.source = source_of(root);
+    layout.source = source_of(*layout.table, root, leaf);
     layout.columns = table_columns(leaf);
     const auto field_of = [&](const RelationDescriptor& table,
                               std::int16_t number) -> Result<FeedField> {
@@ -136,16 +132,19 @@ Status FeedEncoder::describe(Layout& layout, const RelationDescriptor& leaf) {
 }
 
 /// Returns the beginning of the member "source", up to the fields that differ between events.
-std::string FeedEncoder::source_of(const RelationDescriptor& table) const {
+std::string FeedEncoder::source_of(const FeedTable& entry, const RelationDescriptor& table,
+                                   const RelationDescriptor& leaf) const {
     const SchemaDescriptor* schema = catalog_->schema(table.schema);
     JsonWriter json;
     json.open('{').member("connector", "postgresql").member("name", feed_.topic_prefix);
     json.member("db", session_.database_name()).member("schema", schema ? schema->name : "");
+    if (leaf.oid != entry.rows.table) json.member("partition", std::to_string(leaf.oid));
     return json.member("table", table.name).take();
 }
 
 Result<FeedEncoder::Row> FeedEncoder::render(const Layout& layout, const Chunk& rows,
                                              std::size_t row) {
+    const ScopedPastTypes labels(use_, types_);
     Row rendered;
     if (!layout.key.empty()) rendered.key = TRY(feed_object(layout.key, rows, row));
     rendered.object = TRY(feed_object(layout.fields, rows, row));
@@ -203,13 +202,19 @@ Status FeedEncoder::encode_truncation(std::span<const RelationPtr> tables,
     std::set<Oid> truncated;
     for (const RelationPtr& table : tables) truncated.insert(table->oid);
     for (const RelationPtr& table : tables) {
-        const Layout* layout = TRY(layout_of(table, catalog));
-        // The event of a partitioned table covers its partitions.
-        if (layout && (layout->table->rows.table == table->oid ||
-                       !truncated.contains(table->parents.front())))
-            TRY(emit(*layout->table, source_of(*table), 't', nullptr, nullptr));
+        const FeedTable* entry = feed_table_of(feed_, table, *catalog);
+        // The event of the feed's table covers its partitions.
+        if (entry && (entry->rows.table == table->oid ||
+                      (!table->partition_key && !truncated.contains(entry->rows.table))))
+            TRY(encode_removal(*entry, *table, catalog));
     }
     return {};
+}
+
+Status FeedEncoder::encode_removal(const FeedTable& entry, const RelationDescriptor& table,
+                                   const CatalogPtr& catalog) {
+    use_catalog(catalog);
+    return emit(entry, source_of(entry, table, table), 't', nullptr, nullptr);
 }
 
 Status FeedEncoder::encode_scanned(const RelationPtr& leaf, const Chunk& rows,

@@ -56,6 +56,8 @@ Result<std::vector<RelationPtr>> feed_leaves(const FeedDefinition& feed, const C
         }
     }
     std::ranges::sort(leaves, {}, &RelationDescriptor::oid);
+    // One table of the feed can have become a partition of another.
+    leaves.erase(std::unique(leaves.begin(), leaves.end()), leaves.end());
     return leaves;
 }
 

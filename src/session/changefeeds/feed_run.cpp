@@ -1,6 +1,7 @@
 #include "session/changefeeds/feed_run.h"
 
 #include "ddl/alter_table/table_rewrite.h"
+#include "replication/feeds/feed_refresh.h"
 #include "session/backend/backend.h"
 #include "session/changefeeds/feed_access.h"
 #include "session/jobs/stream_jobs.h"
@@ -34,9 +35,9 @@ Status FeedRun::run() {
                      "replication slot \"{}\" was advanced past the position of its changefeed",
                      slot_.state().definition.name);
     reader_ = TRY(read_changes_after(slot_, progress_.position));
-    if (progress_.scan_from) TRY(scan());
     const Timestamp limit = feed_.until.value_or(Timestamp{UINT64_MAX});
     for (;;) {
+        if (progress_.scan_from) TRY(scan());
         TRY(session_.restart_transaction());
         const bool is_last = progress_.position >= limit;
         TRY(checkpoint(is_last));
@@ -64,11 +65,14 @@ Status FeedRun::scan() {
 
 Status FeedRun::scan_at(const Snapshot& snapshot) {
     const CatalogPtr catalog = TRY(session_.catalog_state().at(snapshot.timestamp));
-    FeedEncoder encoder(feed_, session_, std::bind_front(&FeedRun::add, this));
+    FeedEncoder encoder(feed_, session_, session_.process().use,
+                        std::bind_front(&FeedRun::add, this));
     encoder.begin(snapshot.timestamp, std::nullopt);
     for (const RelationPtr& leaf : TRY(feed_leaves(feed_, *catalog))) {
         KeySpan span = KeySpan::of_prefix(index_prefix(leaf->storage));
         if (leaf->oid < progress_.scan_table) continue;
+        if (!progress_.scan_only.empty() && std::ranges::count(progress_.scan_only, leaf->oid) == 0)
+            continue;
         if (span.contains(*progress_.scan_from)) span.start = *progress_.scan_from;
         TRY(scan_rows(leaf, std::move(span), snapshot, session_.transaction(), session_.eval(),
                       [&](const Chunk& rows, const std::string_view* keys) -> Status {
@@ -83,15 +87,18 @@ Status FeedRun::scan_at(const Snapshot& snapshot) {
     }
     TRY(deliver());
     progress_.scan_from.reset();
+    progress_.scan_only.clear();
     return save_progress();
 }
 
 Status FeedRun::follow(Timestamp limit) {
-    FeedEncoder encoder(feed_, session_, std::bind_front(&FeedRun::add, this));
+    FeedEncoder encoder(feed_, session_, session_.process().use,
+                        std::bind_front(&FeedRun::add, this));
     const Deadline end = Deadline::after(feed_.resolved_millis > 0
                                              ? std::min(kFeedRound, Millis(feed_.resolved_millis))
                                              : kFeedRound);
     Timestamp reached = progress_.position;
+    std::vector<Oid> stale;
     do {
         if (const StreamTransaction* transaction = TRY(reader_->next_transaction(limit))) {
             // A schema change can stop the feed, which should then have delivered everything before it.
@@ -100,34 +107,48 @@ Status FeedRun::follow(Timestamp limit) {
                 progress_.position = reached;
             }
             reached = transaction->commit;
-            TRY(encode_transaction(*transaction, encoder));
+            stale = TRY(encode_transaction(*transaction, encoder));
             continue;
         }
         reached = std::clamp(reader_->resolved(), reached, limit);
         if (reached == limit || (!batch_.empty() && !sink_.prefers_large_batches())) break;
         TRY(reader_->wait(kFeedPoll));
-    } while (!end.passed());
+    } while (stale.empty() && !end.passed());
     TRY(deliver());
+    if (!stale.empty()) schedule_scan(stale);
     progress_.position = reached;
     progress_.error.clear();
     return {};
 }
 
-Status FeedRun::encode_transaction(const StreamTransaction& transaction, FeedEncoder& encoder) {
+void FeedRun::schedule_scan(std::span<const Oid> leaves) {
+    const bool scans_all = progress_.scan_from && progress_.scan_only.empty();
+    if (!scans_all)
+        progress_.scan_only.insert(progress_.scan_only.end(), leaves.begin(), leaves.end());
+    progress_.scan_from.emplace();
+    progress_.scan_table = kInvalidOid;
+}
+
+Result<std::vector<Oid>> FeedRun::encode_transaction(const StreamTransaction& transaction,
+                                                     FeedEncoder& encoder) {
     encoder.begin(transaction.commit, transaction.xid);
+    std::optional<FeedRefresh> refresh;
+    if (transaction.changed_catalog)
+        refresh.emplace(feed_, reader_->catalog(), TRY(feed_leaves(feed_, *reader_->catalog())));
     while (const StreamChange* change = TRY(reader_->next_change())) {
         TRY(session_.eval().check_interrupts());
         TRY(guard_feed_error(encoder.encode(*change, reader_->catalog()), feed_, session_));
+        if (refresh) refresh->observe(*change, reader_->catalog());
     }
-    if (!transaction.changed_catalog) return {};
-    TRY(feed_leaves(feed_, *reader_->catalog()));
+    if (!refresh) return std::vector<Oid>();
+    const std::vector<RelationPtr> leaves = TRY(feed_leaves(feed_, *reader_->catalog()));
     TRY(session_.refresh_catalog());
     for (const FeedTable& entry : feed_.tables)
         if (!reader_->catalog()->relation(entry.rows.table) &&
             !session_.catalog().relation(entry.rows.table))
             return error(SqlState::kUndefinedTable,
                          "the table of changefeed topic \"{}\" was dropped", entry.topic);
-    return {};
+    return refresh->finish(transaction, *reader_->catalog(), leaves, encoder);
 }
 
 Status FeedRun::add(FeedMessage message) {

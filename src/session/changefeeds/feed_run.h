@@ -31,9 +31,12 @@ class FeedRun {
 
     Status scan();
     Status scan_at(const Snapshot& snapshot);
-    /// Delivers the changes of about one second, but none after `limit`.
+    /// Delivers the changes of about one second, but none after `limit` or after DDL that needs a scan.
     Status follow(Timestamp limit);
-    Status encode_transaction(const StreamTransaction& transaction, FeedEncoder& encoder);
+    void schedule_scan(std::span<const Oid> leaves);
+    /// Returns the leaves whose rows must be sent again.
+    Result<std::vector<Oid>> encode_transaction(const StreamTransaction& transaction,
+                                                FeedEncoder& encoder);
     Status add(FeedMessage message);
     /// Checks the privileges and the job's state, and then writes the batch.
     Status deliver();
