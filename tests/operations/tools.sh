@@ -173,8 +173,9 @@ collector() {
     await shown && ! grep 'could not export traces' "$work/log"
 }
 
-# Logical replication with PostgreSQL 18 on the other side. PG_BIN names an existing installation.
+# Logical replication with JDBC, Node.js and PostgreSQL 18. PG_BIN names an existing installation.
 replication() (
+    /usr/bin/python3 -B tests/replication/drivers.py "$build/aerolith" || exit
     if [[ -z ${PG_BIN:-} ]]; then
         export PG_BIN=$work/pg18/bin
         chmod a+x "$work" # PostgreSQL does not run as root.
