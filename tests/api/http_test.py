@@ -97,6 +97,16 @@ def test_abandoned_requests_are_cancelled(node):
     value(node.client())
 
 
+def test_abandoned_websocket_queries_are_cancelled(node):
+    link = websocket(node.client())
+    link.send({"type": "connection_init"})
+    link.send({"type": "subscribe", "id": "1",
+               "payload": {"query": 'mutation { probe(query: "pg_sleep(10000)", setup: "SELECT") }'}})
+    node.wait_for(SLEEPERS, 1)
+    link.close()
+    node.wait_for(SLEEPERS, 0)
+
+
 def test_idle_connections_are_evicted(node):
     with contextlib.ExitStack() as stack:
         for _ in range(60):

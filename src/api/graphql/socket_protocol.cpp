@@ -139,9 +139,11 @@ class SocketProtocol final : public WebSocketHandler {
                 status.error().diagnostic().position = prepared.plan->fields[0].arguments.position;
             return status;
         }
-        const Result<std::string> response = execute_operation(std::move(prepared), *session);
-        send_message(*socket_, "next", id,
-                     response.ok() ? *response : execution_failure(response.error()));
+        socket_->cancel_on_disconnect(*session, [&] {
+            const Result<std::string> response = execute_operation(std::move(prepared), *session);
+            send_message(*socket_, "next", id,
+                         response.ok() ? *response : execution_failure(response.error()));
+        });
         send_message(*socket_, "complete", id);
         return {};
     }
