@@ -4,6 +4,7 @@ import base64
 import hmac
 import http.server
 import json
+import socketserver
 import threading
 import time
 
@@ -27,6 +28,13 @@ class Provider(http.server.BaseHTTPRequestHandler):
         documents = {"/.well-known/openid-configuration": {"issuer": ISSUER, "jwks_uri": ISSUER + "/keys"},
                      "/keys": {"keys": published_keys}}
         self.wfile.write(json.dumps(documents[self.path]).encode())
+
+
+class Directory(socketserver.BaseRequestHandler):
+    def handle(self):
+        """Answers an LDAP simple bind with success or invalidCredentials (RFC 4511)."""
+        result = 0 if self.request.recv(1000).endswith(b"from-ldap") else 49
+        self.request.sendall(bytes.fromhex(f"300c 020101 6107 0a01{result:02x} 0400 0400"))
 
 
 def encode(data):
@@ -100,6 +108,17 @@ def test_pg_hba(node):
     node.sql("SELECT pg_reload_conf()")
     wait_until(lambda: all(probe(client).status == 401 for client in clients))
     probe(node.client("trusted", "wrong")).expect(401)
+
+
+def test_ldap(node):
+    port, file, local = free_port(), node.data / "pg_hba.conf", node.create_user("listed")
+    threading.Thread(target=http.server.HTTPServer(("127.0.0.1", port), Directory).serve_forever, daemon=True).start()
+    value(local)
+    rule = f'host all listed all ldap ldapserver=127.0.0.1 ldapport={port} ldapprefix="cn="\n'
+    file.write_text(rule + file.read_text())
+    node.sql("SELECT pg_reload_conf()")
+    wait_until(lambda: probe(local).status == 401)
+    equal(value(node.client("listed", "from-ldap"), "system_user"), "ldap:listed")
 
 
 def test_tokens(node):
