@@ -1,6 +1,6 @@
 aerolith_package(jwt HEADER jwt/algorithm.hpp)
 aerolith_library(api DEPENDS aerolith_wire aerolith_session pkg_curl pkg_jwt
-  PCH catalog SPLIT_AT graphql grpc)
+  PCH catalog SPLIT_AT graphql grpc http)
 
 aerolith_antlr(aerolith_graphql_grammar NAMESPACE aerolith::graphql_syntax
   LEXER ${CMAKE_SOURCE_DIR}/grammar/GraphQlLexer.g4
@@ -18,3 +18,7 @@ foreach(path IN LISTS console_paths)
 endforeach()
 file(CONFIGURE OUTPUT generated/console_files.inc CONTENT "@console_files@" @ONLY)
 target_include_directories(aerolith_api PRIVATE ${CMAKE_CURRENT_BINARY_DIR}/generated)
+
+aerolith_package(grpc HEADER grpcpp/server.h LIBRARIES grpc++_reflection grpc++ grpc gpr absl_synchronization)
+aerolith_protobuf(aerolith_api_proto ${CMAKE_CURRENT_SOURCE_DIR}/grpc/collections.proto)
+target_link_libraries(aerolith_api PRIVATE aerolith_api_proto pkg_grpc)

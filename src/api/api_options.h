@@ -19,7 +19,8 @@ struct JwtOptions {
 
 /// The --api-* options of `aerolith start`.
 struct ApiOptions {
-    int port = 0;  ///< 0 disables the API
+    int port = 0;       ///< 0 disables the API
+    int grpc_port = 0;  ///< 0 disables gRPC
     std::vector<std::string> listen{"127.0.0.1"};
     std::string database = "postgres";
     std::vector<std::string> schemas;

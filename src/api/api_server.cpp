@@ -4,6 +4,7 @@
 
 #include <thread>
 
+#include "api/grpc/grpc_server.h"
 #include "api/http/http_connection.h"
 #include "wire/net/listener.h"
 #include "wire/shared.h"
@@ -44,8 +45,10 @@ struct ApiServer::Parts {
     std::vector<Route> routes;
     std::map<const IoThread*, HttpThread> threads;
     std::vector<std::unique_ptr<Listener>> listeners;
+    std::unique_ptr<rpc::GrpcServer> grpc;
 
     Status listen(const std::string& address);
+    Status start_grpc();
     bool admit(HttpThread& thread) const;
 };
 
@@ -69,6 +72,25 @@ Status ApiServer::Parts::listen(const std::string& address) {
     listeners.push_back(std::move(*listener));
     wire.log(Severity::kLog, fmt::format("serving the API on {} port {}, {} TLS", address,
                                          options.port, wire.tls() ? "with" : "without"));
+    return {};
+}
+
+Status ApiServer::Parts::start_grpc() {
+    grpc = TRY(rpc::GrpcServer::start(options, wire.options, *gateway));
+    const std::uint64_t limit = std::min(static_cast<std::uint64_t>(options.max_connections),
+                                         descriptors_for_connections() / 4);
+    for (const std::string& address : options.listen) {
+        auto listener =
+            listen_tcp(loops, address, options.grpc_port,
+                       [this, limit](IoThread&, Transport::Socket socket, const PeerAddress&) {
+                           grpc->adopt(socket.release(), limit);
+                       });
+        if (!listener.ok())
+            return listener.take_error().hint("Check --api-listen and --api-grpc-port.");
+        listeners.push_back(std::move(*listener));
+        wire.log(Severity::kLog,
+                 fmt::format("serving gRPC on {} port {}", address, options.grpc_port));
+    }
     return {};
 }
 
@@ -100,6 +122,7 @@ Result<std::unique_ptr<ApiServer>> ApiServer::start(ApiOptions options, Instance
     parts->gateway = std::make_unique<NodeGateway>(parts->options, instance, wire, executors);
     TRY(parts->gateway->open());
     for (const std::string& address : parts->options.listen) TRY(parts->listen(address));
+    if (parts->options.grpc_port != 0) TRY(parts->start_grpc());
 
     parts->gateway->start();
     parts->routes = make_routes(*parts->gateway);
@@ -126,6 +149,7 @@ Gateway& ApiServer::gateway() {
 void ApiServer::stop_accepting() {
     if (parts_->gateway->is_stopping()) return;
     parts_->gateway->begin_shutdown();
+    if (parts_->grpc) parts_->grpc->disconnect_all();
     parts_->loops.front()->post([this] {
         for (const auto& listener : parts_->listeners) listener->close();
     });

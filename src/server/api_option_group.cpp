@@ -23,6 +23,9 @@ void add_api_options(CLI::App& command, api::ApiOptions& options) {
     port->needs(
         add_list("--api-schemas", options.schemas,
                  "Schemas that the API exposes, separated by commas; the first is the default"));
+    add("--api-grpc-port", options.grpc_port,
+        "TCP port of the gRPC service, which is disabled without this option")
+        ->check(CLI::Range(1, 65535));
     add("--api-database", options.database, "Database that the API serves")->capture_default_str();
     add_list("--api-listen", options.listen,
              "IP addresses of the API, separated by commas; * for all (default: 127.0.0.1)");

@@ -124,6 +124,14 @@ class ApiNode(Node):
         return self.client(name)
 
 
+class GrpcNode(ApiNode):
+    """An ApiNode that also serves gRPC."""
+
+    def __init__(self, *options, **keywords):
+        self.grpc_port = free_port()
+        super().__init__("--api-grpc-port", self.grpc_port, *options, **keywords)
+
+
 class ApiCluster(Cluster):
     """A cluster whose `nodes` are ApiNodes."""
 

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include "api/collections/arguments.h"
 #include "api/collections/http_format.h"
+#include "api/live/watch_route.h"
 
 namespace aerolith::api::collections {
 
@@ -186,6 +187,8 @@ Status serve_endpoint(const Endpoint& endpoint, Exchange& exchange) {
 Status handle_request(Exchange& exchange) {
     const Request& request = exchange.request();
     const std::vector<std::string>& path = request.segments;
+    if (path.size() == 2 && path[1] == "watch" && request.method == "GET")
+        return live::serve_collection_watch(exchange, path[0]);
     std::string allowed;
     for (const Endpoint& endpoint : kEndpoints) {
         if (endpoint.segments != path.size() || (path.size() > 1 && endpoint.resource != path[1]))

@@ -4,7 +4,7 @@
 
 namespace aerolith::api::collections {
 
-/// Serves a request below /api/v1/collections, other than a watch. docs/api/collections.md lists the endpoints.
+/// Serves a request below /api/v1/collections. docs/api/collections.md lists the endpoints.
 Status handle_request(Exchange& exchange);
 
 }  // namespace aerolith::api::collections

@@ -241,7 +241,7 @@ void WatchHub::run_lane(LaneKey key) {
 Result<std::size_t> WatchHub::serve(const Group& group,
                                     std::span<const Demands::value_type> demands) {
     const ResumeTokens tokens{token_key_, group.role, group.query.table()};
-    const TableChangeBatch changes = TRY(tail_.read(tokens.table, demands.front().first));
+    const WatchedChangeBatch changes = TRY(tail_.read(tokens.table, demands.front().first));
     // The session is opened second, so that it sees every REVOKE that committed before one of the changes.
     SessionLease session = TRY(gateway_.open_session(demands.front().second->identity()));
     PlacedEvents events = TRY(group.query.run(changes, tokens, *session));

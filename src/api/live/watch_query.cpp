@@ -73,7 +73,7 @@ std::string WatchQuery::sharing_key(const Identity& identity) const {
     return sha256(text);
 }
 
-Result<PlacedEvents> WatchQuery::run(const TableChangeBatch& batch, const ResumeTokens& tokens,
+Result<PlacedEvents> WatchQuery::run(const WatchedChangeBatch& batch, const ResumeTokens& tokens,
                                      SqlSession& session) const {
     constexpr std::size_t kMaxBytes = 64 << 20;
     const std::size_t count = batch.changes.size();
@@ -85,8 +85,9 @@ Result<PlacedEvents> WatchQuery::run(const TableChangeBatch& batch, const Resume
         if ((bytes += json.size()) > kMaxBytes)
             return Error(SqlState::kProgramLimitExceeded, "a batch of watch events exceeds 64 MB");
         std::string& version = versions.at(std::stoul(std::string(*row[0]))) = json;
-        std::ranges::replace_if(
-            version, [](char c) { return c == '\n' || c == '\r'; }, ' ');
+        for (const char line_end : {'\n', '\r'})
+            for (std::size_t at = 0; (at = version.find(line_end, at)) != version.npos;)
+                version[at] = ' ';
         return {};
     }));
     PlacedEvents events;

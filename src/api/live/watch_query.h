@@ -33,7 +33,7 @@ class WatchQuery {
     /// Returns a digest that is equal for watchers that must receive the same events.
     std::string sharing_key(const Identity& identity) const;
     /// Returns the events that the session may see. Fails with 54000 if they exceed 64 MB.
-    Result<PlacedEvents> run(const TableChangeBatch& batch, const ResumeTokens& tokens,
+    Result<PlacedEvents> run(const WatchedChangeBatch& batch, const ResumeTokens& tokens,
                              SqlSession& session) const;
 
   private:

@@ -4,7 +4,7 @@ namespace aerolith {
 
 Result<bool> ChangeTail::advance(const std::set<Oid>& tables) {
     const Timestamp limit = slot_.end();
-    std::unique_ptr<TableChangeReader> reader = std::move(shared_reader_);
+    std::unique_ptr<WatchedChangeReader> reader = std::move(shared_reader_);
     if (!reader || tables.empty()) {
         const std::lock_guard lock(mutex_);
         cached_.clear();
@@ -12,9 +12,10 @@ Result<bool> ChangeTail::advance(const std::set<Oid>& tables) {
     }
     if (tables.empty()) return false;
     if (!reader)
-        reader = std::make_unique<TableChangeReader>(TRY(slot_.read(limit)), ChangePosition{limit});
+        reader =
+            std::make_unique<WatchedChangeReader>(TRY(slot_.read(limit)), ChangePosition{limit});
     const ChangePosition start = reader->position();
-    TableChangeBatch batch = TRY(reader->read(tables, limit));
+    WatchedChangeBatch batch = TRY(reader->read(tables, limit));
     shared_reader_ = std::move(reader);
 
     const std::lock_guard lock(mutex_);
@@ -25,7 +26,7 @@ Result<bool> ChangeTail::advance(const std::set<Oid>& tables) {
         cached_[table].start = start;
         has_more = true;
     }
-    for (TableChangePtr& change : batch.changes) {
+    for (WatchedChangePtr& change : batch.changes) {
         Cached& cached = cached_.at(change->table);
         cached.bytes += change->bytes;
         cached.changes.push_back(std::move(change));
@@ -42,7 +43,7 @@ void ChangeTail::evict() {
     const std::int64_t oldest = end_.commit.wall_micros() - kMaxAgeMicros;
     for (auto& [table, cached] : cached_) {
         for (; !cached.changes.empty(); cached.changes.pop_front()) {
-            const TableChange& first = *cached.changes.front();
+            const WatchedChange& first = *cached.changes.front();
             if (cached.bytes <= kMaxBytes / cached_.size() &&
                 first.position.commit.wall_micros() >= oldest)
                 break;
@@ -61,38 +62,57 @@ std::map<Oid, ChangeTail::Extent> ChangeTail::extents() {
     return all;
 }
 
-Result<TableChangeBatch> ChangeTail::read(Oid table, ChangePosition start) {
+Result<WatchedChangeBatch> ChangeTail::read(Oid table, ChangePosition start) {
     std::unique_lock lock(mutex_);
     const auto found = cached_.find(table);
     if (found == cached_.end() || start < found->second.start) {
         lock.unlock();
-        Result<TableChangeBatch> stored = read_stored(table, start);
-        if (!stored.ok()) TRY(slot_.retaining(start.resolved()));
+        Result<WatchedChangeBatch> stored = read_stored(table, start);
+        if (stored.ok())
+            extend_backwards(table, start, *stored);
+        else
+            TRY(slot_.retaining(start.resolved()));
         return stored;
     }
-    const std::deque<TableChangePtr>& changes = found->second.changes;
-    TableChangeBatch batch;
-    auto next = std::ranges::upper_bound(changes, start, {}, &TableChange::position);
+    const std::deque<WatchedChangePtr>& changes = found->second.changes;
+    WatchedChangeBatch batch;
+    auto next = std::ranges::upper_bound(changes, start, {}, &WatchedChange::position);
     for (; next != changes.end() && !batch.is_full(); ++next) batch.add(*next);
     batch.end = next == changes.end() ? std::max(start, end_) : batch.changes.back()->position;
     return batch;
 }
 
-Result<TableChangeBatch> ChangeTail::read_stored(Oid table, ChangePosition start) {
+// After a failover, many watchers resume shortly before the start of the cache. Only the first needs the store.
+void ChangeTail::extend_backwards(Oid table, ChangePosition start,
+                                  const WatchedChangeBatch& batch) {
+    const std::lock_guard lock(mutex_);
+    const auto found = cached_.find(table);
+    if (found == cached_.end() || start >= found->second.start || batch.end < found->second.start)
+        return;
+    Cached& cached = found->second;
+    for (auto change = batch.changes.rbegin(); change != batch.changes.rend(); ++change) {
+        if ((*change)->position > cached.start) continue;
+        cached.changes.push_front(*change);
+        cached.bytes += (*change)->bytes;
+    }
+    cached.start = start;
+}
+
+Result<WatchedChangeBatch> ChangeTail::read_stored(Oid table, ChangePosition start) {
     constexpr std::size_t kMaxIdleReaders = 16;
-    std::unique_ptr<TableChangeReader> reader;
+    std::unique_ptr<WatchedChangeReader> reader;
     {
         const std::lock_guard lock(mutex_);
-        const auto idle = std::ranges::find(idle_readers_, start, &TableChangeReader::position);
+        const auto idle = std::ranges::find(idle_readers_, start, &WatchedChangeReader::position);
         if (idle != idle_readers_.end()) {
             reader = std::move(*idle);
             idle_readers_.erase(idle);
         }
     }
     if (!reader)
-        reader = std::make_unique<TableChangeReader>(TRY(slot_.read(start.resolved())), start);
+        reader = std::make_unique<WatchedChangeReader>(TRY(slot_.read(start.resolved())), start);
     const Timestamp limit = slot_.end();
-    TableChangeBatch batch = TRY(reader->read({table}, limit));
+    WatchedChangeBatch batch = TRY(reader->read({table}, limit));
     if (batch.end.resolved() >= limit) return batch;
     const std::lock_guard lock(mutex_);
     idle_readers_.push_front(std::move(reader));

@@ -26,25 +26,26 @@ class ChangeTail {
     /// Returns the extent of each cached table.
     std::map<Oid, Extent> extents();
     /// Returns the first changes of `table` after `start`. Fails with 72000 if they are no longer retained.
-    Result<TableChangeBatch> read(Oid table, ChangePosition start);
+    Result<WatchedChangeBatch> read(Oid table, ChangePosition start);
 
   private:
     struct Cached {
         ChangePosition start;
-        std::deque<TableChangePtr> changes = {};
+        std::deque<WatchedChangePtr> changes = {};
         std::size_t bytes = 0;
     };
 
     void evict();
-    Result<TableChangeBatch> read_stored(Oid table, ChangePosition start);
+    void extend_backwards(Oid table, ChangePosition start, const WatchedChangeBatch& batch);
+    Result<WatchedChangeBatch> read_stored(Oid table, ChangePosition start);
 
     const WatchSlot& slot_;
-    std::unique_ptr<TableChangeReader> shared_reader_;
+    std::unique_ptr<WatchedChangeReader> shared_reader_;
     std::mutex mutex_;
     std::map<Oid, Cached> cached_;
     ChangePosition end_;
     /// Readers of lagging watchers, kept because a new reader must load a catalog and skip part of a transaction.
-    std::list<std::unique_ptr<TableChangeReader>> idle_readers_;
+    std::list<std::unique_ptr<WatchedChangeReader>> idle_readers_;
 };
 
 }  // namespace aerolith

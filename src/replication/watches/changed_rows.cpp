@@ -11,7 +11,7 @@ namespace aerolith {
 
 struct ChangedRows::Shared {
     Oid table = kInvalidOid;
-    std::vector<TableChangePtr> changes;
+    std::vector<WatchedChangePtr> changes;
     std::vector<std::atomic<bool>> is_omitted;
 };
 
@@ -49,7 +49,7 @@ class ChangedRowSource final : public SetSource {
         if (count == 0) return {};
         for (const Type& type : types_) out.columns.emplace_back(type, count);
         for (; next_ < 2 * rows_->changes.size() && out.size < count; ++next_) {
-            const TableChange& change = *rows_->changes[next_ / 2];
+            const WatchedChange& change = *rows_->changes[next_ / 2];
             const std::optional<ChangeRow>& row = next_ % 2 ? change.new_row : change.old_row;
             if (!row) continue;
             if (std::ranges::all_of(table_->columns,
@@ -96,7 +96,7 @@ class ChangedRowSource final : public SetSource {
 
 }  // namespace
 
-ChangedRows::ChangedRows(Oid table, std::vector<TableChangePtr> changes)
+ChangedRows::ChangedRows(Oid table, std::vector<WatchedChangePtr> changes)
     : handle_(base64_encode(secure_random_bytes(15))), shared_(std::make_shared<Shared>()) {
     shared_->table = table;
     shared_->is_omitted = std::vector<std::atomic<bool>>(changes.size());
@@ -113,7 +113,7 @@ ChangedRows::~ChangedRows() {
 }
 
 bool ChangedRows::is_reset(std::size_t change) const {
-    const TableChange& rows = *shared_->changes[change];
+    const WatchedChange& rows = *shared_->changes[change];
     return shared_->is_omitted[change] || (!rows.old_row && !rows.new_row);
 }
 

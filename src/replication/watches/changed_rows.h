@@ -9,7 +9,7 @@ namespace aerolith {
 /// row of change i has the aerolith_change_number 2i, and its new row has 2i + 1.
 class ChangedRows {
   public:
-    ChangedRows(Oid table, std::vector<TableChangePtr> changes);
+    ChangedRows(Oid table, std::vector<WatchedChangePtr> changes);
     ~ChangedRows();
     ChangedRows(const ChangedRows&) = delete;
 

@@ -17,7 +17,8 @@ std::vector<Oid> tables_containing(const RelationDescriptor& leaf, const Catalog
 }
 
 /// Rearranges a row of `change.leaf` as a row of `change.table`. A column that the row lacks has no type.
-ChangeRow as_watched_row(const ChangeRow& row, const TableChange& change, const Catalog& catalog) {
+ChangeRow as_watched_row(const ChangeRow& row, const WatchedChange& change,
+                         const Catalog& catalog) {
     if (change.leaf == change.table) return row;
     const RelationPtr leaf = catalog.relation(change.leaf);
     ChangeRow arranged;
@@ -51,17 +52,17 @@ std::set<IndexId> storage_of_family(Oid table, const Catalog& catalog) {
 
 }  // namespace
 
-Result<TableChangeBatch> TableChangeReader::read(const std::set<Oid>& tables, Timestamp limit) {
+Result<WatchedChangeBatch> WatchedChangeReader::read(const std::set<Oid>& tables, Timestamp limit) {
     constexpr int kMaxSteps = 100'000;
-    TableChangeBatch batch;
+    WatchedChangeBatch batch;
     for (int step = 0; step < kMaxSteps && !batch.is_full(); step += position_ >= start_) {
         if (position_.sequence == ChangePosition::kEnd) {
-            const StreamTransaction* transaction = TRY(reader_->next_transaction(limit));
-            if (!transaction) {
+            transaction_ = TRY(reader_->next_transaction(limit));
+            if (!transaction_) {
                 position_ = {reader_->resolved()};
                 break;
             }
-            position_ = {transaction->commit, 0};
+            position_ = {transaction_->commit, 0};
             catalog_before_ = reader_->catalog();
         } else if (const StreamChange* change = TRY(reader_->next_change())) {
             ++position_.sequence;
@@ -75,37 +76,40 @@ Result<TableChangeBatch> TableChangeReader::read(const std::set<Oid>& tables, Ti
     return batch;
 }
 
-void TableChangeReader::add_change(const StreamChange& change, const std::set<Oid>& tables,
-                                   TableChangeBatch& batch) {
+void WatchedChangeReader::add_change(const StreamChange& change, const std::set<Oid>& tables,
+                                     WatchedChangeBatch& batch) {
     using Kind = StreamChange::Kind;
     const Catalog& catalog = *reader_->catalog();
     if (change.kind == Kind::kTruncate) {
         for (const RelationPtr& leaf : change.truncated)
-            for (const Oid table : tables_containing(*leaf, catalog)) truncated_.insert(table);
+            for (const Oid table : tables_containing(*leaf, catalog)) reset_.insert(table);
         return;
     }
     if (change.kind == Kind::kMessage || position_ <= start_) return;
     for (const Oid table : tables_containing(*change.table, catalog)) {
         if (!tables.contains(table)) continue;
-        TableChange row{position_, table, change.table->oid};
+        WatchedChange row{position_, table, change.table->oid};
         if (change.kind != Kind::kInsert)
             row.old_row = as_watched_row(change.old_row, row, catalog);
         if (change.kind != Kind::kDelete)
             row.new_row = as_watched_row(change.new_row, row, catalog);
         row.bytes += changed_row_bytes(row.old_row) + changed_row_bytes(row.new_row);
-        batch.add(std::make_shared<const TableChange>(std::move(row)));
+        batch.add(std::make_shared<const WatchedChange>(std::move(row)));
     }
 }
 
 // Rewriting a table, or adding or removing a partition, can change rows without recording them.
-void TableChangeReader::end_transaction(const std::set<Oid>& tables, TableChangeBatch& batch) {
+void WatchedChangeReader::end_transaction(const std::set<Oid>& tables, WatchedChangeBatch& batch) {
     const Catalog &before = *catalog_before_, &after = *reader_->catalog();
-    if (&before == &after && truncated_.empty()) return;
+    for (const auto& [oid, columns] : transaction_->converted)
+        if (const RelationPtr leaf = after.relation(oid))
+            for (const Oid table : tables_containing(*leaf, after)) reset_.insert(table);
+    if (&before == &after && reset_.empty()) return;
     for (const Oid table : tables)
-        if (truncated_.contains(table) ||
+        if (reset_.contains(table) ||
             storage_of_family(table, before) != storage_of_family(table, after))
-            batch.add(std::make_shared<const TableChange>(TableChange{position_, table}));
-    truncated_.clear();
+            batch.add(std::make_shared<const WatchedChange>(WatchedChange{position_, table}));
+    reset_.clear();
 }
 
 }  // namespace aerolith

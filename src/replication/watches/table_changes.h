@@ -21,23 +21,23 @@ struct ChangePosition {
 
 /// A change of a watched table, or of one of its partitions or children. Without any row it is a reset: the contents
 /// changed in a way that the stream does not describe row by row.
-struct TableChange {
+struct WatchedChange {
     ChangePosition position;  ///< just after the change
     Oid table = kInvalidOid;
     Oid leaf = kInvalidOid;  ///< the table that stores the row
     std::optional<ChangeRow> old_row = {},
                              new_row = {};  ///< with the columns that `table` had then
-    std::size_t bytes = sizeof(TableChange);
+    std::size_t bytes = sizeof(WatchedChange);
 };
-using TableChangePtr = std::shared_ptr<const TableChange>;
+using WatchedChangePtr = std::shared_ptr<const WatchedChange>;
 
 /// All changes of some tables between two positions, in order.
-struct TableChangeBatch {
-    std::vector<TableChangePtr> changes;
+struct WatchedChangeBatch {
+    std::vector<WatchedChangePtr> changes;
     ChangePosition end;
     std::size_t bytes = 0;
 
-    void add(TableChangePtr change) {
+    void add(WatchedChangePtr change) {
         bytes += change->bytes;
         changes.push_back(std::move(change));
     }
@@ -45,26 +45,27 @@ struct TableChangeBatch {
 };
 
 /// Reads the change stream in bounded batches, which may end within a transaction. Must not be used after an error.
-class TableChangeReader {
+class WatchedChangeReader {
   public:
     /// REQUIRES: `reader` starts after start.resolved().
-    TableChangeReader(std::unique_ptr<ChangeReader> reader, ChangePosition start)
+    WatchedChangeReader(std::unique_ptr<ChangeReader> reader, ChangePosition start)
         : reader_(std::move(reader)), start_(start), position_{start.resolved()} {}
 
     /// Returns the next changes of `tables`, up to the transaction at `limit`.
-    Result<TableChangeBatch> read(const std::set<Oid>& tables, Timestamp limit);
+    Result<WatchedChangeBatch> read(const std::set<Oid>& tables, Timestamp limit);
     ChangePosition position() const { return std::max(start_, position_); }
 
   private:
     void add_change(const StreamChange& change, const std::set<Oid>& tables,
-                    TableChangeBatch& batch);
-    void end_transaction(const std::set<Oid>& tables, TableChangeBatch& batch);
+                    WatchedChangeBatch& batch);
+    void end_transaction(const std::set<Oid>& tables, WatchedChangeBatch& batch);
 
     const std::unique_ptr<ChangeReader> reader_;
     const ChangePosition start_;
     ChangePosition position_;
+    const StreamTransaction* transaction_ = nullptr;
     CatalogPtr catalog_before_;  // of the current transaction
-    std::set<Oid> truncated_;    // by the current transaction, with their ancestors
+    std::set<Oid> reset_;  // the tables that it has truncated or converted, and their ancestors
 };
 
 }  // namespace aerolith

@@ -1,0 +1,164 @@
+#include "api/grpc/grpc_server.h"
+
+#include <fcntl.h>
+#include <google/protobuf/stubs/logging.h>
+#include <grpcpp/ext/proto_server_reflection_plugin.h>
+#include <grpcpp/health_check_service_interface.h>
+#include <grpcpp/impl/codegen/server_callback_handlers.h>
+#include <grpcpp/impl/service_type.h>
+#include <grpcpp/resource_quota.h>
+#include <grpcpp/security/server_credentials.h>
+#include <grpcpp/server.h>
+#include <grpcpp/server_builder.h>
+#include <netinet/in.h>
+#include <netinet/tcp.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "api/grpc/call_reactor.h"
+#include "session/instance.h"
+
+namespace aerolith::api::rpc {
+namespace {
+
+/// Registers each method as a stream of raw messages, which is the same on the wire. A generated service would receive
+/// and parse a request before its sender is authenticated, and reflection does not list a generic service.
+class RawService final : public grpc::Service {
+  public:
+    RawService(std::span<const Method> methods, CallHost& host) {
+        using grpc::internal::RpcServiceMethod;
+        using Handler = grpc::internal::CallbackBidiHandler<grpc::ByteBuffer, grpc::ByteBuffer>;
+        int index = 0;
+        for (const Method& method : methods) {
+            AddMethod(new RpcServiceMethod(method.path, RpcServiceMethod::BIDI_STREAMING, nullptr));
+            MarkMethodRawCallback(
+                index++, new Handler([&method, &host](grpc::CallbackServerContext* context) {
+                    return start_call(method, *context, host);
+                }));
+        }
+    }
+};
+
+std::shared_ptr<grpc::ServerCredentials> server_credentials(const WireOptions& wire) {
+    constexpr unsigned kReloadSeconds = 10;
+    if (wire.certificate_file.empty()) return grpc::InsecureServerCredentials();
+    grpc::experimental::TlsServerCredentialsOptions tls(
+        std::make_shared<grpc::experimental::FileWatcherCertificateProvider>(
+            wire.key_file, wire.certificate_file, kReloadSeconds));
+    tls.watch_identity_key_cert_pairs();
+    return grpc::experimental::TlsServerCredentials(tls);
+}
+
+void set_transport_limits(const ApiOptions& options, grpc::ServerBuilder& builder) {
+    constexpr int kMaxMessageBytes = 64 << 20, kMaxReflectionThreads = 16, kMaxStreams = 1000;
+    constexpr std::size_t kMaxBufferedBytes = 512 << 20;
+    const int timeout_millis = std::min(options.timeout_seconds, 3600) * 1000;
+    grpc::ResourceQuota quota;
+    builder.SetResourceQuota(quota.Resize(kMaxBufferedBytes).SetMaxThreads(kMaxReflectionThreads));
+    builder.SetMaxReceiveMessageSize(kMaxMessageBytes);
+    // The library would decompress a message before checking its size.
+    for (const auto algorithm : {GRPC_COMPRESS_DEFLATE, GRPC_COMPRESS_GZIP})
+        builder.SetCompressionAlgorithmSupportStatus(algorithm, false);
+    builder.AddChannelArgument(GRPC_ARG_MAX_CONCURRENT_STREAMS, kMaxStreams);
+    builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, timeout_millis);
+    builder.AddChannelArgument(GRPC_ARG_MAX_CONNECTION_IDLE_MS, 300'000);
+    builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, 60'000);
+    builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 5'000);
+}
+
+ino_t inode_of(int descriptor) {
+    struct stat status {};
+    return fstat(descriptor, &status) == 0 ? status.st_ino : 0;
+}
+
+class LibraryServer final : public GrpcServer {
+  public:
+    LibraryServer(const ApiOptions& options, bool is_encrypted, Gateway& gateway)
+        : host_{gateway, std::chrono::seconds(options.timeout_seconds), options.max_connections,
+                is_encrypted} {}
+    ~LibraryServer() override {
+        health_.reset();
+        if (server_) server_->Shutdown(gpr_time_from_millis(500, GPR_TIMESPAN));
+    }
+
+    Status open(const ApiOptions& options, const WireOptions& wire) {
+        grpc::ServerBuilder builder;
+        acceptor_ = builder.experimental().AddExternalConnectionAcceptor(
+            grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+            server_credentials(wire));
+        set_transport_limits(options, builder);
+        server_ = builder.RegisterService(&service_).BuildAndStart();
+        if (!server_) return Error(SqlState::kConfigFileError, "could not start the gRPC server");
+        report_health();
+        health_ = thread_scheduler().start_service(
+            {"grpc health", {}, std::chrono::milliseconds(250)}, [this] {
+                report_health();
+                return false;
+            });
+        return {};
+    }
+
+    void adopt(int socket, std::size_t max_connections) override {
+        if (!admit(socket, max_connections)) {
+            close(socket);
+            return;
+        }
+        fcntl(socket, F_SETFL, O_NONBLOCK);
+        fcntl(socket, F_SETFD, FD_CLOEXEC);
+        const int on = 1;
+        setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
+        grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters connection;
+        connection.fd = socket;
+        acceptor_->HandleNewConnection(&connection);
+    }
+    void disconnect_all() override { grpc_server_cancel_all_calls(server_->c_server()); }
+
+  private:
+    /// The library does not report closed connections, so they are recognized by their descriptors.
+    bool admit(int socket, std::size_t max_connections) {
+        const std::lock_guard lock(mutex_);
+        inodes_.erase(socket);
+        if (inodes_.size() >= max_connections && next_sweep_.passed()) {
+            std::erase_if(inodes_,
+                          [](const auto& entry) { return inode_of(entry.first) != entry.second; });
+            next_sweep_ = Deadline::after(std::chrono::milliseconds(100));
+        }
+        return inodes_.size() < max_connections && inodes_.emplace(socket, inode_of(socket)).second;
+    }
+
+    void report_health() {
+        const bool is_ready = host_.gateway.instance().check_ready().ok();
+        if (std::exchange(was_ready_, is_ready) == is_ready) return;
+        for (const char* service : {"", "aerolith.v1.Collections"})
+            server_->GetHealthCheckService()->SetServingStatus(service, is_ready);
+    }
+
+    CallHost host_;
+    RawService service_{collection_methods(), host_};
+    std::unique_ptr<grpc::Server> server_;
+    std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
+    std::mutex mutex_;
+    std::map<int, ino_t> inodes_;  // of the adopted sockets, by descriptor
+    Deadline next_sweep_{0};
+    std::optional<bool> was_ready_;
+    std::unique_ptr<Service> health_;
+};
+
+}  // namespace
+
+Result<std::unique_ptr<GrpcServer>> GrpcServer::start(const ApiOptions& options,
+                                                      const WireOptions& wire, Gateway& gateway) {
+    // Both libraries would write to standard error for each malformed request or handshake.
+    static const auto log = wire.log;
+    gpr_set_log_function([](gpr_log_func_args* entry) {
+        log(Severity::kDebug, std::string("gRPC: ") + entry->message);
+    });
+    google::protobuf::SetLogHandler(nullptr);
+    grpc::EnableDefaultHealthCheckService(true);
+    grpc::reflection::InitProtoReflectionServerBuilderPlugin();
+    auto server = std::make_unique<LibraryServer>(options, !wire.certificate_file.empty(), gateway);
+    TRY(server->open(options, wire));
+    return std::unique_ptr<GrpcServer>(std::move(server));
+}
+
+}  // namespace aerolith::api::rpc
