@@ -3,6 +3,7 @@
 #include <cctype>
 
 #include "catalog/built_in_access.h"
+#include "catalog/column_masks.h"
 #include "catalog/maintain_privilege.h"
 #include "catalog/row_security.h"
 #include "functions/text/text_functions.h"
@@ -172,7 +173,7 @@ Privileges AccessChecker::on(Oid role, const SchemaDescriptor& schema,
 
 bool AccessChecker::reads_all_of(Oid role, const RelationDescriptor& table) const {
     return (on(role, table) & privilege::kSelect) && !has_row_security(table, role, *this) &&
-           require(role, AclKind::kSchema, table.schema).ok();
+           !has_masks(table, role, *this) && require(role, AclKind::kSchema, table.schema).ok();
 }
 
 Privileges AccessChecker::on(Oid role, const DatabaseDescriptor& database) const {

@@ -13,6 +13,7 @@ class AccessChecker {
   public:
     AccessChecker(const Catalog& catalog, Oid database) : catalog_(catalog), database_(database) {}
 
+    const Catalog& catalog() const { return catalog_; }
     bool is_superuser(Oid role) const;
     bool bypasses_row_security(Oid role) const;
     /// Returns whether `role` has `attribute` (such as &RoleDescriptor::create_role) or is a superuser. Returns false
@@ -50,7 +51,7 @@ class AccessChecker {
     /// USAGE on that schema, and CREATE if it has TEMPORARY on the database.
     Privileges on(Oid role, const SchemaDescriptor& schema, std::string_view temporary) const;
     Privileges on(Oid role, const DatabaseDescriptor& database) const;
-    /// Returns whether the role may select every column of every row of the table.
+    /// Returns whether the role may select every column of every row of the table, without masks.
     bool reads_all_of(Oid role, const RelationDescriptor& table) const;
 
     /// Formats an ACL item as PostgreSQL does in relacl, for example "=r/postgres".

@@ -281,7 +281,8 @@ struct PolicyDescriptor {
 
     Oid oid = kInvalidOid;
     std::string name;
-    char command = '*';  // pg_policy.polcmd: r select, a insert, w update, d delete, * all
+    // pg_policy.polcmd (r select, a insert, w update, d delete, * all), or kMaskCommand
+    char command = '*';
     bool permissive = true;
     std::vector<Oid> roles;  // empty: PUBLIC
     StoredTree visible;      // the USING expression

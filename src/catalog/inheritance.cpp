@@ -23,6 +23,16 @@ std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog, Detac
     return found;
 }
 
+std::vector<RelationPtr> all_ancestors(const RelationDescriptor& table, const Catalog& catalog) {
+    std::vector<RelationPtr> all;
+    for (std::size_t i = 0; i <= all.size(); ++i)
+        for (const Oid oid : (i == 0 ? table : *all[i - 1]).parents)
+            if (RelationPtr parent = catalog.relation(oid);
+                parent && std::ranges::count(all, parent) == 0)
+                all.push_back(std::move(parent));
+    return all;
+}
+
 std::size_t inheritance_depth(const RelationDescriptor& table, const Catalog& catalog) {
     std::size_t steps = 0;
     for (std::set<Oid> level(table.parents.begin(), table.parents.end()); !level.empty(); ++steps) {

@@ -16,6 +16,8 @@ bool is_included(const RelationDescriptor& child, DetachPolicy detaching);
 /// Returns all direct and indirect children of `table`, each once, in breadth-first order.
 std::vector<RelationPtr> descendants_of(Oid table, const Catalog& catalog,
                                         DetachPolicy detaching = DetachPolicy::kIncluded);
+/// Returns all direct and indirect parents of `table`, each once, in breadth-first order.
+std::vector<RelationPtr> all_ancestors(const RelationDescriptor& table, const Catalog& catalog);
 /// Returns the inheritance depth: the length of the longest path to a table without parents.
 std::size_t inheritance_depth(const RelationDescriptor& table, const Catalog& catalog);
 /// Returns the number of parents from which `table` inherits the column (attinhcount).

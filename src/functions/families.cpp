@@ -34,6 +34,7 @@ Families all_families() {
         small_functions(),
         hash_partition_functions(),
         size_functions(),
+        masking_functions(),
         type_io_functions(),
         array_search_functions(),
         number_reader_functions(),

@@ -101,6 +101,7 @@ std::span<const FunctionSpec> collated_search_functions();
 std::span<const FunctionSpec> hash_partition_functions();
 std::span<const FunctionSpec> small_functions();
 std::span<const FunctionSpec> size_functions();
+std::span<const FunctionSpec> masking_functions();
 std::span<const FunctionSpec> type_io_functions();
 std::span<const FunctionSpec> array_search_functions();
 std::span<const FunctionSpec> number_reader_functions();

@@ -66,6 +66,15 @@ def test_ndjson_and_browser(node):
     equal([[event["code"] for event in stream] for stream in streams], [["42P01"]] * 2)
 
 
+def test_masks(node):
+    create_collection(node, "cards")
+    client = node.create_user("teller")
+    everything, guess = Watch(client, "cards"), Watch(client, "cards", filter='{"pin": {"$ne": 1234}}')
+    node.sql("CREATE POLICY pin ON cards USING (aerolith.mask(doc, doc - 'pin'))", insert("cards", "a", pin=1234, n=1))
+    for watch in (everything, guess):
+        equal(watch.expect("insert a")["document"], {"n": 1})
+
+
 def test_current_rights(node):
     create_collection(node, "notes", private=True)
     ann, bob = (Watch(node.client(token=member_token(name)), "notes") for name in ("ann", "bob"))

@@ -1,6 +1,7 @@
 #include "ddl/access/check_access.h"
 
 #include "catalog/built_in_access.h"
+#include "catalog/column_masks.h"
 #include "catalog/row_security.h"
 #include "ddl/access/authorize.h"
 
@@ -100,6 +101,7 @@ Status check_history_access(std::span<const RelationAccess> relations, Oid reade
         if (!table->temporary) TRY(authority.require(reader, AclKind::kSchema, table->schema));
         if (has_row_security(*table, reader, authority))
             return history_denied(*table, "Row-level security applies to the role.");
+        TRY(require_no_masks("read the history of", *table, reader, authority));
     }
     return {};
 }
@@ -108,6 +110,17 @@ Status check_snapshot_access(std::span<const RelationAccess> relations, Timestam
                              StatementContext& context) {
     for (Oid reader : context.history_readers(snapshot))
         TRY(check_history_access(relations, reader, context));
+    return {};
+}
+
+Status check_unmasked_sources(const BoundStatement& query, CatalogView& context) {
+    std::set<Oid> readers{context.current_role()};
+    for (const RelationAccess& access : query.accesses)
+        if (access.role != kInvalidOid) readers.insert(access.role);
+    for (const TableUse& use : query.tables)
+        for (const Oid reader : readers)
+            TRY(require_no_masks("maintain an incremental view of", *use.table, reader,
+                                 authority_of(context)));
     return {};
 }
 

@@ -1,10 +1,12 @@
 #include "parser/ast/policy.h"
 
+#include "catalog/column_masks.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/tables/stored_expressions.h"
+#include "planner/bind/masks/mask_value.h"
 
 namespace aerolith {
 namespace {
@@ -52,6 +54,45 @@ Status set_conditions(const ast::PolicyStatement& statement, const RelationDescr
     return {};
 }
 
+/// The placement of rows depends on the stored values of these keys.
+void warn_of_masked_key(const RelationDescriptor& table, std::int16_t column,
+                        StatementContext& context) {
+    const auto warn = [&](const std::vector<std::int16_t>& key, std::string_view kind,
+                          std::string_view visible) {
+        if (std::ranges::count(key, column) > 0)
+            context.notice(
+                Severity::kWarning,
+                fmt::format("masked column \"{}\" is in the {} key, so {} remains visible",
+                            table.column(column).name, kind, visible));
+    };
+    warn(table.key_columns, "primary", "the order of its values");
+    if (table.partition_key)
+        warn(columns_in_key(table.partition_key->columns), "partition", "each row's partition");
+}
+
+/// Makes `policy` a column mask if its USING expression is a call of aerolith.mask().
+Status recognize_mask(const ast::PolicyStatement& statement, const RelationDescriptor& table,
+                      PolicyDescriptor& policy, StatementContext& context) {
+    const bool is_mask = statement.visible
+                             ? TRY(define_mask(*policy.visible, table, context.bind_environment()))
+                             : policy.command == kMaskCommand;
+    if (!statement.is_new && is_mask != (policy.command == kMaskCommand))
+        return error(SqlState::kInvalidObjectDefinition,
+                     "cannot change policy \"{}\" between a mask and a row-level security policy",
+                     policy.name);
+    if (statement.writable &&
+        (is_mask || TRY(define_mask(*policy.writable, table, context.bind_environment()))))
+        return Error(SqlState::kInvalidObjectDefinition, "WITH CHECK cannot be applied to a mask");
+    if (!is_mask || !statement.visible) return {};
+    if (statement.is_new && policy.command != '*' && policy.command != 'r')
+        return Error(SqlState::kInvalidObjectDefinition,
+                     "a mask cannot be limited to UPDATE or DELETE");
+    policy.command = kMaskCommand;
+    policy.permissive = false;
+    warn_of_masked_key(table, column_of_mask(*policy.visible), context);
+    return {};
+}
+
 }  // namespace
 
 Result<std::string> execute_policy(const ast::Statement& syntax, StatementContext& context) {
@@ -78,6 +119,7 @@ Result<std::string> execute_policy(const ast::Statement& syntax, StatementContex
     TRY(check_conditions(statement, policy->command));
     if (!statement.roles.empty()) policy->roles = TRY(roles_of(statement, context));
     TRY(set_conditions(statement, *table, *policy, context));
+    TRY(recognize_mask(statement, *table, *policy, context));
     std::ranges::sort(changed.policies, {}, &PolicyDescriptor::name);
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());

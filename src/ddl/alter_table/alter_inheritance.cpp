@@ -1,5 +1,6 @@
 // ALTER TABLE support for table inheritance.
 #include "catalog/inheritance.h"
+#include "ddl/access/inherited_masks.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
@@ -240,6 +241,7 @@ Status TableAlteration::drop_parent(const ast::AlterTableCommand& command) {
         return error(SqlState::kUndefinedTable,
                      "relation \"{}\" is not a parent of relation \"{}\"", parent->name,
                      changed.name);
+    TRY(keep_inherited_masks(changed, context_));
     TRY(save(changed));
     return resolve_orphans(true, ast::DropBehavior::kRestrict);
 }

@@ -1,6 +1,7 @@
 // ALTER TABLE ... DETACH PARTITION [CONCURRENTLY | FINALIZE]
 #include "catalog/ledger_options.h"
 #include "catalog/partitions.h"
+#include "ddl/access/inherited_masks.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/names.h"
 #include "ddl/tables/parents.h"
@@ -68,6 +69,7 @@ Status check_may_begin_detach(const RelationDescriptor& parent, const Catalog& c
 Status TableAlteration::detach_from_parent() {
     RelationDescriptor changed = *context_.catalog().relation(table_->oid);
     changed.parents.clear();
+    TRY(keep_inherited_masks(changed, context_));
     changed.partition_bound.reset();
     changed.detach_pending = false;
     for (IndexDescriptor& index : changed.indexes) index.parent = kInvalidOid;

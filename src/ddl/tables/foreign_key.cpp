@@ -1,3 +1,4 @@
+#include "catalog/column_masks.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/tables/parents.h"
@@ -160,6 +161,8 @@ Status check_may_reference(const RelationDescriptor& table,
                            const std::vector<std::int16_t>& columns, StatementContext& context) {
     const AccessChecker authority = authority_of(context);
     const Oid role = context.current_role();
+    if (const std::int16_t masked = first_masked(columns, masked_columns(table, role, authority)))
+        return mask_forbids("reference", table, masked);
     if (authority.on(role, table) & privilege::kReferences) return {};
     const bool on_all = std::ranges::all_of(columns, [&](std::int16_t number) {
         return authority.on_column(role, table, number) & privilege::kReferences;

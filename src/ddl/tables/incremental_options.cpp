@@ -1,6 +1,7 @@
 #include "ddl/tables/incremental_options.h"
 
 #include "catalog/incremental_view.h"
+#include "ddl/access/check_access.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/incremental/incremental_query.h"
@@ -14,6 +15,7 @@ Status check_incremental_view(RelationDescriptor& view, StatementContext& contex
     const ScopedRoleSwitch owner(view.owner, context);
     BindEnvironment environment = context.bind_environment();
     BoundStatement bound = TRY(bind_stored_statement(*view.query, environment));
+    TRY(check_unmasked_sources(bound, context));
     if (TRY(analyze_incremental_query(bound)).uses_time_zone &&
         view.option(kViewTimeZoneOption).empty())
         view.options.push_back(

@@ -1,5 +1,6 @@
 #include "parser/ast/trigger.h"
 
+#include "catalog/column_masks.h"
 #include "catalog/trigger_types.h"
 #include "ddl/access/authorize.h"
 #include "ddl/alter_table/table_alteration.h"
@@ -162,6 +163,8 @@ Result<std::string> execute_create_trigger(const ast::Statement& syntax,
     if (table->partition_key && statement.each_row)
         for (const RelationPtr& partition : descendants_of(table->oid, context.catalog()))
             TRY(require_privilege(*partition, privilege::kTrigger, context));
+    TRY(require_no_masks("create a trigger on", *table, context.current_role(),
+                         authority_of(context)));
     TriggerDescriptor trigger;
     trigger.name = statement.name;
     trigger.function = TRY(trigger_function(statement.function, context));

@@ -92,8 +92,8 @@ constexpr SetFunctionSpec kLedgerSets[] = {
      .volatility = Volatility::kVolatile,
      .open = open_ledger_rows<"ledger_export">},
     {.oid = 15722,
-     .signature = "aerolith_ledger_versions(oid, boolean, boolean, timestamptz, timestamptz) -> "
-                  "setof record",
+     .signature = "aerolith_ledger_versions(oid, boolean, boolean, timestamptz, timestamptz, "
+                  "bytea) -> setof record",
      .summary = "Implements FOR SYSTEM_TIME.",
      .volatility = Volatility::kVolatile,
      .takes_definitions = true,

@@ -12,6 +12,7 @@
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/from/joins.h"
 #include "planner/bind/from/relations.h"
+#include "planner/bind/masks/masked_writes.h"
 #include "planner/bind/query/query.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
@@ -311,6 +312,8 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
     if (rule.event != TriggerDescriptor::kDelete)
         TRY(generate_new_columns(context_, *change.table, values->items));
     values->children.push_back(TRY(source_of(change, target)));
+    const auto masked_readers = context_.masks.view_scope();
+    context_.masks.keep_reader();
     const auto as_owner = context_.uses.read_as(change.table->owner);
     ExprPtr condition =
         rule.condition ? TRY(bind_condition(*rule.condition, scope, *change.table)) : nullptr;
@@ -371,6 +374,7 @@ Status RuleBinder::fire(LogicalModify& change, std::uint8_t event, const ScopeTa
                          "INSERT with ON CONFLICT clause cannot be used with table that has INSERT "
                          "or UPDATE rules");
         if (rule.event != event) continue;
+        TRY(check_masked_rule(context_, *table, rule));
         TRY(fire_rule(rule, change, target));
         has_fired_ = true;
         is_replaced_ |= rule.replaces();

@@ -36,6 +36,7 @@ Result<BoundStatement> bind_top_level(BindContext& context, const ast::Statement
         for (ResultField& field : bound.fields)
             field.collation = collations.name_of(field.id, field.type);
     }
+    if (bound.plan) TRY(context.masks.apply(*bound.plan));
     if (bound.plan) TRY(context.virtual_columns.expand(context, *bound.plan));
     bound.kind = statement.kind;
     add_uses(context, bound);

@@ -1,5 +1,6 @@
 #include "session/backend/session_roles.h"
 
+#include "catalog/column_masks.h"
 #include "catalog/row_security.h"
 
 namespace aerolith {
@@ -72,7 +73,8 @@ bool SessionRoles::may_show(Oid relation, std::span<const std::int16_t> columns)
     const RelationPtr table = catalog_.current()->relation(relation);
     const AccessChecker authority(*catalog_.current(), process_.database);
     const auto may_read = [&](Oid role) {
-        if (has_row_security(*table, role, authority)) return false;
+        if (has_row_security(*table, role, authority) || has_masks(*table, role, authority))
+            return false;
         if (authority.on(role, *table) & privilege::kSelect) return true;
         return std::ranges::all_of(columns, [&](std::int16_t column) {
             return authority.on_column(role, *table, column) & privilege::kSelect;

@@ -1,5 +1,6 @@
 #include "session/ledger/ledger_erasure.h"
 
+#include "catalog/column_masks.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/tables/referencing.h"
@@ -157,6 +158,9 @@ Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& argu
     if (!column)
         return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
                      name, family[0]->name);
+    const AccessChecker authority(session.catalog(), session.database());
+    if (masked_columns(*family[0], session.current_role(), authority).contains(column->number))
+        return mask_forbids("erase from", *family[0], column->number);
     if (column->generated == 'v') return not_supported("erasing by a virtual generated column");
     const Type type{column->type.oid, base_type(column->type).typmod};
     ErasureKey wanted{column->number, arguments[2].as<std::string_view>(), type};

@@ -70,8 +70,9 @@ Result<Value> ledger_inclusion_call(Backend& session, const std::vector<Value>& 
     LedgerStore ledger = newest_ledger(session);
     const std::vector<Digest> hashes =
         TRY(prove_inclusion(position, target.size, ledger.subtrees()));
-    return target.with_proof("inclusion " + base64_encode(TRY(ledger.entry(position)).encode()),
-                             hashes);
+    const LedgerEntry entry = TRY(ledger.entry(position));
+    TRY(require_unmasked_ledger(session, entry.table));
+    return target.with_proof("inclusion " + base64_encode(entry.encode()), hashes);
 }
 
 Result<Value> ledger_consistency_call(Backend& session, const std::vector<Value>& arguments) {
@@ -95,6 +96,7 @@ Result<Value> ledger_table_id_call(Backend& session, const std::vector<Value>& a
 
 Status list_ledger_entries(Backend& session, LedgerResult& result) {
     TRY(audit_bulk_access(AuditClass::kRead, "LEDGER ENTRIES", session));
+    TRY(require_unmasked_ledger(session));
     return statement_ledger(session).scan({}, [&](const LedgerEntry& entry) -> Status {
         std::vector<Value> row;
         append_entry_columns(entry, row);
@@ -123,6 +125,7 @@ Result<bool> is_ledger_exportable(LedgerStore& ledger, std::uint64_t size) {
 
 Status export_ledger(Backend& session, LedgerResult& result) {
     TRY(audit_bulk_access(AuditClass::kRead, "LEDGER EXPORT", session));
+    TRY(require_unmasked_ledger(session));
     for (;;) {
         const ProofTarget target = TRY(ProofTarget::of({}, session));
         LedgerStore ledger(session.transaction(), {session.transaction().visible()},

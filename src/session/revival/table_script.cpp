@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "catalog/column_masks.h"
 #include "catalog/generated_columns.h"
 #include "catalog/partitions.h"
 #include "catalog/table_options.h"
@@ -269,6 +270,8 @@ class ScriptWriter {
         if (Result<std::string> policies = policies_sql(table);
             !policies.ok() || !policies->empty())
             add(std::move(policies), fmt::format("every policy of table \"{}\"", table.name));
+        for (const PolicyDescriptor& policy : table.policies)
+            if (policy.command == kMaskCommand) add_mask(table, policy);
         if (table.expiry)
             add(expiry_sql(table), fmt::format("row expiry of table \"{}\"", table.name));
     }
@@ -283,18 +286,39 @@ class ScriptWriter {
     /// Restores all policies or none: without a restrictive policy, the others would expose too many rows.
     Result<std::string> policies_sql(const RelationDescriptor& table) const {
         std::string sql;
-        for (const PolicyDescriptor& policy : table.policies) sql += TRY(policy_sql(table, policy));
+        for (const PolicyDescriptor& policy : table.policies)
+            if (policy.command != kMaskCommand) sql += TRY(policy_sql(table, policy));
         return sql;
     }
 
-    /// Returns an empty string if none of the policy's roles still exists.
-    Result<std::string> policy_sql(const RelationDescriptor& table,
-                                   const PolicyDescriptor& policy) const {
+    /// Creates the mask with the value NULL first, so that the column stays hidden if the expression is skipped.
+    void add_mask(const RelationDescriptor& table, const PolicyDescriptor& mask) {
+        const std::vector<std::string> roles = remaining_roles(mask);
+        if (roles.empty()) return;
+        const std::string name =
+            fmt::format("POLICY {} ON {}", quoted_name(mask.name), name_of(table.oid));
+        add(fmt::format("CREATE {} TO {} USING (aerolith.mask({}, NULL))", name,
+                        fmt::join(roles, ", "),
+                        quoted_name(table.column(column_of_mask(*mask.visible)).name, true)),
+            part_of(table, "mask", mask.name));
+        Result<std::string> sql = expression_sql(mask.visible, table);
+        if (sql.ok()) *sql = fmt::format("ALTER {} USING ({})", name, *sql);
+        add(std::move(sql), part_of(table, "the expression of mask", mask.name));
+    }
+
+    std::vector<std::string> remaining_roles(const PolicyDescriptor& policy) const {
         std::vector<std::string> roles;
         for (const Oid old : policy.roles)
             if (const RoleDescriptor* role = past_.role_now(old, now_))
                 roles.push_back(quoted_name(role->name, true));
         if (policy.roles.empty()) roles.emplace_back("PUBLIC");
+        return roles;
+    }
+
+    /// Returns an empty string if none of the policy's roles still exists.
+    Result<std::string> policy_sql(const RelationDescriptor& table,
+                                   const PolicyDescriptor& policy) const {
+        const std::vector<std::string> roles = remaining_roles(policy);
         if (roles.empty()) return std::string();
         constexpr std::string_view kLetters = "rawd*";
         constexpr const char* kCommands[] = {"SELECT", "INSERT", "UPDATE", "DELETE", "ALL"};

@@ -1,5 +1,6 @@
 #include "parser/ast/copy.h"
 
+#include "catalog/column_masks.h"
 #include "catalog/row_security.h"
 #include "copy/copy_file.h"
 #include "copy/copy_parts.h"
@@ -270,7 +271,8 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
     if (system)
         return bind_visible_rows(fmt::format("{}.{}", system->schema, system->name), *table,
                                  numbers, session);
-    if (has_row_security(*table, session.current_role(), authority_of(session)))
+    if (has_row_security(*table, session.current_role(), authority_of(session)) ||
+        has_masks(*table, session.current_role(), authority_of(session)))
         return bind_visible_rows(CatalogNames{session.catalog(), {}}.relation(table->oid), *table,
                                  numbers, session);
     BoundStatement bound;

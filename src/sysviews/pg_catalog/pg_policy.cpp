@@ -1,3 +1,4 @@
+#include "catalog/column_masks.h"
 #include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
@@ -14,7 +15,7 @@ Status produce_pg_policy(SystemViewContext& context, const VirtualTable::Emit& e
             for (Oid role : policy.roles) roles.push_back(std::to_string(role));
             if (roles.empty()) roles.emplace_back("0");  // PUBLIC
             row.set("oid", policy.oid).set("polname", policy.name).set("polrelid", oid);
-            row.set("polcmd", policy.command)
+            row.set("polcmd", policy.command == kMaskCommand ? 'r' : policy.command)
                 .set("polpermissive", policy.permissive)
                 .set("polroles", array_text(roles));
             if (policy.visible) row.set("polqual", TreeAddress{oid, policy.oid}.text());

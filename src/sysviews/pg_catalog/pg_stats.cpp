@@ -1,3 +1,4 @@
+#include "catalog/column_masks.h"
 #include "catalog/row_security.h"
 #include "session/system_view_context.h"
 #include "sysviews/column_statistics_row.h"
@@ -14,8 +15,9 @@ Status produce_pg_stats(SystemViewContext& context, const VirtualTable::Emit& em
     for (const auto& [oid, relation] : session.catalog().relations()) {
         TableStatisticsPtr statistics = session.catalog().statistics(oid);
         if (!statistics || has_row_security(*relation, session.current_role(), authority)) continue;
+        const MaskedColumns masks = masked_columns(*relation, session.current_role(), authority);
         for (const auto& [number, column] : statistics->columns) {
-            if (relation->column(number).dropped) continue;
+            if (relation->column(number).dropped || masks.contains(number)) continue;
             Privileges granted = authority.on(session.current_role(), *relation) |
                                  authority.on_column(session.current_role(), *relation, number);
             if (!(granted & privilege::kSelect)) continue;

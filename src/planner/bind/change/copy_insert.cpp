@@ -6,6 +6,7 @@
 #include "planner/bind/change/target.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
+#include "planner/bind/masks/masked_writes.h"
 #include "planner/logical/make.h"
 
 namespace aerolith {
@@ -87,6 +88,7 @@ Result<LogicalPtr> bind_copy_insert(BindContext& context, const RelationPtr& tab
         return Error(SqlState::kFeatureNotSupported,
                      "COPY FROM not supported with row-level security")
             .hint("Use INSERT statements instead.");
+    TRY(check_masked_observers(context));
     uses = context.uses.tables();
     return insert;
 }

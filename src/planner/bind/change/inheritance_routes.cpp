@@ -97,8 +97,7 @@ Result<LogicalPtr> InheritanceBinder::scan_target(const RelationPtr& parent,
                                                   const ast::RelationRef& ref, Scope& scope) {
     LogicalPtr rows =
         TRY(scan(parent, ref.alias.name.empty() ? ref.name.name : ref.alias.name, scope, true));
-    if (TRY(context_.policies.is_secured(*parent)))
-        TRY(context_.policies.secure_scan(rows, scope.tables.back(), true));
+    TRY(context_.policies.secure_scan(rows, scope.tables.back(), true));
     TRY(name_last_table(context_, parent.get(), ref, scope));
     return rows;
 }

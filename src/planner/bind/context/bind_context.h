@@ -13,6 +13,7 @@
 #include "planner/bind/context/symbols.h"
 #include "planner/bind/context/virtual_columns.h"
 #include "planner/bind/from/row_security.h"
+#include "planner/bind/masks/column_masker.h"
 #include "planner/bind/query/common_tables.h"
 #include "planner/bind/scope.h"
 
@@ -73,6 +74,9 @@ class BindContext {
   private:
     ColumnId next_column_ = 1;  // 0 is not a valid column id
     std::vector<std::unique_ptr<Scope>> scopes_;
+
+  public:
+    ColumnMasker masks{*this};
 };
 
 /// Scope guard for binding a definition stored in the catalog (a BoundTree). Names are resolved from the tree's symbol

@@ -12,7 +12,21 @@
 namespace aerolith {
 namespace {
 
-/// Adds the columns on the nullable sides of all outer joins.
+/// Returns true if `expr` is known to yield NULL, without an error, for a row of NULLs.
+bool is_null_for_null_row(const Expr& expr) {
+    if (expr.kind == ExprKind::kColumn) return true;
+    const bool is_strict = expr.kind == ExprKind::kRelabel || expr.kind == ExprKind::kTypmod ||
+                           expr.kind == ExprKind::kInOut ||
+                           (expr.kind == ExprKind::kFunction &&
+                            expr.call().function->spec->nulls == Nulls::kReturnNull);
+    return is_strict && !reads_no_columns(expr) &&
+           std::ranges::all_of(expr.children, [](const ExprPtr& child) {
+               return reads_no_columns(*child) || is_null_for_null_row(*child);
+           });
+}
+
+}  // namespace
+
 void collect_null_extended(const LogicalOp& op, std::set<ColumnId>& out) {
     // SharedSubqueries replaces a FROM item, which can be an outer join, with a scan that has the same ids.
     if (op.kind == LogicalKind::kCteScan)
@@ -31,20 +45,16 @@ void collect_null_extended(const LogicalOp& op, std::set<ColumnId>& out) {
     for (const LogicalPtr& child : op.children) collect_null_extended(*child, out);
 }
 
-/// Returns true if `expr` is known to yield NULL, without an error, for a row of NULLs.
-bool is_null_for_null_row(const Expr& expr) {
-    if (expr.kind == ExprKind::kColumn) return true;
-    const bool is_strict = expr.kind == ExprKind::kRelabel || expr.kind == ExprKind::kTypmod ||
-                           expr.kind == ExprKind::kInOut ||
-                           (expr.kind == ExprKind::kFunction &&
-                            expr.call().function->spec->nulls == Nulls::kReturnNull);
-    return is_strict && !reads_no_columns(expr) &&
-           std::ranges::all_of(expr.children, [](const ExprPtr& child) {
-               return reads_no_columns(*child) || is_null_for_null_row(*child);
-           });
+ExprPtr if_row_exists(ExprPtr value, Type type, const std::vector<ScanColumn>& row) {
+    if (is_null_for_null_row(*value)) return value;
+    const auto marker = std::ranges::find(row, kTableOidColumn, &ScanColumn::number);
+    ASSERT(marker != row.end());
+    ExprPtr exists = make_expr(ExprKind::kIsNotNull, {type_oid::kBool},
+                               expr_list(make_column(marker->id, marker->type)));
+    return make_expr(
+        ExprKind::kCase, type,
+        expr_list(std::move(exists), std::move(value), make_constant(Value::null(type))));
 }
-
-}  // namespace
 
 void VirtualColumns::add_row(const RelationDescriptor& table, const std::vector<ScanColumn>& row) {
     if (!has_virtual_columns(table) || !table.has_rows()) return;
@@ -63,14 +73,8 @@ Result<ExprPtr> VirtualColumns::bind_value(BindContext& context, ColumnId id,
     const auto unnoted = context.uses.pause_column_tracking();
     ExprPtr value = TRY(bind_stored(context, *column.default_value, &row.table, row.columns));
     value = TRY(assign_to_column(context, std::move(value), column));
-    if (!is_nullable || is_null_for_null_row(*value)) return value;
-    const auto marker = std::ranges::find(row.columns, kTableOidColumn, &ScanColumn::number);
-    ASSERT(marker != row.columns.end());
-    ExprPtr exists = make_expr(ExprKind::kIsNotNull, {type_oid::kBool},
-                               expr_list(make_column(marker->id, marker->type)));
-    return make_expr(
-        ExprKind::kCase, column.type,
-        expr_list(std::move(exists), std::move(value), make_constant(Value::null(column.type))));
+    if (!is_nullable) return value;
+    return if_row_exists(std::move(value), column.type, row.columns);
 }
 
 Status VirtualColumns::expand_node(BindContext& context, ExprPtr& node, const Ids& nullable,

@@ -42,6 +42,13 @@ class VirtualColumns {
     std::map<ColumnId, std::shared_ptr<const Row>> rows_;  // by the id of each virtual column
 };
 
+/// Adds the columns on the nullable sides of all outer joins to `out`.
+void collect_null_extended(const LogicalOp& op, std::set<ColumnId>& out);
+
+/// Returns `value`, an expression of `type` over `row`, changed to yield NULL where an outer join found no such row.
+/// REQUIRES: `row` includes tableoid.
+ExprPtr if_row_exists(ExprPtr value, Type type, const std::vector<ScanColumn>& row);
+
 /// Returns `expr`, an expression over `row`, with the virtual columns of `table` replaced.
 Result<ExprPtr> expand_virtual_columns(BindContext& context, ExprPtr expr,
                                        const RelationDescriptor& table,

@@ -108,7 +108,8 @@ ExprPtr whole_row(BindContext& context, const ScopeTable& table, int location, b
     if (!is_value) context.symbols.note_columns(*row);
     if (is_value && table.nullable && !context.recorder.is_on() &&
         (table.relation || table.place)) {
-        const std::optional<std::size_t> key = key_position(table);
+        std::optional<std::size_t> key = key_position(table);
+        if (key && context.masks.contains(table.columns[*key].id)) key.reset();
         call.existence = static_cast<std::ptrdiff_t>(key.value_or(call.names.size()));
         if (!key) row->children.push_back(existence_of(context, table));
     } else if (is_value && table.presence) {

@@ -70,6 +70,8 @@ Result<LogicalPtr> scan_query(BindContext& context, const RelationDescriptor& vi
     {
         const InsideDefinition inside(context);
         const auto unrecorded = context.recorder.pause();
+        const auto masked_readers = context.masks.view_scope();
+        context.masks.keep_reader();
         const auto reader = context.uses.read_as(view_access_role(view));
         output = TRY(bind_select(context, query.as<ast::SelectStatement>(), nullptr, true,
                                  std::move(locks)));
@@ -189,8 +191,7 @@ Result<LogicalPtr> scan_relation(BindContext& context, const RelationPtr& relati
     LogicalPtr scan = has_children && !is_target && !context.recorder.is_on()
                           ? TRY(InheritanceBinder(context).scan(relation, alias, scope))
                           : scan_table(context, relation, alias, scope);
-    if (TRY(context.policies.is_secured(*relation)))
-        TRY(context.policies.secure_scan(scan, scope.tables.back(), is_target));
+    TRY(context.policies.secure_scan(scan, scope.tables.back(), is_target));
     return scan;
 }
 

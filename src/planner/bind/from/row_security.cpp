@@ -73,6 +73,7 @@ Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDe
     context_.uses.access(table.oid).selected = selected;
     // A policy may read its own table if the policies for that read have no subquery.
     if (is_nested && contains_kind(*condition, ExprKind::kSubquery)) return recursion();
+    context_.masks.read_stored(condition, row);
     return condition;
 }
 
@@ -126,6 +127,8 @@ Status RowSecurity::hide_rows(const ScopeTable& table, char command) {
 }
 
 Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_target) {
+    context_.masks.add_scan(table);
+    if (!TRY(is_secured(*table.relation))) return {};
     auto barrier = std::make_unique<LogicalFilter>();
     barrier->is_barrier = true;
     barrier->children.push_back(std::move(scan));
@@ -136,6 +139,7 @@ Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_tar
 }
 
 Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* target, bool reads) {
+    TRY(context_.masks.add_change(modify, target));
     if (!TRY(is_secured(*modify.table))) return {};
     auto add = [&](char command, std::uint8_t operation, CheckKind kind, bool is_write) -> Status {
         for (RowCheck& check : TRY(policy_checks(*modify.table, command, modify.row, is_write))) {

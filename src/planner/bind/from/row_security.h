@@ -17,15 +17,16 @@ class RowSecurity {
     /// Returns whether policies on `table` apply to the effective role. Fails with 42501 if they would apply but
     /// row_security is off.
     Result<bool> is_secured(const RelationDescriptor& table) const;
-    /// Puts a security barrier filter above `scan` and adds the SELECT policies to it. If `is_target`, the table is the
-    /// one being modified, and secure_change() adds the policies later.
+    /// Records the scanned row for column masks. If is_secured(), puts a security barrier filter above `scan` and adds
+    /// the SELECT policies to it. If `is_target`, the table is the one being modified, and secure_change() adds the
+    /// policies later.
     Status secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_target);
     /// Adds the USING conditions of the policies for `command` (a pg_policy.polcmd value) to the security barrier
     /// filter above the table's scan, if there is one.
     Status hide_rows(const ScopeTable& table, char command);
     /// Adds policy checks to a data-modifying statement whose clauses are already bound. `target` is the scanned target
     /// table, or null for INSERT. `reads` is true if the statement reads the rows that it modifies, so that the SELECT
-    /// policies also apply.
+    /// policies also apply. Also records the written row for column masks.
     Status secure_change(LogicalModify& modify, const ScopeTable* target, bool reads);
 
   private:

@@ -3,6 +3,7 @@
 #include "catalog/generated_columns.h"
 #include "catalog/ledger_options.h"
 #include "catalog/system_columns.h"
+#include "common/bytes.h"
 #include "functions/registry.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -84,6 +85,24 @@ LogicalPtr with_virtual_values(BindContext& context, LogicalPtr stored) {
     return all;
 }
 
+/// Returns the attnums, of two bytes each, of the columns that decide which rows and values the role sees.
+ExprPtr access_deciding_columns(const BindContext& context, const ScopeTable& stored) {
+    std::set<ColumnId> read;
+    if (stored.barrier)
+        for (const ExprPtr& condition : stored.barrier->conditions)
+            collect_columns(*condition, read);
+    std::vector<std::int16_t> numbers;
+    for (const ScanColumn& column : stored.stored_columns())
+        if (read.contains(column.id)) numbers.push_back(column.number);
+    for (const auto& masked : context.masks.masks_of(*stored.relation))
+        for (const std::int16_t number : own_columns(masked.second))
+            if (number != masked.first) numbers.push_back(number);
+    std::string bytes;
+    for (const std::int16_t number : numbers)
+        if (number > 0) append_little(bytes, static_cast<std::uint16_t>(number));
+    return make_constant(Value::of<std::string_view>({type_oid::kBytea}, bytes));
+}
+
 }  // namespace
 
 Result<LogicalPtr> bind_system_time(BindContext& context, const ast::RelationRef& ref,
@@ -117,8 +136,8 @@ Result<LogicalPtr> bind_system_time(BindContext& context, const ast::RelationRef
         context.virtual_columns.add_row(*table, stored.stored_columns());
         plan = with_virtual_values(context, std::move(plan));
     }
-    if (TRY(context.policies.is_secured(*table)))
-        TRY(context.policies.secure_scan(plan, stored, false));
+    TRY(context.policies.secure_scan(plan, stored, false));
+    if (is_ledger) call.arguments.push_back(access_deciding_columns(context, stored));
     TRY(name_last_table(context, table.get(), ref, scope));
     context.recorder.record_table(ref, scope);
     return plan;

@@ -166,10 +166,15 @@ LogicalPtr plan_grouping_sets(BindContext& context, SelectLevel& level) {
     std::vector<OutputColumn> columns =
         columns_read(level.groups, level.aggregates, *level.plan, level.scope);
     for (const OutputColumn& column : columns) input->columns.push_back(column.id);
-    if (std::ranges::any_of(input->columns,
-                            [&](ColumnId id) { return context.virtual_columns.contains(id); })) {
+    if (std::ranges::any_of(input->columns, [&](ColumnId id) {
+            return context.virtual_columns.contains(id) || context.masks.contains(id);
+        })) {
         auto computed = make_above<LogicalProject>(std::move(level.plan));
-        for (const OutputColumn& column : columns) computed->items.push_back(pass_through(column));
+        for (const OutputColumn& column : columns) {
+            ProjectItem& item = computed->items.emplace_back(pass_through(column));
+            if (context.masks.contains(column.id)) item.column.id = context.new_column();
+        }
+        input->columns = output_columns(*computed);
         level.plan = std::move(computed);
     }
     input->children.push_back(std::move(level.plan));

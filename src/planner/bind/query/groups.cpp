@@ -214,6 +214,24 @@ void replace_grouped_targets(SelectLevel& level) {
     }
 }
 
+/// Gives new ids to the grouping keys that are masked columns: above the aggregation they hold masked values already.
+Status rename_masked_groups(BindContext& context, SelectLevel& level) {
+    for (ProjectItem& group : level.groups) {
+        if (!context.masks.contains(group.column.id)) continue;
+        const ColumnId stored = std::exchange(group.column.id, context.new_column());
+        TRY(level.each_output([&](ExprPtr& expr) {
+            LogicalFilter holder;
+            holder.conditions.push_back(std::move(expr));
+            for_each_column(holder, [&](ExprPtr& read) {
+                if (read->column() == stored) read->payload.emplace<ColumnId>(group.column.id);
+            });
+            expr = std::move(holder.conditions[0]);
+            return Status();
+        }));
+    }
+    return {};
+}
+
 }  // namespace
 
 Status bind_groups(BindContext& context, const ast::SelectStatement& select, SelectLevel& level) {
@@ -319,6 +337,7 @@ Status plan_aggregates(BindContext& context, SelectLevel& level) {
     if (!grouped) return {};
     replace_grouped_targets(level);
     TRY(level.each_output([&](ExprPtr& expr) { return replace_grouped(context, expr, level); }));
+    TRY(rename_masked_groups(context, level));
     std::vector<ExprPtr*> keys;
     keys.reserve(level.groups.size());
     for (ProjectItem& group : level.groups) keys.push_back(&group.expr);

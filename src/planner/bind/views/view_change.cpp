@@ -93,6 +93,7 @@ ViewChange::ViewChange(BindContext& context, LogicalModify& change, const ScopeT
 
 Status ViewChange::rewrite() {
     const auto reader = context_.uses.keep_reader();
+    const auto masked_readers = context_.masks.view_scope();
     const InsideDefinition inside(context_);
     for (;;) {
         TRY(context_.rules->fire(change_, event_, target_ ? &*target_ : nullptr));
@@ -117,6 +118,7 @@ Status ViewChange::descend() {
     for (const ast::IndexElement& arbiter : arbiters_)
         if (const ColumnDescriptor* column = view_->find_column(arbiter.column))
             context_.uses.access(view_->oid).selected.insert(column->number);
+    context_.masks.keep_reader();
     context_.uses.pass_to(view_access_role(*view_));
     context_.uses.use_table(simple_.base, TableAccess::kWrite);
     context_.uses.access(simple_.base->oid).needed |= words_for(event_).privilege;

@@ -35,6 +35,7 @@ Status ViewChange::rewrite_merge(const MergeCompletion& complete) {
         std::ranges::count(merge.actions, MergeAction::Kind::kNothing, &MergeAction::kind) > 0;
     if (merge.table->kind != RelationKind::kView) return complete(*target_, reads_target_);
     const auto reader = context_.uses.keep_reader();
+    const auto masked_readers = context_.masks.view_scope();
     const InsideDefinition inside(context_);
     while (merge.table->kind == RelationKind::kView) TRY(descend_merge(merge));
     for (MergeAction& action : merge.actions) {
@@ -54,6 +55,7 @@ Status ViewChange::descend_merge(LogicalMerge& merge) {
     simple_ = TRY(SimpleView::of(*view_, context_.environment));
     TRY(check_mergeable(*simple_.base));
     for (MergeAction& action : merge.actions) TRY(add_view_defaults(action));
+    context_.masks.keep_reader();
     context_.uses.pass_to(view_access_role(*view_));
     context_.uses.use_table(simple_.base, TableAccess::kWrite);
     merge.table = simple_.base;
@@ -109,8 +111,7 @@ Result<LogicalPtr> ViewChange::scan_base(Scope& scope) {
         return InheritanceBinder(context_).scan_target(simple_.base, ref, scope);
     }
     LogicalPtr rows = scan_table(context_, simple_.base, change_.alias, scope);
-    if (TRY(context_.policies.is_secured(*simple_.base)))
-        TRY(context_.policies.secure_scan(rows, scope.tables.front(), true));
+    TRY(context_.policies.secure_scan(rows, scope.tables.front(), true));
     return rows;
 }
 

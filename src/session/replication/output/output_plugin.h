@@ -44,6 +44,8 @@ class OutputPlugin {
 
     /// Returns true if the output is not text.
     virtual bool is_binary() const { return false; }
+    /// Returns the size of the output that the sink has not received yet.
+    std::size_t buffered_bytes() const { return out_.size(); }
     /// Returns false to omit the transactions from this origin.
     virtual bool accepts(const ChangeOrigin& origin) const = 0;
     /// Discards everything derived from the catalog.

@@ -30,7 +30,7 @@ Status SlotDecoder::open(AcquiredSlot& slot, Lsn start, const OutputOptions& opt
                          OutputSink& sink) {
     OutputPluginFactory* const make = TRY(find_output_plugin(slot.state().definition.plugin));
     const OutputContext context{session_, evaluation_, *session_.settings().hot().client_encoding,
-                                sink};
+                                guard_.emplace(session_, sink)};
     plugin_ = TRY(make(options, context));
     reader_ = TRY(slot.read(start));
     position_ = slot.state().confirmed;
@@ -60,9 +60,10 @@ Result<bool> SlotDecoder::step(Timestamp limit) {
         }
         if (change->table && session_.audit().is_on())
             TRY(audit_decoding(*change->table, session_));
+        TRY(guard_->refresh());
         const auto historic = session_.catalog_state().replaced_by(catalog_);
         const ScopedPastTypes labels(session_.process().use, types_);
-        TRY(plugin_->change(*current_, *change));
+        TRY(guard_->pass(*plugin_, *current_, *change));
     } else {
         if (current_->transactional) TRY(plugin_->commit(*current_));
         end_transaction();

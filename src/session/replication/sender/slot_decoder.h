@@ -4,6 +4,7 @@
 #include "replication/stream/change_stream.h"
 #include "replication/stream/past_types.h"
 #include "session/replication/output/output_plugin.h"
+#include "session/replication/sender/mask_guard.h"
 
 namespace aerolith {
 
@@ -40,6 +41,7 @@ class SlotDecoder {
     ExecContext evaluation_;
     CatalogPtr catalog_;
     DraftTypes types_;  // of `catalog_`
+    std::optional<MaskGuard> guard_;
     std::unique_ptr<OutputPlugin> plugin_;
     std::unique_ptr<ChangeReader> reader_;
     const StreamTransaction* current_ = nullptr;

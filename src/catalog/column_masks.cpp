@@ -1,0 +1,144 @@
+#include "catalog/column_masks.h"
+
+#include "catalog/inheritance.h"
+#include "catalog/tree_codec.h"
+#include "parser/ast/expressions.h"
+
+namespace aerolith {
+namespace {
+
+class MaskCollector {
+  public:
+    MaskCollector(const RelationDescriptor& table, std::span<const Oid> roles,
+                  const AccessChecker& authority)
+        : table_(table), roles_(roles), authority_(authority) {}
+
+    MaskedColumns collect() && {
+        const Catalog& catalog = authority_.catalog();
+        if (table_.policies.empty() && table_.parents.empty() &&
+            catalog.children(table_.oid).empty())
+            return {};
+        if (std::ranges::all_of(roles_, [&](Oid role) { return is_exempt(role, table_); }))
+            return {};
+        add_masks_of(table_, false);
+        for (const RelationPtr& ancestor : all_ancestors(table_, catalog))
+            add_masks_of(*ancestor, false);
+        const std::vector<RelationPtr> descendants = descendants_of(table_.oid, catalog);
+        for (const RelationPtr& descendant : descendants) add_masks_of(*descendant, true);
+        if (masks_.empty()) return {};
+        add_generated_of(table_);
+        for (const RelationPtr& descendant : descendants) add_generated_of(*descendant);
+        return std::move(masks_);
+    }
+
+  private:
+    bool is_exempt(Oid role, const RelationDescriptor& table) const {
+        return authority_.bypasses_row_security(role) || authority_.acts_as(role, table.owner);
+    }
+
+    /// Membership counts even without INHERIT, because a mask takes access away.
+    bool applies(const PolicyDescriptor& policy, const RelationDescriptor& holder) const {
+        return policy.command == kMaskCommand && std::ranges::any_of(roles_, [&](Oid role) {
+                   const auto has_member = [&](Oid group) {
+                       return authority_.belongs_to(role, group);
+                   };
+                   return !is_exempt(role, table_) && !is_exempt(role, holder) &&
+                          (policy.roles.empty() || std::ranges::any_of(policy.roles, has_member));
+               });
+    }
+
+    /// Returns the attnum in `table_` of a column of `relative`, or 0 if the table lacks the column.
+    std::int16_t own_number(const RelationDescriptor& relative, std::int16_t number) const {
+        const ColumnDescriptor* column = table_.find_column(relative.column(number).name);
+        return column ? column->number : std::int16_t{0};
+    }
+
+    void add_masks_of(const RelationDescriptor& holder, bool is_descendant) {
+        for (const PolicyDescriptor& policy : holder.policies) {
+            if (!applies(policy, holder)) continue;
+            const std::int16_t number = own_number(holder, column_of_mask(*policy.visible));
+            if (number == 0) continue;
+            const auto known = masks_.find(number);
+            if (known != masks_.end() && known->second &&
+                is_same_mask(*known->second, *policy.visible))
+                continue;
+            if (is_descendant || known != masks_.end())
+                masks_[number] = nullptr;
+            else
+                masks_[number] = &holder == &table_ ? policy.visible
+                                                    : renumbered(policy.visible, holder, table_);
+        }
+    }
+
+    void add_generated_of(const RelationDescriptor& holder) {
+        for (const ColumnDescriptor& column : holder.columns) {
+            if (column.dropped || !column.generated) continue;
+            const std::int16_t number = own_number(holder, column.number);
+            for (const std::int16_t input : own_columns(column.default_value))
+                if (number != 0 && input > 0 && masks_.contains(own_number(holder, input)))
+                    masks_.try_emplace(number);
+        }
+    }
+
+    const RelationDescriptor& table_;
+    const std::span<const Oid> roles_;
+    const AccessChecker& authority_;
+    MaskedColumns masks_;
+};
+
+}  // namespace
+
+std::int16_t column_of_mask(const BoundTree& mask) {
+    const auto root = decode_expression(mask.nodes);
+    ASSERT(root.ok());
+    const auto& written = (*root)->as<ast::FunctionCall>().arguments[0].value->as<ast::ColumnRef>();
+    const std::vector<BoundColumn>& columns = mask.rows.at(kOwnRow);
+    const auto column = std::ranges::find(columns, written.parts.back(), &BoundColumn::name);
+    ASSERT(column != columns.end());
+    return column->number;
+}
+
+MaskedColumns masked_columns(const RelationDescriptor& table, std::span<const Oid> roles,
+                             const AccessChecker& authority) {
+    return MaskCollector(table, roles, authority).collect();
+}
+
+MaskedColumns masked_columns(const RelationDescriptor& table, Oid role,
+                             const AccessChecker& authority) {
+    return masked_columns(table, std::span(&role, 1), authority);
+}
+
+bool has_masks(const RelationDescriptor& table, Oid role, const AccessChecker& authority) {
+    return !masked_columns(table, role, authority).empty();
+}
+
+std::int16_t first_masked(std::span<const std::int16_t> columns, const MaskedColumns& masks) {
+    for (const std::int16_t column : columns)
+        if (masks.contains(column)) return column;
+    return 0;
+}
+
+std::vector<std::int16_t> columns_in_key(std::span<const IndexColumn> key) {
+    std::vector<std::int16_t> columns;
+    for (const IndexColumn& part : key) {
+        if (part.number != 0) columns.push_back(part.number);
+        std::ranges::copy(own_columns(part.expression), std::back_inserter(columns));
+    }
+    return columns;
+}
+
+Error mask_forbids(std::string_view action, const RelationDescriptor& table, std::int16_t column) {
+    return error(SqlState::kInsufficientPrivilege,
+                 "permission denied to {} table {}: column \"{}\" is masked", action, table.name,
+                 table.column(column).name);
+}
+
+Status require_no_masks(std::string_view action, const RelationDescriptor& table, Oid role,
+                        const AccessChecker& authority) {
+    const MaskedColumns masks = masked_columns(table, role, authority);
+    if (masks.empty()) return {};
+    return mask_forbids(action, table, masks.begin()->first)
+        .hint("Masks do not apply to the table's owner, or to a role with BYPASSRLS.");
+}
+
+}  // namespace aerolith

@@ -1,0 +1,50 @@
+#pragma once
+
+#include <map>
+#include <span>
+
+#include "catalog/authority.h"
+
+// Column masks (docs/guides/masking.md). A mask is stored as a policy whose USING expression is
+// aerolith.mask(column, value), so it has the dependencies, commands and dump format of policies.
+namespace aerolith {
+
+/// The PolicyDescriptor::command of a mask. pg_policy shows a mask as a restrictive SELECT policy.
+inline constexpr char kMaskCommand = 'm';
+
+/// Returns the attnum of the column that `mask` hides. REQUIRES: define_mask() has accepted the tree.
+std::int16_t column_of_mask(const BoundTree& mask);
+
+/// Returns whether two masks of one column, possibly in different tables of a hierarchy, have the same definition.
+inline bool is_same_mask(const BoundTree& left, const BoundTree& right) {
+    return left.nodes == right.nodes && left.objects == right.objects;
+}
+
+/// Maps the attnum of each masked column to its mask. A null tree means that the column reads as NULL.
+using MaskedColumns = std::map<std::int16_t, StoredTree>;
+
+/// Returns the columns of `table` that are masked for any of `roles`, by the table's policies or those of its ancestors.
+/// A column reads as NULL if it has different masks, if a descendant masks it, or if it has no mask but is generated from
+/// a masked column. Owners, superusers and roles with BYPASSRLS are exempt.
+MaskedColumns masked_columns(const RelationDescriptor& table, std::span<const Oid> roles,
+                             const AccessChecker& authority);
+MaskedColumns masked_columns(const RelationDescriptor& table, Oid role,
+                             const AccessChecker& authority);
+
+/// Returns whether any column of `table` is masked for `role`.
+bool has_masks(const RelationDescriptor& table, Oid role, const AccessChecker& authority);
+
+/// Returns the attnum of the first of `columns` that is masked, or 0.
+std::int16_t first_masked(std::span<const std::int16_t> columns, const MaskedColumns& masks);
+
+/// Returns the attnums of the columns that an index or partition key reads, including those in its expressions.
+std::vector<std::int16_t> columns_in_key(std::span<const IndexColumn> key);
+
+/// Returns the error 42501 for an `action`, such as "create a trigger on", that would reveal the masked `column`.
+Error mask_forbids(std::string_view action, const RelationDescriptor& table, std::int16_t column);
+
+/// Fails with mask_forbids() if any column of `table` is masked for `role`.
+Status require_no_masks(std::string_view action, const RelationDescriptor& table, Oid role,
+                        const AccessChecker& authority);
+
+}  // namespace aerolith

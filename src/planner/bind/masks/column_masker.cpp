@@ -1,0 +1,187 @@
+#include "planner/bind/masks/column_masker.h"
+
+#include "catalog/system_columns.h"
+#include "common/stack_depth.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/masks/mask_value.h"
+#include "planner/bind/masks/masked_writes.h"
+#include "runtime/stack_depth.h"
+
+namespace aerolith {
+namespace {
+
+/// Marks a column reference that read_stored() has exempted. A stored expression has no location in the statement, and
+/// a copy of the reference that loses the mark is masked.
+constexpr int kStoredValueLocation = INT32_MIN;
+
+/// Returns the expressions of `op` that keep the stored values: the table's constraints and generated columns, and
+/// columns that a projection passes on under the same id.
+std::set<const Expr*> unmasked_expressions(const LogicalOp& op) {
+    std::set<const Expr*> found;
+    if (op.kind == LogicalKind::kProject)
+        for (const ProjectItem& item : static_cast<const LogicalProject&>(op).items)
+            if (item.expr->kind == ExprKind::kColumn && item.expr->column() == item.column.id)
+                found.insert(item.expr.get());
+    if (!is_modify(op.kind)) return found;
+    const auto& change = static_cast<const LogicalModify&>(op);
+    for (const AssignmentTarget& column : change.generated) found.insert(column.expr.get());
+    for (const RowCheck& check : change.checks)
+        if (check.kind == RowCheck::Kind::kConstraint || check.kind == RowCheck::Kind::kNotNull ||
+            check.kind == RowCheck::Kind::kPartition)
+            found.insert(check.condition.get());
+    return found;
+}
+
+/// Keeps masked values from affecting the estimates of a scan, or the order of its rows through an index.
+void hide_masked_access_paths(LogicalScan& scan, const MaskedColumns& masks) {
+    if (masks.empty()) return;
+    const auto table = std::make_shared<RelationDescriptor>(*scan.table);
+    for (IndexDescriptor& index : table->indexes)
+        index.too_new |= first_masked(columns_in_key(index.columns), masks) != 0 ||
+                         first_masked(own_columns(index.predicate), masks) != 0;
+    scan.table = table;
+    if (!scan.statistics) return;
+    const auto statistics = std::make_shared<TableStatistics>();
+    statistics->rows = scan.statistics->rows;
+    statistics->bytes = scan.statistics->bytes;
+    for (const auto& column : scan.statistics->columns)
+        if (!masks.contains(column.first)) statistics->columns.insert(column);
+    scan.statistics = statistics;
+}
+
+}  // namespace
+
+MaskedColumns ColumnMasker::masks_of(const RelationDescriptor& table) const {
+    if (!table.has_rows() || !context_.uses.is_executable()) return {};
+    // The exemption of generated SQL does not extend to the rules and policies that it runs.
+    if (context_.uses.is_constrained(table) && !context_.symbols.is_replaying()) return {};
+    const BindEnvironment& environment = context_.environment;
+    const AccessChecker authority(environment.catalog, environment.database_oid);
+    const std::array direct{environment.role, context_.uses.reader()};
+    if (outer_readers_.empty()) return masked_columns(table, direct, authority);
+    std::vector<Oid> readers = outer_readers_;
+    readers.insert(readers.end(), direct.begin(), direct.end());
+    return masked_columns(table, readers, authority);
+}
+
+void ColumnMasker::keep_reader() {
+    if (context_.uses.reader() != context_.environment.role)
+        outer_readers_.push_back(context_.uses.reader());
+}
+
+void ColumnMasker::record(Row row) {
+    std::vector<Oid> readers = outer_readers_;
+    readers.push_back(context_.environment.role);
+    readers.push_back(context_.uses.reader());
+    for (const Oid reader : readers)
+        if (std::ranges::count(masked_readers_, reader) == 0) masked_readers_.push_back(reader);
+    const auto shared = std::make_shared<const Row>(std::move(row));
+    for (const ScanColumn& column : shared->columns)
+        if (shared->masks.contains(column.number)) rows_.try_emplace(column.id, shared);
+}
+
+void ColumnMasker::add_scan(const ScopeTable& table) {
+    MaskedColumns masks = masks_of(*table.relation);
+    if (masks.empty()) return;
+    if (std::ranges::count(table.stored_columns(), kTableOidColumn, &ScanColumn::number) == 0) {
+        const ColumnId id = context_.new_column();
+        table.scan->columns.push_back({kTableOidColumn, id, "tableoid", {type_oid::kOid}});
+        context_.uses.remember_source(id, table.source, kTableOidColumn);
+    }
+    record({table.relation, table.stored_columns(), std::move(masks)});
+}
+
+Status ColumnMasker::add_change(const LogicalModify& change, const ScopeTable* target) {
+    const MaskedColumns masks = masks_of(*change.table);
+    if (masks.empty()) return {};
+    record({change.table, change.row, masks});
+    record({change.table, change.returning.existing, masks});
+    return check_masked_change(context_, change, target ? target->stored_columns() : change.row);
+}
+
+void ColumnMasker::read_stored(ExprPtr& expr, const std::vector<ScanColumn>& row) const {
+    if (rows_.empty()) return;
+    LogicalFilter holder;
+    holder.conditions.push_back(std::move(expr));
+    for_each_column(holder, [&](ExprPtr& read) {
+        if (contains(read->column()) &&
+            std::ranges::count(row, read->column(), &ScanColumn::id) > 0)
+            read->location = kStoredValueLocation;
+    });
+    expr = std::move(holder.conditions[0]);
+}
+
+Result<ExprPtr> ColumnMasker::bind_value(ColumnId id, Type type) {
+    const Row& row = *rows_.at(id);
+    const ScanColumn& column = *std::ranges::find(row.columns, id, &ScanColumn::id);
+    if (TRY(context_.environment.eval.setting("row_security", true)) != "on")
+        return error(SqlState::kInsufficientPrivilege,
+                     "query would be affected by the mask of column \"{}\" of table \"{}\"",
+                     column.name, row.table->name)
+            .hint(
+                "Use the table's owner or a role with BYPASSRLS, or set row_security to on to read "
+                "masked values.");
+    const StoredTree& mask = row.masks.at(column.number);
+    if (!mask) return make_constant(Value::null(type));
+    ExprPtr value = TRY(bind_mask_value(context_, *mask, *row.table, row.columns, type));
+    if (!nullable_.contains(id)) return value;
+    return if_row_exists(std::move(value), type, row.columns);
+}
+
+Status ColumnMasker::apply_to_node(ExprPtr& node) {
+    if (node->kind == ExprKind::kSubquery) {
+        std::shared_ptr<LogicalOp>& plan = node->get<SubqueryCall>().plan;
+        plan = plan->clone();
+        return apply_to_tree(*plan);
+    }
+    if (node->kind != ExprKind::kColumn || !contains(node->column())) return {};
+    if (node->location == kStoredValueLocation)
+        node->location = -1;
+    else
+        node = TRY(bind_value(node->column(), node->type));
+    return {};
+}
+
+Status ColumnMasker::apply_to_tree(LogicalOp& op) {
+    TRY(check_stack_depth());
+    for (const LogicalPtr& child : op.children) TRY(apply_to_tree(*child));
+    if (op.kind == LogicalKind::kScan) {
+        auto& scan = static_cast<LogicalScan&>(op);
+        const AccessChecker authority(context_.environment.catalog,
+                                      context_.environment.database_oid);
+        const MaskedColumns masks = masked_columns(*scan.table, masked_readers_, authority);
+        TRY(check_row_identifier(*scan.table, masks));
+        hide_masked_access_paths(scan, masks);
+    }
+    const std::set<const Expr*> unmasked = unmasked_expressions(op);
+    Status status;
+    for_each_expr(op, [&](ExprPtr& expr) {
+        if (unmasked.contains(expr.get())) return;
+        rewrite(expr, [&](ExprPtr& node) {
+            if (status.ok()) status = apply_to_node(node);
+        });
+    });
+    return status;
+}
+
+/// ctid is computed from the primary key.
+Status ColumnMasker::check_row_identifier(const RelationDescriptor& table,
+                                          const MaskedColumns& masks) const {
+    const std::int16_t key = first_masked(table.key_columns, masks);
+    if (key == 0) return {};
+    for (const RelationAccess& access : context_.uses.accesses())
+        for (const auto& [id, row] : rows_)
+            if (access.relation == row->table->oid && access.selected.contains(kCtidColumn))
+                return mask_forbids("read ctid of", table, key);
+    return {};
+}
+
+Status ColumnMasker::apply(LogicalOp& plan) {
+    TRY(check_masked_observers(context_));
+    if (rows_.empty()) return {};
+    if (deeper_than(plan, kMaxPlanDepth)) return stack_depth_exceeded();
+    collect_null_extended(plan, nullable_);
+    return apply_to_tree(plan);
+}
+
+}  // namespace aerolith
