@@ -117,6 +117,7 @@ class Resource:
     def __init__(self, table, alias="r", depth=0, is_to_one=False):
         self.table, self.alias, self.range = table, alias, ""
         self.select, self.parameters, self.outputs, self.where, self.order = [], [], {}, ["true"], []
+        self.inner = []
         for number, field in enumerate(random.sample(FIELDS[table], 2)):
             cast = "::text" * chance(0.2)
             self.select.append(f"{alias}_{number}:{field.name}{cast}")
@@ -150,7 +151,7 @@ class Resource:
             rows = child.query(f"to_jsonb({value})")
             self.outputs[key] = rows if is_to_one else "ARRAY" + rows
         if is_inner:
-            self.where.append("EXISTS " + child.query("1"))
+            self.inner.append("EXISTS " + child.query("1"))
         elif chance(0.15):
             self.parameters.append((alias, "is.null"))
             self.where.append("NOT EXISTS " + child.query("1"))
@@ -161,7 +162,7 @@ class Resource:
         return "jsonb_build_object(" + ", ".join(f"'{key}', {sql}" for key, sql in self.outputs.items()) + ")"
 
     def source(self):
-        return f"FROM {self.table} {self.alias} WHERE {' AND '.join(self.where)}"
+        return f"FROM {self.table} {self.alias} WHERE {' AND '.join(self.where + self.inner)}"
 
     def query(self, value):
         return f"(SELECT {value} {self.source()} ORDER BY {', '.join(sql for _, sql in self.order)}{self.range})"
@@ -212,11 +213,12 @@ def test_aggregates(client, oracle):
 def test_updates(client, oracle):
     for seed in seeds(0.15):
         root, day = Resource("books"), f"2020-01-0{random.randint(1, 9)}"
-        query = [("select", ",".join(root.select)), *root.parameters]
+        query = [("select", ",".join(root.select)), ("id", "gt.0"), *root.parameters]
+        inner, root.inner = root.inner, []  # These restrict the response, not the change.
         response = client.patch("/api/v1/rest/books", {"published": day}, query=query,
                                 headers={"Prefer": "return=representation"})
         change = f"UPDATE books SET published = '{day}' WHERE id IN {root.query('r.id')} RETURNING *"
-        root.table, root.where, root.range = "changed", ["true"], ""
+        root.table, root.where, root.range = "changed", ["true", *inner], ""
         compare(response, column_of(oracle, f"WITH changed AS ({change}) {root.query(root.row())}"), seed, query)
 
 

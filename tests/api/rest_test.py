@@ -105,6 +105,8 @@ def test_inserts(node, rest):
     rest("POST inbox", {"line": "b"}, prefer=ROWS).expect(403, "42501")
     equal(node.sql("TABLE inbox"), [("a é",)])
     equal(rest("POST inbox", [{"line": "x"}] * 5000, prefer="count=exact").headers["Content-Range"], "*/5000")
+    equal(rest("POST inbox", body="," * 1_000_000, content_type="text/csv").json["code"], "54000")
+    assert "Preference-Applied" not in rest("POST inbox", {}, prefer="resolution=merge-duplicates").expect(201).headers
     rest("DELETE notes").expect(204)
     for rows, status, code in [([{"id": 1}, {"id": 1}], 409, "23505"), ([{"id": 1}, {}], 400, "PGRST102"),
                                ([1], 400, "PGRST102"),
@@ -131,11 +133,25 @@ def test_changes(node, rest):
     equal(rest("PATCH notes", {}, prefer=ROWS).json, [])
     rest("DELETE notes", prefer="handling=strict,max-affected=3").expect(400, "PGRST124")
     rest("DELETE notes", prefer="tx=rollback").expect(400, "PGRST122")
-    equal(rest("DELETE notes?select=id,books!inner()", prefer=ROWS).json, [{"id": 2}])
+    rest("DELETE notes?select=id,books!inner()").expect(400, "PGRST127")
+    equal(rest("DELETE notes?select=id,books()&books=not.is.null", prefer=ROWS).json, [{"id": 2}])
     equal(rest("DELETE notes?select=id&order=id.desc&limit=1", prefer=ROWS).json, [{"id": 4}])
     node.sql("CREATE VIEW ranks AS SELECT id AS note, rank FROM notes", "GRANT ALL ON ranks TO reader")
     rest("POST ranks", {"note": 1, "rank": 9}, prefer=merge).expect(200)
     equal(node.sql("SELECT id, rank FROM notes ORDER BY 1"), [(1, 9), (3, 7)])
+
+
+def test_select_does_not_choose_changed_rows(node, rest):
+    node.sql("CREATE TABLE loans (id int PRIMARY KEY, book int REFERENCES books, days int)",
+             "INSERT INTO loans VALUES (1, NULL), (2, NULL), (3, 8)", "GRANT ALL ON loans TO reader")
+    equal(rest("PATCH loans?id=eq.1&select=books!inner(id)", {"book": 1}, prefer=ROWS).json, [{"books": {"id": 1}}])
+    equal(rest("PATCH loans?id=gt.0&select=id,books!inner()", {"days": 5}, prefer=ROWS).json, [{"id": 1}])
+    rest("DELETE loans?id=gt.0&select=id,books!inner()", prefer=ROWS, accept=OBJECT).expect(406, "PGRST116")
+    rest("DELETE loans?book=is.null&select=book(id)").expect(204)  # A policy hides book 8.
+    equal(node.sql("TABLE loans ORDER BY 1"), [(1, 1, 5), (3, 8, 5)])
+    node.sql("CREATE TABLE old_loans () INHERITS (loans)", "INSERT INTO old_loans VALUES (1)")
+    rest("DELETE loans?limit=1").expect(400, "PGRST109")
+    equal(node.value("SELECT count(*) FROM loans"), 3)
 
 
 def define(node, functions):
@@ -176,6 +192,21 @@ def test_functions(node, rest):
     equal(rest("GET rpc/epoch", prefer="timezone=Nowhere").json, rest("GET rpc/epoch").json)
 
 
+def test_unusual_calls(node, rest):
+    define(node, {"joined(a int, b int = 2, VARIADIC c int[] = '{3}') RETURNS text": "SELECT concat(a, b, c)",
+                  "best(shops) RETURNS SETOF books ROWS 1 STABLE": "TABLE books ORDER BY id"})
+    for arguments, expected in (("a=1", "12{3}"), ("b=5&a=1", "15{3}"), ("c=7&b=5&a=1", "15{7}")):
+        equal(rest("GET rpc/joined?" + arguments).json, expected)
+    rest("GET rpc/joined?a=1&c=7").expect(400, "PGRST127")
+    equal(rest("GET rpc/plus?t=Lt. Dan").json, "Lt. Dan+")
+    equal(rest("GET shops?id=eq.1&select=best(id)").json, [{"best": {"id": 1}}])
+    for result in ("void", "int"):
+        node.sql(f"CREATE FUNCTION deny_{result}() RETURNS {result} STABLE LANGUAGE plpgsql"
+                 " AS $$BEGIN RAISE SQLSTATE 'PT402'; END$$")
+        for method in ("POST", "GET", "HEAD"):
+            rest(f"{method} rpc/deny_{result}").expect(402)
+
+
 def test_custom_representations(node, rest):
     node.sql("CREATE DOMAIN ticket AS int", 'CREATE DOMAIN "text/html" AS text',
              "CREATE TABLE seats (id ticket PRIMARY KEY)", "GRANT ALL ON seats TO reader")
@@ -197,6 +228,10 @@ def test_custom_representations(node, rest):
     for select, body in (("*", b"<li>6<li>5"), ("id,region", b"(6,0)(5,1)")):
         response = rest(f"GET shops?select={select}&order=id.desc&limit=2", accept="text/html", prefer="count=exact")
         equal((response.body, response.headers["Content-Range"]), (body, "0-1/6"))
+    assert "Accept" in response.headers["Vary"]
+    node.sql('CREATE DOMAIN "*/*" AS text')
+    define(node, {'pages() RETURNS SETOF "*/*"': "VALUES ('a'), ('b')"})
+    rest("GET rpc/pages", accept=OBJECT).expect(406, "PGRST116")
 
 
 def test_request_and_response_settings(node, rest):
@@ -223,6 +258,7 @@ def test_configuration(node, rest):
                ("max_rows = 2", "plan_enabled = on", "aggregates_enabled = off", "tx_end = 'commit-allow-override'")))
     equal(rest("GET shops", prefer="count=exact").headers["Content-Range"], "0-1/6")
     equal(rest("GET shops?id=gt.1", accept=plan).json[0]["Plan"]["Actual Rows"], 2)
+    rest("DELETE notes", accept=plan, prefer="handling=strict,max-affected=0").expect(400, "PGRST122")
     rest("GET shops?select=count()").expect(400, "PGRST123")
     equal(len(rest("DELETE notes", prefer=f"tx=rollback,{ROWS}").expect(200).json),
           node.value("SELECT count(*) FROM notes"))

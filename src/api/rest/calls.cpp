@@ -57,12 +57,33 @@ Sql argument_sql(const schema::Parameter& parameter, const Payload& arguments) {
             if (member.first == parameter.name) repeated.items.push_back(member.second);
         value = &repeated;
     }
-    return (parameter.is_variadic ? Sql("VARIADIC ") : Sql())
+    return Sql()
         .name(parameter.name)
         .add(" => ")
         .add(value_sql(value, *parameter.type, arguments.is_text))
         .add("::")
         .add(type_sql(*parameter.type));
+}
+
+/// In named notation, SQL finds a variadic function only if the last argument is marked VARIADIC and is at the
+/// position of its parameter. That parameter need not be the variadic one.
+Result<Sql> argument_list_sql(const schema::Function& function, const Payload& arguments) {
+    Sql list;
+    std::size_t remaining = arguments.keys.size();
+    for (const schema::Parameter& parameter : function.parameters) {
+        const bool is_variadic = function.parameters.back().is_variadic;
+        if (arguments.keys.contains(parameter.name)) {
+            list.separate(", ");
+            if (--remaining == 0 && is_variadic) list.add("VARIADIC ");
+            list.add(argument_sql(parameter, arguments));
+        } else if (is_variadic && remaining > 0) {
+            return pgrst<127>(
+                       fmt::format("Cannot omit the argument '{}' of the variadic function {}.{}",
+                                   parameter.name, function.schema, function.name))
+                .hint("Only the last arguments of a variadic function can be omitted.");
+        }
+    }
+    return list;
 }
 
 Call call_of(const schema::Function& function, const Sql& arguments) {
@@ -121,10 +142,7 @@ Result<Call> call_with_arguments(const schema::Schema& profile, std::string_view
                                       ? " without parameters"
                                       : fmt::format("({})", fmt::join(arguments.keys, ", ")));
     if (found.size() > 1) return ambiguous_call(found);
-    Sql list;
-    for (const schema::Parameter& parameter : found[0]->parameters)
-        if (arguments.keys.contains(parameter.name))
-            list.separate(", ").add(argument_sql(parameter, arguments));
+    const Sql list = TRY(argument_list_sql(*found[0], arguments));
     return call_of(*found[0], list);
 }
 

@@ -12,7 +12,15 @@ namespace {
 Status check_row_counts(const Operation& operation, const Page& page) {
     if (operation.kind == Operation::Kind::kPut && page.affected != 1)
         return primary_key_mismatch();
-    const std::int64_t rows = operation.returns_rows() ? page.rows : page.affected;
+    // A primary key is not unique across a table and those that inherit from it.
+    if (operation.is_write() && operation.kind != Operation::Kind::kInsert &&
+        page.affected > operation.query.root.range.limit.value_or(INT64_MAX))
+        return pgrst<109>(fmt::format("Cannot limit a change to '{}', whose key is not unique",
+                                      operation.table->name));
+    // A client that asks for one object must not change more rows than it sees.
+    const bool counts_changes =
+        !operation.returns_rows() || (operation.is_write() && page.affected > 1);
+    const std::int64_t rows = counts_changes ? page.affected : page.rows;
     if (operation.representation.format == Representation::Format::kObject && rows != 1)
         return pgrst<116>("Cannot coerce the result to a single JSON object")
             .detail(fmt::format("The result contains {} rows", rows));

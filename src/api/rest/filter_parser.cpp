@@ -46,7 +46,9 @@ constexpr FilterOperator kIsTests[] = {
 Result<const FilterOperator*> read_operator(Scanner& in, std::span<const FilterOperator> known,
                                             std::string_view expected) {
     const Scanner start = in;
-    const std::string name = lowered(trimmed(in.take_until(".(,)")));
+    // Operators are case-sensitive, so that a function argument such as "Lt. Dan" is not a filter.
+    std::string name(in.take_until(".(,)"));
+    if (known.front().kind == OperatorKind::kIs) name = lowered(trimmed(name));
     const auto found = std::ranges::find(known, std::string_view(name), &FilterOperator::name);
     if (found == known.end()) return start.unexpected(expected);
     return &*found;

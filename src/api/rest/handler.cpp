@@ -38,6 +38,7 @@ Result<Response> response_to(Exchange& exchange) {
 }  // namespace
 
 Status handle_request(Exchange& exchange) {
+    exchange.set_header("Vary", "Accept, Accept-Profile, Prefer, Range");
     Result<Response> response = response_to(exchange);
     return response.ok() ? response->send(exchange) : send_error(exchange, response.take_error());
 }

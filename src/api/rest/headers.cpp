@@ -63,6 +63,8 @@ struct MediaRange {
 std::optional<Representation> data_representation(MediaRange range,
                                                   std::span<const schema::MediaHandler> handlers) {
     using Format = Representation::Format;
+    const bool is_object = range.is_vendor_json("object"), is_array = range.is_vendor_json("array");
+    if (is_object || is_array) handlers = {};
     for (const schema::MediaHandler& handler : handlers) {
         std::string type = lowered(handler.result->name);
         if (type == "*/*")
@@ -72,7 +74,6 @@ std::optional<Representation> data_representation(MediaRange range,
         if (type.starts_with("text/")) type += "; charset=utf-8";
         return Representation{.format = Format::kRaw, .content_type = type, .handler = handler};
     }
-    const bool is_object = range.is_vendor_json("object"), is_array = range.is_vendor_json("array");
     const bool strips = range.parameters["nulls"] == "stripped";
     if (is_object || (is_array && strips))
         return Representation{

@@ -78,7 +78,10 @@ Status resolve_function(const Request& request, std::string_view body, Operation
 
 void drop_unused_preferences(Operation& operation) {
     auto& values = operation.preferences.values;
-    if (operation.kind != Operation::Kind::kInsert) values.erase("resolution");
+    if (operation.kind != Operation::Kind::kInsert ||
+        (operation.preferences["resolution"] == "merge-duplicates" &&
+         operation.table->primary_key.empty() && operation.query.on_conflict.empty()))
+        values.erase("resolution");
     if (operation.kind == Operation::Kind::kRead) values.erase("max-affected");
     if (operation.kind != Operation::Kind::kInsert && operation.kind != Operation::Kind::kUpdate)
         values.erase("missing");
@@ -128,6 +131,8 @@ Result<Operation> resolve_operation(const Request& request, std::string_view bod
                          : resolve_table(request, body, operation));
     drop_unused_preferences(operation);
     operation.representation = TRY(negotiate(accept, media_handlers(operation)));
+    if (!operation.representation.explain.empty() && !operation.preferences["max-affected"].empty())
+        return pgrst<122>("The preference max-affected cannot be enforced for a plan");
     RowRange& range = operation.query.root.range;
     if (is_safe_method(request)) range = TRY(restrict_range(range, request.header("range")));
     return operation;

@@ -4,6 +4,7 @@
 
 #include "api/rest/codes.h"
 #include "api/rest/text.h"
+#include "common/process_memory.h"
 
 namespace aerolith::api::rest {
 namespace {
@@ -26,6 +27,19 @@ Result<Payload> parse_json_rows(std::string_view body) {
     return payload;
 }
 
+/// Checks that a CSV or form body may have `count` values. One byte of the body can take hundreds in memory.
+Status check_text_value_count(std::int64_t count) {
+    constexpr std::int64_t kMaxValues = 1'000'000, kValuesPerCheck = 8192, kBytesPerValue = 512;
+    if (count > kMaxValues)
+        return error(SqlState::kProgramLimitExceeded, "the body has more than {} values",
+                     kMaxValues)
+            .hint("Send the rows in several requests.");
+    if (count % kValuesPerCheck == 0 && !process_memory::has_room_for(count * kBytesPerValue))
+        return Error(SqlState::kOutOfMemory, "out of memory")
+            .detail("The body of the request has too many values.");
+    return {};
+}
+
 /// Reads the records of RFC 4180. As in PostgREST, the unquoted word NULL is the null value.
 class CsvRecords {
   public:
@@ -38,6 +52,7 @@ class CsvRecords {
         }
         if (at_ == text_.size()) return fields;
         do {
+            TRY(check_text_value_count(++values_));
             fields.push_back(TRY(field()));
         } while (accept(","));
         if (at_ < text_.size() && text_[at_] != '\r' && text_[at_] != '\n')
@@ -74,6 +89,7 @@ class CsvRecords {
 
     std::string_view text_;
     std::size_t at_ = 0;
+    std::int64_t values_ = 0;
 };
 
 Result<Payload> parse_csv_rows(std::string_view body) {
@@ -119,6 +135,7 @@ Result<Payload> parse_form_row(std::string_view body) {
         const auto [entry, tail] = split_once(body, '&');
         body = tail;
         if (entry.empty()) continue;
+        TRY(check_text_value_count(std::ssize(values) + 1));
         const auto [name, value] = split_once(entry, '=');
         values.emplace_back().first = TRY(form_decoded(name));
         values.back().second = TRY(form_decoded(value));

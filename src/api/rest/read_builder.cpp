@@ -195,7 +195,10 @@ Status ReadBuilder::add_embedded(Source& parent, const SelectItem& item, SelectS
     if (item.is_spread) return spread(std::move(rows), child.source.alias, child.is_to_one, query);
     Sql value = child.is_to_one ? Sql("(SELECT pg_catalog.to_json(e.*)")
                                 : Sql("(SELECT coalesce(pg_catalog.json_agg(e.*), '[]')");
-    value.add(" FROM (").add(rows.all()).add(") AS e)");
+    value.add(" FROM (").add(rows.all()).add(") AS e");
+    // ROWS 1 makes a computed relationship to-one, but is only an estimate.
+    if (child.is_to_one && child.source.link.empty()) value.add(" LIMIT 1");
+    value.add(")");
     query.outputs.push_back(
         {.name = item.output_name(), .value = std::move(value), .is_json = true});
     return {};

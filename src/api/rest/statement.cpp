@@ -115,7 +115,11 @@ Result<Statement> call_statement(const Operation& operation, ReadBuilder& reads)
     const schema::Column scalar{.name = function.name, .type = function.result};
     Source source = derived(function.result_table ? Source::of(*function.result_table, "")
                                                   : Source{function.name, function.result_columns});
-    StatementParts parts{Sql("WITH pgrst_source AS (SELECT ")};
+    // The planner would omit a call whose value is unused, and with it any error that the function raises.
+    const bool is_unused =
+        function.result_columns.empty() && (operation.is_head || !operation.returns_rows());
+    StatementParts parts{is_unused ? Sql("WITH pgrst_source AS MATERIALIZED (SELECT ")
+                                   : Sql("WITH pgrst_source AS (SELECT ")};
     if (function.result_columns.empty()) {
         source.columns = {&scalar, 1};
         source.table = nullptr;
@@ -149,6 +153,10 @@ Result<Statement> write_statement(const Operation& operation, ReadBuilder& reads
     } else if (operation.kind == Operation::Kind::kInsert) {
         parts.rows.where = TRY(reads.where(source, root));
         parts.rows.range = range_sql(root.range);
+    } else {
+        // Only !inner applies: the filters chose the rows by their old values.
+        const Selection unfiltered{.items = root.items};
+        parts.rows.where = TRY(reads.where(source, unfiltered));
     }
     // RETURNING needs the SELECT privilege, so it lists only the columns that the response uses.
     Sql returned;

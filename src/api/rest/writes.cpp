@@ -161,7 +161,7 @@ class WriteBuilder {
     }
 
     Sql on_conflict(const schema::Columns& key, bool merges) const {
-        if (key.empty()) return merges ? Sql() : Sql(" ON CONFLICT DO NOTHING");
+        if (key.empty()) return Sql(" ON CONFLICT DO NOTHING");
         Sql sql = Sql(" ON CONFLICT (").add(name_list(key)), assignments;
         if (!merges || columns_.empty()) return sql.add(") DO NOTHING");
         for (const schema::Column* column : columns_)
@@ -186,8 +186,24 @@ class WriteBuilder {
         return !filtered.empty() && std::ranges::is_permutation(filtered, table_.primary_key);
     }
 
+    /// Returns the conditions that choose the rows to change. Unlike in a read, `select` cannot alter their meaning:
+    /// !inner has no effect, and an embedded resource does not hide a column of the same name.
+    Result<Sql> filters() {
+        Selection selection = root_;
+        for (SelectItem& item : selection.items) {
+            if (item.is_inner && selection.conditions.empty())
+                return pgrst<127>("Cannot use !inner to choose the rows to change")
+                    .hint("Give the resource an alias, and add the filter alias=not.is.null.");
+            item.is_inner = false;
+        }
+        std::erase_if(selection.items, [&](const SelectItem& item) {
+            return table_.find_column(item.output_name()) != nullptr;
+        });
+        return reads_.where(target_, selection);
+    }
+
     Result<Sql> where() {
-        Sql conditions = TRY(reads_.where(target_, root_));
+        Sql conditions = TRY(filters());
         if (root_.range.is_everything()) return clause(" WHERE ", conditions);
         if (!table_.has_unique_key)
             return pgrst<109>(fmt::format("Cannot limit a change to '{}', which has no primary key",
