@@ -154,6 +154,21 @@ def test_jwt_claims_in_policies(node):
         equal(node.client(token=jwt(sub=user)).get("/api/v1/rest/note").json, [{"column1": user}] if user else [])
 
 
+def test_jwt_claims_in_rest_writes(node):
+    subject = "current_setting('request.jwt.claims')::jsonb ->> 'sub'"
+    node.sql(f"CREATE TABLE task (id int PRIMARY KEY, owner text DEFAULT {subject})",
+             "ALTER TABLE task ENABLE ROW LEVEL SECURITY", f"CREATE POLICY own ON task USING (owner = {subject})",
+             "GRANT ALL ON task TO member", "ALTER ROLE member SET pgrst.db_max_rows = 1")
+    ann, bob, path = node.client(token=jwt(sub="ann")), node.client(token=jwt(sub="bob")), "/api/v1/rest/task"
+    ann.post(path, [{"id": 1}, {"id": 2}]).expect(201)
+    bob.put(path + "?id=eq.1", {"id": 1, "owner": "bob"}).expect(403, "42501")
+    bob.post(path, {"id": 3, "owner": "ann"}).expect(403, "42501")
+    bob.patch(path, {"owner": "bob"}).expect(204)
+    bob.delete(path).expect(204)
+    equal(ann.get(path, headers={"Prefer": "count=exact, timezone=Nowhere"}).headers["Content-Range"], "0-0/2")
+    node.sql("ALTER ROLE member RESET pgrst.db_max_rows")
+
+
 def test_jwt_rejections(node):
     equal(value(node.client(token=jwt(role=["other", "member"], aud=["other", "shop"]))), "member")
     unsigned = jwt(header={"alg": "none"})
