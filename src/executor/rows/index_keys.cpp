@@ -1,6 +1,7 @@
 #include "executor/rows/index_keys.h"
 
 #include "catalog/key_forms.h"
+#include "executor/rows/bound_index_cache.h"
 #include "functions/misc/domain_value.h"
 #include "planner/bind/binder.h"
 #include "planner/physical/parallel_safety.h"
@@ -16,19 +17,17 @@ bool is_error_of_expression(const Error& failure) {
 
 }  // namespace
 
-Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
-    for (auto& known : indexes_) {
-        if (known->oid == index.oid) return known.get();
-    }
-    // Stored trees resolve no names, so the search path is empty.
+Result<IndexExpressions> IndexKeys::bind(const IndexDescriptor& index,
+                                         std::optional<Error>& denial) const {
     static const Catalog nothing;
+    const Catalog& catalog = context_.session.catalog ? *context_.session.catalog : nothing;
+    const Oid role = context_.session.role != kInvalidOid ? context_.session.role : table_->owner;
+    const BoundIndexCache cache(catalog, *table_, index, role);
+    if (const auto cached = cache.find()) return cached->clone();
+    // Stored trees resolve no names, so the search path is empty.
     Parser parser;
-    BindEnvironment environment{context_.session.catalog ? *context_.session.catalog : nothing,
-                                {},
-                                {},
-                                context_.eval,
-                                parser};
-    environment.role = context_.session.role != kInvalidOid ? context_.session.role : table_->owner;
+    BindEnvironment environment{catalog, {}, {}, context_.eval, parser};
+    environment.role = role;
     environment.database_oid = context_.session.database;
     environment.constrained_tables = {table_->oid};
     ParameterTypes parameters({}, false);
@@ -38,16 +37,21 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
             row.push_back(
                 {column.number, static_cast<ColumnId>(row.size() + 1), column.name, column.type});
     }
-    const auto bind = [&] {
-        return Binder(environment, parameters).bind_index(*table_, index, row);
-    };
-    auto made = std::make_unique<Index>();
-    Result<IndexExpressions> as_role = bind();
-    if (!as_role.ok() && as_role.error().state() == SqlState::kInsufficientPrivilege) {
-        made->denial = as_role.take_error();
-        environment.role = kBootstrapRole;
+    Result<IndexExpressions> as_role =
+        Binder(environment, parameters).bind_index(*table_, index, row);
+    if (as_role.ok()) cache.store(*as_role);
+    if (as_role.ok() || as_role.error().state() != SqlState::kInsufficientPrivilege) return as_role;
+    denial = as_role.take_error();
+    environment.role = kBootstrapRole;
+    return Binder(environment, parameters).bind_index(*table_, index, row);
+}
+
+Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
+    for (auto& known : indexes_) {
+        if (known->oid == index.oid) return known.get();
     }
-    IndexExpressions bound = TRY(made->denial ? bind() : std::move(as_role));
+    auto made = std::make_unique<Index>();
+    IndexExpressions bound = TRY(bind(index, made->denial));
     made->oid = index.oid;
     auto evaluator = [&](ExprPtr expr) {
         rewrite(expr, [&](ExprPtr& node) {

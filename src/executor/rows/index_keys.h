@@ -6,6 +6,8 @@
 
 namespace aerolith {
 
+struct IndexExpressions;
+
 /// Evaluates the key expressions and predicates of a table's indexes for its rows. Chunks hold the live columns.
 class IndexKeys {
   public:
@@ -37,6 +39,7 @@ class IndexKeys {
         std::vector<ExprPtr> exprs;
         std::vector<EvaluatorPtr> columns, predicate;
     };
+    Result<IndexExpressions> bind(const IndexDescriptor& index, std::optional<Error>& denial) const;
     Result<Index*> prepare(const IndexDescriptor& index);
     Status evaluate(const Index& index, const Chunk& row, Values& out) const;
 
