@@ -2,7 +2,7 @@
 
 One client sends prebuilt requests on eight TCP connections, with one request in flight on each. The servers take turns
 in each round. Inserts are durable in both servers: MongoDB gets the write concern j: true. Both have an index on the
-queried field. Each HTTP request carries a password; the other protocols run without authentication. MongoDB is the
+queried field. Each HTTP request carries a password; MongoDB runs without authentication. MongoDB is the
 program in MONGOD, or is installed from conda-forge if micromamba is in PATH.
 """
 
@@ -18,7 +18,7 @@ import time
 
 import document_model
 import mongodb
-from api import BINARY, WORK, ApiNode, basic, run
+from api import BINARY, PASSWORD, WORK, ApiNode, basic, run
 
 CONNECTIONS = 8
 MATCHES = 10
@@ -27,16 +27,19 @@ COLLECTION = "/api/v1/collections/bench"
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("binary")
 parser.add_argument("--short", action="store_true", help="run three small rounds instead of five large ones")
-parser.add_argument("--requests", type=int, help="requests in each measurement; five times as many documents are loaded")
+parser.add_argument("--requests", type=int, help="requests in each measurement; four times as many documents exist")
 parser.add_argument("--check-model", action="store_true", help="only compare the tests' model of queries with MongoDB")
 options = parser.parse_args()
-requests = (options.requests or (4_000 if options.short else 40_000)) // CONNECTIONS * CONNECTIONS
-loaded = 5 * requests
+requests = options.requests or (3_200 if options.short else 40_000)
+requests += -requests % (CONNECTIONS * MATCHES)
+loaded = 4 * requests
 
 
 def document(number):
-    return {"_id": f"{number:09}", "customer": number % (loaded // MATCHES), "status": "paid", "note": f"order {number} " * 8,
-            "address": {"city": "London", "zip": number % 9973}, "items": [{"sku": f"s{number % 97}", "price": 12.5}] * 2}
+    return {"_id": f"{number:09}", "customer": number % (loaded // MATCHES), "status": "paid",
+            "note": f"order {number} " * 8,
+            "address": {"city": "London", "zip": number % 9973},
+            "items": [{"sku": f"s{number % 97}", "price": 12.5}] * 2}
 
 
 class Target:
@@ -67,7 +70,8 @@ class Http(Target):
     def request(self, method, path, body=None):
         body = json.dumps(body) if body else ""
         return (f"{method} {COLLECTION}/{path} HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: {basic('postgres')}\r\n"
-                + (f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n" if body else "") + f"\r\n{body}").encode()
+                + (f"Content-Type: application/json\r\nContent-Length: {len(body)}\r\n" if body else "")
+                + f"\r\n{body}").encode()
 
     def get(self, wanted):
         return self.request("GET", "documents/" + wanted["_id"])
@@ -90,12 +94,13 @@ class Prepared(Target):
         return kind + struct.pack("!i", len(body) + 4) + body
 
     def connect(self):
-        stream = super().connect()
-        for message in [self.packet(b"", b"\0\3\0\0user\0postgres\0\0"),
-                        self.packet(b"P", b"s\0SELECT doc FROM bench WHERE id = $1\0\0\0") + self.packet(b"S")]:
-            stream.write(message)
-            stream.flush()
-            self.read(stream)
+        """Lets libpq log in and prepare the statement, and then uses its socket."""
+        connection = self.server.connect(host="127.0.0.1", password=PASSWORD, sslmode="disable")
+        connection.cursor().execute("PREPARE s AS SELECT doc FROM bench WHERE id = $1")
+        raw = socket.socket(fileno=os.dup(connection.fileno()))
+        raw.setblocking(True)
+        stream = raw.makefile("rwb")
+        stream.owner = connection
         return stream
 
     def get(self, wanted):
@@ -131,7 +136,8 @@ class Mongo(Target):
 def start_mongodb():
     binary = os.environ.get("MONGOD")
     if not binary and shutil.which("micromamba"):
-        run("micromamba", "create", "-qy", "--prefix", WORK / "conda", "--override-channels", "-c", "conda-forge", "mongodb")
+        run("micromamba", "create", "-qy", "--prefix", WORK / "conda", "--override-channels", "-c", "conda-forge",
+            "mongodb")
         binary = WORK / "conda/bin/mongod"
     print("MongoDB:", run(binary, "--version").splitlines()[0] if binary else "skipped; set MONGOD")
     return binary and mongodb.MongoDb(binary)
@@ -143,7 +149,8 @@ def check_model(server):
     server.run(insert="model", documents=documents)
     for _ in range(requests):
         query = conditions, sort, projection = generator.filter(), generator.sort(), generator.projection()
-        reply = server.run(find="model", filter=conditions, sort=document_model.total_order(sort), projection=projection)
+        reply = server.run(find="model", filter=conditions, sort=document_model.total_order(sort),
+                           projection=projection)
         assert reply["cursor"]["firstBatch"] == document_model.find(documents, *query), query
     print(f"the model agrees with MongoDB on {requests} queries")
 
@@ -164,12 +171,12 @@ def load(mongo):
 
 
 def compare(targets, operation, returned):
-    """Prints the medians of all rounds but the first, which warms up. Each target reads its own random documents."""
+    """Prints the medians of all rounds but the first, which warms up the caches."""
     results = {name: [] for name, target in targets.items() if hasattr(target, operation)}
     for turn in range(4 if options.short else 6):
         for name, rounds in results.items():
             numbers = (range(loaded + turn * requests, loaded + (turn + 1) * requests) if operation == "insert" else
-                       random.choices(range(loaded), k=requests))
+                       range(loaded) if (operation, turn) == ("get", 0) else random.choices(range(loaded), k=requests))
             build = getattr(targets[name], operation)
             rounds.append(targets[name].measure([build(document(number)) for number in numbers], returned))
     medians = {name: [statistics.median(column) for column in zip(*rounds[1:])] for name, rounds in results.items()}

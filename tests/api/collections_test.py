@@ -41,9 +41,9 @@ def check_uses_index(client, collection, query):
 
 
 def test_readme(node, client):
-    lines = re.findall(r"^curl .*/collections/.*", (Path(__file__).parents[2] / "README.md").read_text().replace("\\\n", ""), re.M)
-    stored, found = [json.loads(run("bash", "-c", line.replace("curl", "curl -s --noproxy '*'").replace("localhost:8080", node.url)))
-                     for line in lines]
+    readme = (Path(__file__).resolve().parents[2] / "README.md").read_text().replace("localhost:8080", node.url)
+    stored, found = [json.loads(run("bash", "-c", f"{line} --silent --noproxy '*'"))
+                     for line in re.findall(r"^curl .*/collections/.*", readme, re.M)]
     equal([(entry["etag"], entry["document"]["name"]) for entry in found["documents"]], [(stored["etag"], "Ada")])
 
 
@@ -80,6 +80,9 @@ def test_etags(node, client):
             client.request(method, path, {}, headers={"If-Match": ", ".join(etags)}).expect(412, "P0004")
         etags.append(client.get(path).headers["ETag"])
     check_no_lost_updates([node] * 3, path)
+    out_of_line = client.put(path, {str(key): "x" * 50 for key in range(3000)}).headers["ETag"]
+    patched = client.patch(path, {"1": 2}, headers={"If-Match": out_of_line}).expect(200)
+    equal(client.get(path).headers["ETag"], patched.headers["ETag"])
 
 
 def check_no_lost_updates(nodes, path):
@@ -124,7 +127,8 @@ def test_options(node, client):
     client.get(checked).expect(404, "42P01")
 
     times = ["2001-01-01T00:00:00Z", "2999-01-01", "2001-99-99", "yesterday", 20010101, None]
-    create(client, "by_field", [{"it's": {"at": time}} for time in times], ttl={"seconds": 60, "field": "it's.at", "schedule": "@yearly"})
+    create(client, "by_field", [{"it's": {"at": time}} for time in times],
+           ttl={"seconds": 60, "field": "it's.at", "schedule": "@yearly"})
     create(client, "by_age", [{}], ttl={"seconds": 0, "schedule": "@yearly"})
     equal([node.value(f"SELECT aerolith.expire_rows('{name}')") for name in ("by_field", "by_age")], [1, 1])
 
@@ -138,15 +142,18 @@ def test_bad_input_changes_nothing(node, client):
     node.sql("CREATE TABLE plain (id text); CREATE SCHEMA hidden; CREATE TABLE hidden.c (LIKE strict)")
     before = client.get(C).expect(200).json
     filters = [[], {"$where": "1"}, {"$or": []}, *({"a": condition} for condition in [
-        {"$gt": 1, "b": 1}, {"$in": 1}, {"$size": 1.5}, {"$mod": [0, 0]}, {"$regex": "("}, {"$type": "date"}, {"$not": 1}])]
+        {"$gt": 1, "b": 1}, {"$in": 1}, {"$size": 1.5}, {"$mod": [0, 0]}, {"$regex": "("}, {"$type": "date"},
+        {"$not": 1}])]
     bad = {
-        f"{collection}/query": [*({"filter": f} for f in filters), {"a": 1}, {"limit": -1}, {"limit": 10001}, {"after": "x"},
+        f"{collection}/query": [*({"filter": f} for f in filters), {"a": 1}, {"limit": -1}, {"limit": 10001},
+                                {"after": "x"},
                                 {"sort": {"a": 2}}, {"sort": {"a..b": 1}}, {"jsonpath": "$ $"}, {"jsonpath": " "},
                                 {"projection": {"a": 1, "b": 0}}, {"projection": {"a": 1, "a.b": 1}}],
         f"{collection}/documents": [[], {"_id": None}, {"_id": ""}, {"a": "\0"}, {"a": "\ud800"}],
         f"{collection}/batch": [{}, {"operations": [{"op": "put", "id": "a", "document": {"_id": "b"}}]}],
         f"{C}/new/documents?create=true": [[]],
-        C: [{}, {"name": "x" * 64}, {"name": "strict"}, {"name": "hidden.d"}, *({"name": "new"} | options for options in [
+        C: [{}, {"name": "x" * 64}, {"name": "strict"}, {"name": "hidden.d"},
+            *({"name": "new"} | options for options in [
             {"schema": {"type": 1}}, {"ledger": "x"}, {"ttl": {}}, {"indexes": [{"keys": {"a": 1}, "sparse": True}]},
             {"indexes": [{"keys": {"$**": 1}, "unique": True}]}])]}
     for path, bodies in bad.items():
@@ -195,7 +202,8 @@ def test_privileges_and_row_security(node, client):
     ann.patch(f"{collection}/documents/own", {"owner": "ann"}).expect(200)
     ann.delete(collection).expect(403)
     ann.post(f"{collection}/explain", {}).expect(403)
-    equal(find(ann, collection, filter={"owner": {"$gt": ""}}) + export(ann, collection), [{"_id": "own", "owner": "ann"}] * 2)
+    equal(find(ann, collection, filter={"owner": {"$gt": ""}}) + export(ann, collection),
+          [{"_id": "own", "owner": "ann"}] * 2)
     equal(ann.get(collection).json["documents"], 1)
 
 
@@ -215,8 +223,10 @@ def test_generated_queries(node, client):
 
 
 def test_indexes_after_restore_rename_and_crash(node, client):
-    documents = [{"_id": f"{n:04}", "n": n, "u": -n, "odd": n % 2, "tags": [n, "x"], "items": [{"sku": n}]} for n in range(3000)]
-    create(client, "dumped", documents, indexes=[{"keys": {"n": 1}}, {"keys": {"odd": 1, "n": -1}}, {"keys": {"odd": 1}},
+    documents = [{"_id": f"{n:04}", "n": n, "u": -n, "odd": n % 2, "tags": [n, "x"], "items": [{"sku": n}]}
+                 for n in range(3000)]
+    create(client, "dumped", documents, indexes=[{"keys": {"n": 1}}, {"keys": {"odd": 1, "n": -1}},
+                                                 {"keys": {"odd": 1}},
         {"keys": {"u": 1}, "unique": True}, {"keys": {"tags": 1}, "multikey": True}, {"keys": {"$**": 1}}])
     etag = client.get(f"{C}/dumped/documents/0001").headers["ETag"]
     dump = run(PG_BIN / "pg_dump", "--clean", "-t", "dumped", node.conninfo)
@@ -227,11 +237,13 @@ def test_indexes_after_restore_rename_and_crash(node, client):
     client, collection = node.client(), f"{C}/restored"
     equal(client.patch(f"{collection}/documents/0001", {}, headers={"If-Match": etag}).expect(200).json["version"], 2)
     queries = [{"filter": conditions} for conditions in [
-        {"n": 2000}, {"u": -2000}, {"n": {"$gt": 2000, "$lt": 2005}}, {"n": {"$gt": 2995}}, {"n": {"$in": [1, 2000]}}, {"tags": 2000},
+        {"n": 2000}, {"u": -2000}, {"n": {"$gt": 2000, "$lt": 2005}}, {"n": {"$gt": 2995}}, {"n": {"$in": [1, 2000]}},
+        {"tags": 2000},
         {"items.sku": 2000}, {"items": {"$elemMatch": {"sku": 2000}}}, {"$or": [{"n": 2000}, {"tags": 2001}]},
         {"_id": {"$in": ["2000", 1]}}, {"_id": {"$gt": "2995"}}]]
     queries += [{"jsonpath": "$.items[*] ? (@.sku == 2000)"}, {"jsonpath": "$.n == 2000"}]
-    for query in [{}, {"sort": {"n": -1}}, {"sort": {"u": 1}}, {"sort": {"odd": 1}}, {"sort": {"odd": -1}}, {"filter": {"odd": 1}},
+    for query in [{}, {"sort": {"n": -1}}, {"sort": {"u": 1}}, {"sort": {"odd": 1}}, {"sort": {"odd": -1}},
+                  {"filter": {"odd": 1}},
                   {"filter": {"odd": 1}, "sort": {"n": -1}}, {"filter": {"n": {"$gt": 1}}, "sort": {"n": 1}}]:
         after = client.post(f"{collection}/query", query | {"limit": 1000}).json["next"]
         queries += [query | {"limit": 5}, query | {"limit": 5, "after": after}]

@@ -32,7 +32,8 @@ def test_documents(node):
     fails("already exists", "put", "people", "grace", "{}", "--if-absent")
     equal(doc("query", "people", '{"tags": 1}', "--projection", '{"born": 1}'), [{"_id": "../é", "born": 1815}])
     equal(run(BINARY, "doc", "query", "people", "--sort", '{"born": -1}', "--format", "table").splitlines(),
-          ["_id    born  note       tags", "-----  ----  ---------  ----", "grace  1906  \\u001b[2J", "../é   1815             [1]"])
+          ["_id    born  note       tags", "-----  ----  ---------  ----", "grace  1906  \\u001b[2J",
+           "../é   1815             [1]"])
     doc("delete", "people", "grace", "--url", f"http://127.0.0.1:{free_port()},{node.url}")
     fails("does not exist", "get", "people", "grace")
     fails("28P01", "list", env=os.environ | {"AEROLITH_PASSWORD": "wrong"})
@@ -118,5 +119,6 @@ def test_watch_resumes_after_a_crash(node):
 
 
 server = ApiNode()
-os.environ |= {"AEROLITH_URL": server.url, "AEROLITH_USER": "postgres", "AEROLITH_PASSWORD": PASSWORD, "AEROLITH_TOKEN": "", "no_proxy": "*"}
+os.environ |= {"AEROLITH_URL": server.url, "AEROLITH_USER": "postgres", "AEROLITH_PASSWORD": PASSWORD,
+               "AEROLITH_TOKEN": "", "no_proxy": "*"}
 run_tests(server)

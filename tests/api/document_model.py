@@ -10,7 +10,8 @@ import re
 MISSING = object()
 SCALARS = [None, True, False, 0, 1, 1.0, 2, 3, -1, -1.5, -10, 0.5, 0.05, -0.25, 10, 12.5, "", "1", "a", "ab", "B", "é",
            "a\nb", 'a "b\\']
-PATHS = ["a", "a", "b", "b", "a.a", "a.b", "a.b", "b.a", "a.b.a", "a.0", "b.1", "a.0.b", "a.b.0", "a.0.0", "n", "n", "m.x",
+PATHS = ["a", "a", "b", "b", "a.a", "a.b", "a.b", "b.a", "a.b.a", "a.0", "b.1", "a.0.b", "a.b.0", "a.0.0", "n", "n",
+         "m.x",
          "_id"]
 RANGES = {"$lt": operator.lt, "$lte": operator.le, "$gt": operator.gt, "$gte": operator.ge}
 TYPES = ["null", "number", "string", "object", "array", "bool"]
