@@ -107,7 +107,8 @@ Result<TriggeredRow> advance_document_version(const TriggerCall& call, EvalConte
     if (call.operation != "UPDATE" || call.trigger->timing != 'b' || !call.trigger->each_row)
         return Error(SqlState::kTriggerProtocolViolated,
                      "document_version_trigger: must be fired BEFORE UPDATE for each row");
-    const std::size_t version = TRY(field_of_type(call, "version", "", {type_oid::kInt8}, "bigint"));
+    const std::size_t version =
+        TRY(field_of_type(call, "version", "", {type_oid::kInt8}, "bigint"));
     const std::size_t time =
         TRY(field_of_type(call, "updated_at", "", {type_oid::kTimestamptz}, "timestamptz"));
     const Value& old = (*call.old_row)[version];
