@@ -221,9 +221,20 @@ def test_socket_protocol():
         while socket.receive():
             pass
         equal(socket.close_code, code)
-    socket = connect(INIT, watch, {"type": "complete", "id": "1"}, subscribe("{ nope }"), subscribe("{ __typename }"),
-                     {"type": "ping"})
-    equal([socket.receive()["type"] for _ in range(5)], ["connection_ack", "error", "next", "complete", "pong"])
+    socket = connect(INIT, watch, {"type": "complete", "id": "1"}, subscribe("{ nope }"), {"type": "ping"},
+                     subscribe("{ __typename }"))
+    equal([socket.receive()["type"] for _ in range(5)], ["connection_ack", "error", "pong", "next", "complete"])
+
+
+def test_abandoned_socket_query_is_cancelled():
+    node.sql("CREATE FUNCTION endless() RETURNS text STABLE RETURN pg_sleep(1e6)::text")
+    running = "SELECT count(*) FROM pg_stat_activity WHERE usename = 'reader' AND wait_event = 'PgSleep'"
+    socket = connect(INIT)
+    for abandon in [lambda: socket.send({"type": "complete", "id": "1"}), socket.close]:
+        socket.send(subscribe("{ endless }"))
+        node.wait_for(running, 1)
+        abandon()
+        node.wait_for(running, 0)
 
 
 def test_subscription_resumes_after_a_crash():

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <memory>
 #include <string_view>
 
@@ -9,10 +8,8 @@
 
 namespace aerolith::api {
 
-class SqlSession;
-
-/// The sending side of a WebSocket connection. An idle connection holds no fiber, session or buffer. Methods are
-/// thread-safe unless noted, and may be called after the connection has closed.
+/// The sending side of a WebSocket connection. An idle connection holds no fiber, session or buffer. All methods are
+/// thread-safe, and may be called after the connection has closed.
 class WebSocket {
   public:
     /// A client with more unsent output than this is disconnected by the next send().
@@ -29,8 +26,6 @@ class WebSocket {
     /// connection whose handshake was not authenticated is limited to 16 kB per message, and closed with 4408 after
     /// the request timeout.
     virtual void set_authenticated(std::uint64_t max_message_bytes) = 0;
-    /// Runs `work`, and cancels `session` if the client disconnects meanwhile. Only on_message() may call it.
-    virtual void cancel_on_disconnect(SqlSession& session, const std::function<void()>& work) = 0;
 };
 
 /// Receives the events of one WebSocket connection, which owns the handler until on_close(). The calls are made one at

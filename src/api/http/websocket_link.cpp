@@ -51,20 +51,6 @@ void WebSocketLink::close(std::uint16_t code, std::string_view reason) {
     enqueue(WebSocketOpcode::kClose, close_frame_payload(code, reason));
 }
 
-void WebSocketLink::cancel_on_disconnect(SqlSession& session, const std::function<void()>& work) {
-    struct Registration {
-        HttpConnection& connection;
-        void set(SqlSession* running) const {
-            const OnEventLoop on_loop(connection.thread().loop,
-                                      connection.thread().gateway.workers());
-            connection.set_session(running);
-        }
-        ~Registration() { set(nullptr); }
-    } const registration{*connection_};
-    registration.set(&session);
-    work();
-}
-
 void WebSocketLink::flush() {
     if (!connection_) return;
     const std::lock_guard lock(mutex_);

@@ -21,7 +21,6 @@ class WebSocketLink final : public WebSocket, public std::enable_shared_from_thi
     void set_authenticated(std::uint64_t max_message_bytes) override {
         max_message_bytes_ = max_message_bytes;
     }
-    void cancel_on_disconnect(SqlSession& session, const std::function<void()>& work) override;
 
     bool is_authenticated() const { return max_message_bytes_ != 0; }
     bool has_work() const;
