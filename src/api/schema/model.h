@@ -68,7 +68,7 @@ struct Column {
     bool has_default = false;   ///< including identity, and the default of a view's base column
     bool is_generated = false;  ///< a generated column, or GENERATED ALWAYS AS IDENTITY
     bool can_select = false, can_insert = false, can_update = false;
-    /// Whether a query can return duplicates in spite of a unique key, because of inheritance.
+    /// Whether a query can return duplicates in spite of a unique key, because of inheritance or a mask.
     bool may_repeat = false;
 };
 using Columns = std::vector<const Column*>;

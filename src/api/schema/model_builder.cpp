@@ -4,6 +4,7 @@
 
 #include "api/schema/relationships.h"
 #include "catalog/authority.h"
+#include "catalog/column_masks.h"
 #include "functions/text/text_functions.h"
 #include "types/type_info.h"
 
@@ -190,7 +191,11 @@ class ModelBuilder {
             added.is_generated = source.generated || source.identity == 'a';
             added.not_null = source.not_null && exposed.lineage->is_simple &&
                              (!table.is_view || relation.kind == RelationKind::kView);
-            added.may_repeat = !base->partition_key && !catalog_.children(base->oid).empty();
+            const Oid readers[] = {role_, relation.owner};
+            const bool is_masked = masked_columns(*base, readers, access_).contains(origin.column);
+            added.not_null &= !is_masked;
+            added.may_repeat =
+                is_masked || (!base->partition_key && !catalog_.children(base->oid).empty());
             events = exposed.lineage->events;
         }
         table.can_select |= added.can_select = granted & privilege::kSelect;
