@@ -40,6 +40,21 @@ def check_uses_index(client, collection, query):
     assert 0 < rows < 300 and ("Index Cond" in plan or query.keys() <= {"sort", "limit"}), f"{query}\n{plan}"
 
 
+def test_masks(node, client):
+    cards = create(client, "cards", [{"_id": "a", "pin": 2}, {"_id": "b", "pin": 1}])
+    teller = node.create_user("teller")
+    node.sql("GRANT ALL ON cards TO teller", "CREATE POLICY pin ON cards USING (aerolith.mask(doc, doc - 'pin'))")
+    equal(find(teller, cards, sort={"pin": 1}, limit=1), [{"_id": "a"}, {"_id": "b"}])
+    equal(find(teller, cards, filter={"pin": 1}), [])
+    stored_etag = client.get(f"{cards}/documents/a").headers["ETag"]
+    equal(teller.get(f"{cards}/documents/a", headers={"If-None-Match": stored_etag}).expect(200).json, {})
+    teller.patch(f"{cards}/documents/a", {"n": 1}).expect(403, "42501")
+    teller.put(f"{cards}/documents/a", {"pin": 3}).expect(200)
+    node.sql("CREATE POLICY id ON cards USING (aerolith.mask(id, 'x'))")
+    teller.post(f"{cards}/query", {"limit": 1}).expect(403, "42501")
+    node.sql("DROP TABLE cards")
+
+
 def test_readme(node, client):
     readme = (Path(__file__).resolve().parents[2] / "README.md").read_text().replace("localhost:8080", node.url)
     stored, found = [json.loads(run("bash", "-c", f"{line} --silent --noproxy '*'"))

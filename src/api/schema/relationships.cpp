@@ -48,7 +48,8 @@ void add_keys(const TracedTable& exposed, const RelationDescriptor& base) {
         if (!table.is_view) table.unique_keys.push_back(copies[0]);
         if (key.kind != 'p') continue;
         table.primary_key = copies[0];
-        table.has_unique_key = exposed.lineage->is_simple;
+        table.has_unique_key =
+            exposed.lineage->is_simple && std::ranges::none_of(copies[0], &Column::may_repeat);
     }
 }
 
