@@ -2,6 +2,7 @@
 #include "executor/expression/dictionary_call.h"
 #include "executor/expression/nodes.h"
 #include "executor/expression/slices.h"
+#include "functions/text/masking.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -132,6 +133,8 @@ class FunctionNode final : public Evaluator {
 
 EvaluatorPtr make_function_node(const Expr& expr, ExecContext& context) {
     if (spreads_array(expr)) return make_variadic_node(expr, context);
+    if (expr.call().function->spec->oid == kMaskedValueFunction)
+        return make_mask_node(expr, context);
     if (expr.children.size() > 3) {
         if (EvaluatorPtr lazy = make_json_default_node(expr, context)) return lazy;
     }

@@ -18,6 +18,8 @@ EvaluatorPtr make_variadic_node(const Expr& expr, ExecContext& context);
 /// Returns an evaluator of JSON_VALUE or JSON_QUERY that computes a DEFAULT only for the rows that need it. Returns
 /// nullptr for another function, or if the defaults are constants.
 EvaluatorPtr make_json_default_node(const Expr& expr, ExecContext& context);
+/// Returns the evaluator of a call of kMaskedValueFunction.
+EvaluatorPtr make_mask_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_logic_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_boolean_node(const Expr& expr, ExecContext& context);
 EvaluatorPtr make_distinct_node(const Expr& expr, ExecContext& context);

@@ -15,6 +15,12 @@ Status reject_mask_call(EvalContext&, std::span<const Vector>, std::size_t, Vect
                  "aerolith.mask() can only be the USING expression of a policy");
 }
 
+Status pass_masked_value(EvalContext&, std::span<const Vector> arguments, std::size_t,
+                         Vector& out) {
+    out = arguments[0];
+    return {};
+}
+
 void mask_middle(std::string_view text, std::int32_t prefix, std::int32_t suffix,
                  std::string& out) {
     const auto is_inside_character = [&](std::size_t at) {
@@ -55,6 +61,8 @@ constexpr FunctionSpec kMaskingFunctions[] = {
     function(15763, "aerolith.mask_digits(text, integer) -> text", vectorise<mask_leading_digits>,
              "Hides the digits of a string except for the given number of trailing ones.",
              {"SELECT aerolith.mask_digits('555-12-3456', 4)", "***-**-3456"}),
+    internal(kMaskedValueFunction, "aerolith_masked(anyelement, text) -> anyelement",
+             pass_masked_value),
 };
 
 }  // namespace

@@ -17,7 +17,8 @@ BindContext::BindContext(BindEnvironment& environment, ParameterTypes& parameter
       names(environment, uses, symbols),
       row_types(environment.catalog, uses),
       ctes(*this),
-      policies(*this) {}
+      policies(*this),
+      masks(*this) {}
 
 void BindContext::note_columns(const Expr& expr) {
     uses.note_columns(expr);

@@ -54,6 +54,7 @@ class BindContext {
     FormRecorder recorder;
     CommonTables ctes;
     RowSecurity policies;
+    ColumnMasker masks;
     VirtualColumns virtual_columns;
     /// Permits calls of internal functions. Set only while binding server-generated SQL that contains no user-supplied
     /// text.
@@ -74,9 +75,6 @@ class BindContext {
   private:
     ColumnId next_column_ = 1;  // 0 is not a valid column id
     std::vector<std::unique_ptr<Scope>> scopes_;
-
-  public:
-    ColumnMasker masks{*this};
 };
 
 /// Scope guard for binding a definition stored in the catalog (a BoundTree). Names are resolved from the tree's symbol

@@ -73,7 +73,7 @@ Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDe
     context_.uses.access(table.oid).selected = selected;
     // A policy may read its own table if the policies for that read have no subquery.
     if (is_nested && contains_kind(*condition, ExprKind::kSubquery)) return recursion();
-    context_.masks.read_stored(condition, row);
+    TRY(context_.masks.read_stored(condition, tree, row));
     return condition;
 }
 

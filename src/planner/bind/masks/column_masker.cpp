@@ -2,9 +2,13 @@
 
 #include "catalog/system_columns.h"
 #include "common/stack_depth.h"
+#include "functions/registry.h"
+#include "functions/text/masking.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/masks/mask_value.h"
 #include "planner/bind/masks/masked_writes.h"
+#include "planner/bind/masks/search_paths.h"
+#include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
 
 namespace aerolith {
@@ -47,6 +51,17 @@ void hide_masked_access_paths(LogicalScan& scan, const MaskedColumns& masks) {
     for (const auto& column : scan.statistics->columns)
         if (!masks.contains(column.first)) statistics->columns.insert(column);
     scan.statistics = statistics;
+}
+
+ExprPtr with_concealed_errors(ExprPtr value, std::string_view column) {
+    if (reads_no_columns(*value)) return value;
+    const Type type = value->type;
+    ExprPtr name = make_constant(Value::of<std::string_view>({type_oid::kText}, column));
+    ExprPtr call =
+        make_expr(ExprKind::kFunction, type, expr_list(std::move(value), std::move(name)));
+    call->payload.emplace<FunctionCall>().function =
+        Registry::instance().scalar(kMaskedValueFunction);
+    return call;
 }
 
 }  // namespace
@@ -99,16 +114,22 @@ Status ColumnMasker::add_change(const LogicalModify& change, const ScopeTable* t
     return check_masked_change(context_, change, target ? target->stored_columns() : change.row);
 }
 
-void ColumnMasker::read_stored(ExprPtr& expr, const std::vector<ScanColumn>& row) const {
-    if (rows_.empty()) return;
+Status ColumnMasker::read_stored(ExprPtr& expr, const BoundTree& policy,
+                                 const std::vector<ScanColumn>& row) const {
+    if (rows_.empty()) return {};
+    const ScanColumn* masked = nullptr;
     LogicalFilter holder;
     holder.conditions.push_back(std::move(expr));
     for_each_column(holder, [&](ExprPtr& read) {
-        if (contains(read->column()) &&
-            std::ranges::count(row, read->column(), &ScanColumn::id) > 0)
-            read->location = kStoredValueLocation;
+        const auto column = std::ranges::find(row, read->column(), &ScanColumn::id);
+        if (column == row.end() || !contains(column->id)) return;
+        read->location = kStoredValueLocation;
+        masked = &*column;
     });
     expr = std::move(holder.conditions[0]);
+    if (!masked) return {};
+    return require_fixed_paths(policy.uses, *rows_.at(masked->id)->table, masked->number,
+                               context_.environment.catalog);
 }
 
 Result<ExprPtr> ColumnMasker::bind_value(ColumnId id, Type type) {
@@ -124,6 +145,7 @@ Result<ExprPtr> ColumnMasker::bind_value(ColumnId id, Type type) {
     const StoredTree& mask = row.masks.at(column.number);
     if (!mask) return make_constant(Value::null(type));
     ExprPtr value = TRY(bind_mask_value(context_, *mask, *row.table, row.columns, type));
+    value = with_concealed_errors(std::move(value), row.table->name + "." + column.name);
     if (!nullable_.contains(id)) return value;
     return if_row_exists(std::move(value), type, row.columns);
 }

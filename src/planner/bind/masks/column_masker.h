@@ -33,8 +33,10 @@ class ColumnMasker {
     /// Returns whether `id` is a masked column of a recorded row. An operator that names its input columns by id, or
     /// that drops the rest of the row, must read such a column through an expression and give it a new id.
     bool contains(ColumnId id) const { return rows_.contains(id); }
-    /// Makes the references to `row` in `expr`, a policy of the row's table, read the stored values.
-    void read_stored(ExprPtr& expr, const std::vector<ScanColumn>& row) const;
+    /// Makes the references to `row` in `expr`, the bound form of a `policy` of the row's table, read the stored values.
+    /// Fails with 42501 if the role could redirect a function that receives them.
+    Status read_stored(ExprPtr& expr, const BoundTree& policy,
+                       const std::vector<ScanColumn>& row) const;
 
     /// Replaces the references to masked columns. Must precede the expansion of virtual columns. Fails with 42501 if
     /// there is such a reference and row_security is off, so that pg_dump never writes masked values.

@@ -3,6 +3,7 @@
 #include "catalog/tree_codec.h"
 #include "functions/text/masking.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/masks/search_paths.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/logical/make.h"
 
@@ -18,29 +19,13 @@ Error misplaced_mask_call() {
                  "a mask must have the form USING (aerolith.mask(column, value))");
 }
 
-/// A mask runs as the masked role, whose search path could otherwise redirect the stored value to its own function.
 Status check_mask_functions(const BoundTree& mask, const Catalog& catalog) {
-    std::set<Oid> seen;
-    for (std::vector<ObjectUse> pending = mask.uses; !pending.empty();) {
-        const RoutinePtr routine = catalog.routines().find(pending.back().object);
-        pending.pop_back();
-        if (!routine || !seen.insert(routine->descriptor.oid).second) continue;
-        const FunctionDescriptor& function = routine->descriptor;
-        const auto is_path = [](const std::string& setting) {
-            return setting.starts_with("search_path=");
-        };
-        if (std::ranges::any_of(function.settings, is_path)) continue;
-        if (!function.standard_body &&
-            (function.language == "sql" || function.language == "plpgsql"))
-            return error(SqlState::kInvalidObjectDefinition,
-                         "function {} in a mask depends on the caller's search path", function.name)
-                .hint(
-                    "Add SET search_path = pg_catalog, pg_temp to the function, or give it a "
-                    "RETURN body.");
-        for (const StoredTree& statement : function.statements)
-            pending.insert(pending.end(), statement->uses.begin(), statement->uses.end());
-    }
-    return {};
+    const RoutinePtr routine = find_redirectable_function(mask.uses, catalog);
+    if (!routine) return {};
+    return error(SqlState::kInvalidObjectDefinition,
+                 "function {} in a mask depends on the caller's search path",
+                 routine->descriptor.name)
+        .hint(kFixedPathHint);
 }
 
 Status check_mask_value(const Expr& value) {

@@ -1,26 +1,60 @@
 #include "planner/bind/masks/masked_writes.h"
 
+#include "catalog/inheritance.h"
+#include "catalog/row_security.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/masks/search_paths.h"
 
 namespace aerolith {
 namespace {
 
+using NamedRowExpressions = std::multimap<std::string_view, StoredTree>;
+
+/// Returns the expressions that maintain the indexes of `table`, by the name of the index. Some are null.
+NamedRowExpressions index_row_expressions(const RelationDescriptor& table) {
+    NamedRowExpressions all;
+    for (const IndexDescriptor& index : table.indexes) {
+        all.emplace(index.name, index.predicate);
+        for (const IndexColumn& key : index.columns) all.emplace(index.name, key.expression);
+    }
+    return all;
+}
+
+/// Like index_row_expressions(), for all expressions that check, complete or place a written row.
+NamedRowExpressions written_row_expressions(const RelationDescriptor& table,
+                                            const Catalog& catalog) {
+    NamedRowExpressions all = index_row_expressions(table);
+    for (const ConstraintDescriptor& constraint : table.constraints)
+        if (!constraint.not_enforced) all.emplace(constraint.name, constraint.check);
+    for (const ColumnDescriptor& column : table.columns)
+        if (!column.dropped && column.generated) all.emplace(column.name, column.default_value);
+    for (const RelationPtr& parent : all_ancestors(table, catalog))
+        if (parent->partition_key)
+            for (const IndexColumn& key : parent->partition_key->columns)
+                all.emplace(parent->name, renumbered(key.expression, *parent, table));
+    return all;
+}
+
 /// Maps the name of each expression that the table evaluates for a row to the columns that it reads. A mask has the name
 /// of its column.
 std::multimap<std::string_view, std::vector<std::int16_t>> inputs_of_row_expressions(
-    const RelationDescriptor& table, const MaskedColumns& masks) {
+    const BindContext& context, const RelationDescriptor& table, const MaskedColumns& masks) {
     std::multimap<std::string_view, std::vector<std::int16_t>> all;
-    for (const ConstraintDescriptor& constraint : table.constraints)
-        if (!constraint.not_enforced) all.emplace(constraint.name, own_columns(constraint.check));
-    for (const ColumnDescriptor& column : table.columns)
-        if (!column.dropped && column.generated)
-            all.emplace(column.name, own_columns(column.default_value));
+    const AccessChecker authority(context.environment.catalog, context.environment.database_oid);
+    for (const auto& [name, tree] : written_row_expressions(table, authority.catalog()))
+        all.emplace(name, own_columns(tree));
     for (const auto& [column, mask] : masks)
         all.emplace(table.column(column).name, own_columns(mask));
-    for (const IndexDescriptor& index : table.indexes) {
-        all.emplace(index.name, own_columns(index.predicate));
-        for (const IndexColumn& key : index.columns)
-            all.emplace(index.name, own_columns(key.expression));
+    if (const Oid role = context.uses.reader(); has_row_security(table, role, authority)) {
+        const auto add = [&](const PolicyDescriptor* policy) {
+            all.emplace(policy->name, own_columns(policy->visible));
+            all.emplace(policy->name, own_columns(policy->writable));
+        };
+        for (const char command : {'r', 'w', 'd'}) {
+            const Policies policies = policies_for(table, command, role, authority);
+            std::ranges::for_each(policies.permissive, add);
+            std::ranges::for_each(policies.restrictive, add);
+        }
     }
     for (auto& [name, inputs] : all) {
         for (const std::int16_t input : std::exchange(inputs, {})) {
@@ -35,9 +69,10 @@ std::multimap<std::string_view, std::vector<std::int16_t>> inputs_of_row_express
 }
 
 /// With CHECK (bonus < salary), a few updates of `bonus` would find a masked salary by binary search.
-Status check_no_masked_comparison(const RelationDescriptor& table, const MaskedColumns& masks,
+Status check_no_masked_comparison(const BindContext& context, const RelationDescriptor& table,
                                   const std::set<std::string>& assigned) {
-    for (auto& [name, inputs] : inputs_of_row_expressions(table, masks)) {
+    const MaskedColumns masks = context.masks.masks_of(table);
+    for (auto& [name, inputs] : inputs_of_row_expressions(context, table, masks)) {
         const auto is_assigned = [&](std::int16_t input) {
             return assigned.contains(table.column(input).name);
         };
@@ -65,10 +100,58 @@ Status check_masked_assignments(const BindContext& context, const RelationDescri
                 .detail(
                     "The new value would be computed from the mask instead of the stored value.");
     }
-    TRY(check_no_masked_comparison(table, context.masks.masks_of(table), assigned));
+    TRY(check_no_masked_comparison(context, table, assigned));
     for (const RelationPtr& child : descendants_of(table.oid, context.environment.catalog))
-        TRY(check_no_masked_comparison(*child, context.masks.masks_of(*child), assigned));
+        TRY(check_no_masked_comparison(context, *child, assigned));
     return {};
+}
+
+bool trigger_receives_rows(const TriggerDescriptor& trigger) {
+    return trigger.enabled != 'D' && (trigger.each_row || trigger.has_transition_table());
+}
+
+/// Returns the trigger events by which `change` processes existing rows.
+unsigned events_on_stored_rows(const LogicalModify& change) {
+    bool updates = change.kind == LogicalKind::kUpdate,
+         deletes = change.kind == LogicalKind::kDelete;
+    if (change.kind == LogicalKind::kInsert)
+        updates = static_cast<const LogicalInsert&>(change).conflict.action ==
+                  ConflictClause::Action::kUpdate;
+    if (change.kind == LogicalKind::kMerge)
+        for (const MergeAction& action : static_cast<const LogicalMerge&>(change).actions) {
+            updates |= action.kind == MergeAction::Kind::kUpdate;
+            deletes |= action.kind == MergeAction::Kind::kDelete;
+        }
+    unsigned events = 0;
+    if (updates) events |= TriggerDescriptor::kUpdate;
+    if (deletes) events |= TriggerDescriptor::kDelete;
+    // A row that moves to another partition is deleted and inserted.
+    if (updates && change.table->partition_key)
+        events |= TriggerDescriptor::kDelete | TriggerDescriptor::kInsert;
+    return events;
+}
+
+/// Checks the functions to which `events` pass the stored rows of `table`.
+Status check_stored_row_functions(const BindContext& context, const RelationDescriptor& table,
+                                  unsigned events) {
+    const MaskedColumns masks = context.masks.masks_of(table);
+    if (masks.empty()) return {};
+    const Catalog& catalog = context.environment.catalog;
+    std::vector<ObjectUse> uses;
+    const auto add = [&](const StoredTree& tree) {
+        // The columns of a tree omit whole-row references, so every expression counts.
+        if (tree) uses.insert(uses.end(), tree->uses.begin(), tree->uses.end());
+    };
+    for (const TriggerDescriptor& trigger : table.triggers) {
+        if (!(trigger.events & events) || !trigger_receives_rows(trigger)) continue;
+        uses.push_back({trigger.function});
+        add(trigger.when);
+    }
+    for (const auto& named : (events & TriggerDescriptor::kUpdate)
+                                 ? written_row_expressions(table, catalog)
+                                 : index_row_expressions(table))
+        add(named.second);
+    return require_fixed_paths(std::move(uses), table, masks.begin()->first, catalog);
 }
 
 /// DO UPDATE would show which row has a guessed value.
@@ -85,7 +168,7 @@ Status check_masked_arbiters(const LogicalInsert& insert, const MaskedColumns& m
 
 Status check_masked_trigger(const RelationDescriptor& table, const TriggerDescriptor& trigger,
                             const AccessChecker& authority) {
-    if (trigger.enabled == 'D' || (!trigger.each_row && !trigger.has_transition_table())) return {};
+    if (!trigger_receives_rows(trigger)) return {};
     const auto check = [&](Oid function) -> Status {
         const RoutinePtr routine = authority.catalog().routines().find(function);
         if (!routine) return {};
@@ -119,6 +202,12 @@ Status check_masked_reference(const RelationDescriptor& table, const ConstraintD
 
 Status check_masked_change(const BindContext& context, const LogicalModify& change,
                            const std::vector<ScanColumn>& old_row) {
+    if (const unsigned events = events_on_stored_rows(change)) {
+        TRY(check_stored_row_functions(context, *change.table, events));
+        for (const RelationPtr& child :
+             descendants_of(change.table->oid, context.environment.catalog))
+            TRY(check_stored_row_functions(context, *child, events));
+    }
     const auto check = [&](const std::vector<AssignmentTarget>& assignments) {
         return check_masked_assignments(context, *change.table, assignments, old_row);
     };

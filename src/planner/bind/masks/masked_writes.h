@@ -7,8 +7,8 @@ namespace aerolith {
 
 class BindContext;
 
-/// Checks the assignments and the conflict target of a change to a table with masks. `old_row` holds the columns that
-/// the assignments read.
+/// Checks the assignments, the conflict target and the functions of a change to a table with masks. `old_row` holds the
+/// columns that the assignments read.
 Status check_masked_change(const BindContext& context, const LogicalModify& change,
                            const std::vector<ScanColumn>& old_row);
 
