@@ -23,6 +23,7 @@ class BatchSizer {
                      context) {}
 
     bool is_volatile() const { return is_volatile_; }
+    bool is_row_at_a_time() const { return is_volatile_ && in_turn_; }
     /// Returns the size of the next batch, between 1 and `left`, the number of remaining rows. REQUIRES: left > 0.
     std::size_t next(const PushTarget& target, std::size_t left) const {
         if (!is_volatile_) return left;

@@ -36,6 +36,8 @@ class Predicate {
     Predicate(const std::vector<ExprPtr>& conditions, ExecContext& context);
     bool empty() const { return conditions_.empty(); }
     bool is_volatile() const { return pace_.is_volatile(); }
+    /// Returns true if a row may be tested only after the side effects of the preceding rows have happened.
+    bool is_row_at_a_time() const { return pace_.is_row_at_a_time(); }
     /// Removes the rows that fail a condition. Each condition is evaluated only for rows that passed the earlier ones.
     Status filter(Chunk& chunk) const;
     /// Pushes the rows that meet all conditions to `target`. Volatile conditions are not evaluated for rows beyond

@@ -10,6 +10,7 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
     }
     found_.assign(rows.size, false);
     table_.prefetch(keys.hashes());
+    const std::size_t max_pairs = plan_.conditions.is_row_at_a_time() ? 1 : kVectorSize;
     for (std::size_t row = 0; row < rows.size; ++row) {
         std::uint32_t place = original(row);
         if (found_before_ && plan_.first_match_suffices() && (*found_before_)[rows_before_ + row])
@@ -19,7 +20,7 @@ Result<bool> HashJoinProbe::push(Chunk& rows, const KeyBatch& keys) {
         for (; match != HashJoinTable::kNone; match = table_.next(match)) {
             left_rows_.push_back(static_cast<std::uint32_t>(row));
             right_rows_.push_back(match);
-            if (left_rows_.size() == kVectorSize && !TRY(flush(rows))) return false;
+            if (left_rows_.size() == max_pairs && !TRY(flush(rows))) return false;
             // One match decides a semi or anti join when nothing else is tested.
             if (plan_.first_match_suffices()) break;
         }

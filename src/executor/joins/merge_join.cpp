@@ -60,7 +60,7 @@ class MergeJoinOperator final : public Operator {
                 for (std::size_t at = next_; first_order == 0; first_order = order(++at)) {
                     left_rows_.push_back(keyed_[at]);
                     right_rows_.push_back(row);
-                    if (left_rows_.size() == kVectorSize && !TRY(push_pairs(right))) return false;
+                    if (left_rows_.size() == max_pairs_ && !TRY(push_pairs(right))) return false;
                 }
             }
             return push_pairs(right);
@@ -105,6 +105,7 @@ class MergeJoinOperator final : public Operator {
         std::size_t next_ = 0;  // first of keyed_ that can still match
         std::vector<std::uint8_t> is_matched_;
         Selection left_rows_, right_rows_;
+        const std::size_t max_pairs_ = op_.conditions_.is_row_at_a_time() ? 1 : kVectorSize;
         bool wants_more_ = true;
     };
 

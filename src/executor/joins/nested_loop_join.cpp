@@ -74,7 +74,8 @@ class NestedLoopJoinOperator final : public Operator {
         Result<bool> join_rows(const Chunk& chunk, const std::vector<Vector>& outer) {
             constexpr std::size_t kMinCollectedLoops = 32;
             collects = chunk.size >= kMinCollectedLoops && op.node_.join == JoinKind::kInner &&
-                       op.node_.child(1).kind == PlanKind::kScan && target.wanted() == UINT64_MAX;
+                       op.node_.child(1).kind == PlanKind::kScan && target.wanted() == UINT64_MAX &&
+                       !op.context_.statement.in_turn;
             for (std::size_t row = 0; row < chunk.size; ++row) {
                 TRY(op.context_.eval.check_interrupts());
                 if (!TRY(join_row(chunk, row, outer))) return false;
@@ -152,6 +153,12 @@ class NestedLoopJoinOperator final : public Operator {
                 return left.matches.is_full() ? left.push_matches(chunk) : Result<bool>(true);
             }
             if (!TRY(left.push_matches(chunk))) return false;
+            const BatchSizer sizer(left.op.conditions_.is_row_at_a_time(), left.op.context_);
+            return sizer.each_part(rows, left.target,
+                                   [&](const Chunk& part) { return push_pairs(part); });
+        }
+
+        Result<bool> push_pairs(const Chunk& rows) {
             auto repeat = std::make_shared<Selection>(rows.size, static_cast<std::uint32_t>(row));
             Chunk pairs;
             pairs.size = rows.size;
