@@ -14,15 +14,6 @@
 namespace aerolith {
 namespace {
 
-/// The text of these values changes when another object is renamed.
-bool has_unstable_text(Oid type) {
-    return std::ranges::any_of(all_types(), [&](const TypeInfo* part) {
-        const std::string_view name = part->name.substr(part->name.starts_with('_') ? 1 : 0);
-        return part->oid < kFirstUserOid && (name.starts_with("reg") || name == "aclitem") &&
-               type_contains(type, part->oid);
-    });
-}
-
 Status check_ledger_definition(const RelationDescriptor& table, std::string_view mode) {
     if (table.kind != RelationKind::kTable || table.temporary)
         return error(SqlState::kWrongObjectType,
@@ -31,17 +22,14 @@ Status check_ledger_definition(const RelationDescriptor& table, std::string_view
     if (const std::string_view own = table.option("ledger"); !own.empty() && own != mode)
         return error(SqlState::kWrongObjectType,
                      "table \"{}\" must have the same option \"ledger\" as its parent", table.name);
-    // Every node stores the history.
-    if (!table.placement.empty()) return not_supported("a ledger table with a placement");
+    if (!table.placement.empty())
+        return not_supported("a ledger table with a placement")
+            .detail("Every node stores the history, so the rows would leave their placement.");
     for (const auto& [name, type] : kLedgerVersionColumns)
         if (table.find_column(name))
             return error(SqlState::kDuplicateColumn,
                          "column name \"{}\" is reserved in a ledger table", name);
     if (table.expiry && mode == "append_only") return ledger_forbids("expire the rows of", table);
-    for (const ColumnDescriptor& column : table.columns)
-        if (!column.dropped && has_unstable_text(column.type.oid))
-            return not_supported(
-                fmt::format("a column of type {} in a ledger table", format_type(column.type)));
     return {};
 }
 

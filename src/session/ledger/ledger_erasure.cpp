@@ -4,9 +4,11 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/tables/referencing.h"
+#include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/table_writer.h"
 #include "session/audit/audit_access.h"
 #include "session/catalog_functions/list.h"
+#include "txn/transaction_manager.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -68,33 +70,53 @@ Status prepare_erasure(Backend& session) {
     return seal_ledger(session);
 }
 
-Status delete_erased_rows(const RelationPtr& table, const ErasureKey& wanted, Backend& session) {
+/// Returns whether a row was deleted.
+Result<bool> delete_erased_rows(const RelationPtr& table, const ErasureKey& wanted,
+                                Backend& session) {
     // An ordinary deletion would record the values again.
     const auto unrecorded = std::make_shared<RelationDescriptor>(*table);
     std::erase_if(unrecorded->options,
                   [](const std::string& option) { return option.starts_with("ledger"); });
-    const bool is_referenced = !references_to_rows(*table, session.catalog(), true).empty();
     const ScopedRoleSwitch owner(table->owner, session);  // index expressions are evaluated
     const std::unique_ptr<ExecContext> exec = session.make_exec_context();
     const UnreadValues none;
     TableWriter writer(unrecorded, *exec);
     writer.begin_dml(none);
     writer.count_in(exec->session.changes);
-    return scan_rows(
-        table, session, [&](const Chunk& rows, const std::string_view* keys) -> Status {
-            for (std::size_t row = 0; row < rows.size; ++row) {
-                std::string fields;
-                append_ledger_row(*table, rows, row, fields);
-                if (!TRY(has_ledger_field(fields, wanted))) continue;
-                if (is_referenced)
-                    return not_supported(
-                               "erasing a current row of a table that a foreign key references")
-                        .hint("Delete the row first, or drop the foreign key.");
-                TRY(session.transaction().lock_row(keys[row], RowLockMode::kUpdate));
-                TRY(writer.erase(keys[row], rows, row));
-            }
-            return {};
-        });
+    bool has_deleted = false;
+    TRY(scan_rows(table, session, [&](const Chunk& rows, const std::string_view* keys) -> Status {
+        for (std::size_t row = 0; row < rows.size; ++row) {
+            std::string fields;
+            append_ledger_row(*table, rows, row, fields);
+            if (!TRY(has_ledger_field(fields, wanted))) continue;
+            has_deleted = true;
+            TRY(session.transaction().lock_row(keys[row], RowLockMode::kUpdate));
+            TRY(writer.erase(keys[row], rows, row));
+        }
+        return {};
+    }));
+    return has_deleted;
+}
+
+/// A referential action would fire triggers, and could record the erased key in another table's history, so none runs.
+Status check_erased_rows_unreferenced(const RelationDescriptor& table, Backend& session) {
+    InternalQueries& queries = session.constraints();
+    for (ForeignKeyUse& use : references_to_rows(table, session.catalog(), true)) {
+        if (!TRY(queries.hold(use))) continue;
+        TRY(session.storage().transactions().catch_up(session.cancel_token()));
+        const ScopedRoleSwitch owner(use.table->owner, session);
+        Status kept = verify_foreign_key(use, queries, session.format());
+        if (kept.ok()) continue;
+        if (kept.error().state() != SqlState::kForeignKeyViolation) return kept;
+        return error(SqlState::kForeignKeyViolation,
+                     "erasure from table \"{}\" violates foreign key constraint \"{}\" on table "
+                     "\"{}\"",
+                     table.name, use.constraint().name, use.table->name)
+            .hint("Erase or delete the referencing rows first.")
+            .table(use.table_schema, use.table->name)
+            .constraint(use.constraint().name);
+    }
+    return {};
 }
 
 Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureKey& wanted,
@@ -168,12 +190,14 @@ Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& argu
     if (normalized.ok()) wanted.normalized = *normalized;
     TRY(prepare_erasure(session));
     std::int64_t erased = 0;
+    std::vector<RelationPtr> changed;
     for (const RelationPtr& table : family) {
         wanted.number = table->find_column(name)->number;
-        TRY(delete_erased_rows(table, wanted, session));
+        if (TRY(delete_erased_rows(table, wanted, session))) changed.push_back(table);
         erased += TRY(erase_ledger_entries(ledger_table_id(*table), wanted,
                                            arguments[3].as<std::string_view>(), session));
     }
+    for (const RelationPtr& table : changed) TRY(check_erased_rows_unreferenced(*table, session));
     if (erased == 0 && !normalized.ok()) return normalized.take_error();
     return Value::int8(erased);
 }
