@@ -407,13 +407,14 @@ Result<std::optional<Instance::Credentials>> Instance::credentials(const Session
     return std::optional(Credentials{valid_password(*found), found->can_login, found->superuser});
 }
 
-Result<bool> Instance::may_monitor(std::string_view user, std::string_view password) {
+Result<bool> Instance::may_monitor(std::string_view user, std::string_view password,
+                                   const std::string& client_address) {
     const CatalogPtr catalog = TRY(parts_->catalog(kPostgresDatabase));
     const RoleDescriptor* role = catalog->find_role(user);
     Status checked;
     if (!matches_password(role ? valid_password(*role) : "", user, password))
         checked = Error(SqlState::kInvalidPassword, "password authentication failed");
-    const SessionOptions asked{.user = std::string(user), .client_address = "[monitoring]"};
+    const SessionOptions asked{.user = std::string(user), .client_address = client_address};
     return parts_->audit->admit(asked, std::move(checked)).ok() && role->can_login &&
            AccessChecker(*catalog, kInvalidOid).acts_as(role->oid, kMonitorRole);
 }

@@ -75,7 +75,8 @@ class Instance {
     Result<std::optional<Credentials>> credentials(const SessionOptions& asked);
     /// Returns whether the password is that of a role with LOGIN that is a superuser or has the
     /// privileges of pg_monitor. Uses this node's catalog, so it also answers without a leader.
-    Result<bool> may_monitor(std::string_view user, std::string_view password);
+    Result<bool> may_monitor(std::string_view user, std::string_view password,
+                             const std::string& client_address);
 
     /// Starts a session for an authenticated client. Fails as PostgreSQL does: 3D000 if the database does not exist,
     /// 28000 if the role may not log in, 53300 if there are too many connections.

@@ -29,7 +29,7 @@ class WireBackend {
                                                            FiberExecutor& executor) = 0;
     /// Handles a CancelRequest without blocking. Thread-safe.
     virtual void cancel(std::int32_t process_id, std::int32_t cancel_key) = 0;
-    /// Receives the outcome of an authentication before the client does, and returns the outcome to report.
+    /// Receives each rejection and accepted password before the client does, and returns the outcome to report.
     virtual Status admit(const SessionOptions&, Status authenticated) { return authenticated; }
 };
 

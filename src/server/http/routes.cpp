@@ -29,7 +29,8 @@ HttpResponse console_page(Instance&) {
 HttpResponse after_login(Instance& instance, const HttpLogin& login,
                          HttpResponse (*answer)(Instance&)) {
     const Result<bool> allowed =
-        login.user.empty() ? Result<bool>(false) : instance.may_monitor(login.user, login.password);
+        login.user.empty() ? Result<bool>(false)
+                           : instance.may_monitor(login.user, login.password, login.client_address);
     if (!allowed.ok())
         return {503, "could not check the login: the role catalog could not be read\n"};
     if (*allowed) return answer(instance);

@@ -64,7 +64,9 @@ std::int64_t NodeAudit::expire_failures() {
 Status NodeAudit::admit(const SessionOptions& asked, Status authenticated) {
     constexpr std::size_t kMaxNameBytes = 63;
     const std::int64_t limit = node_.setting_files->integer("aerolith.max_failed_logins");
-    const std::string key = asked.client_address + ' ' + asked.user.substr(0, kMaxNameBytes);
+    // HTTP logins have no server port. Strangers send them through a local proxy or browser, and must not lock out SQL.
+    const std::string key = fmt::format("{} {} {}", asked.client_address, asked.server_port,
+                                        asked.user.substr(0, kMaxNameBytes));
     bool reaches_limit = false;
     if (limit > 0) {
         const std::lock_guard lock(mutex_);
@@ -119,6 +121,7 @@ void NodeAudit::record_login(const SessionOptions& asked, AuditRecord record) {
         if (database) record.database = database->name;
         if (is_unwritable())
             return Error(SqlState::kCannotConnectNow, "the node has no leader or no disk space");
+        TRY(node_.storage->disk_space().check_room(0));
         const Oid target = database && database->allow_connections
                                ? database->oid
                                : default_audit_database(*shared);

@@ -123,8 +123,14 @@ std::string authenticated_identity(HbaMethod method, const Peer& peer, const std
     return {};
 }
 
+/// What run_hba_method() leaves for the admission of the client.
+struct HbaAttempt {
+    bool uses_password = false;
+    std::string last_message;  ///< see exchange_scram()
+};
+
 Result<std::string> run_hba_method(Peer& peer, WireShared& shared, const SessionOptions& asked,
-                                   std::string& last_message) {
+                                   HbaAttempt& attempt) {
     const std::string &user = asked.user, &database = asked.database;
     auto rules = shared.rules();
     const HbaRule* rule = rules->find({.is_local = peer.address().is_local,
@@ -134,6 +140,8 @@ Result<std::string> run_hba_method(Peer& peer, WireShared& shared, const Session
                                        .user = user});
     if (!rule || rule->method == HbaMethod::kReject)
         return no_rule(peer, user, database, rule != nullptr);
+    attempt.uses_password = rule->method != HbaMethod::kTrust && rule->method != HbaMethod::kPeer &&
+                            rule->method != HbaMethod::kCertificate;
     if (rule->method == HbaMethod::kPeer) TRY(authenticate_peer(peer, shared, user));
     if (rule->certificate != ClientCertificate::kNone)
         TRY(authenticate_certificate(peer, shared, rule->certificate, user));
@@ -145,7 +153,7 @@ Result<std::string> run_hba_method(Peer& peer, WireShared& shared, const Session
         TRY(authenticate_md5(peer, role->password_verifier, user));
     } else if (rule->method == HbaMethod::kScram || rule->method == HbaMethod::kMd5) {
         std::string verifier = role ? role->password_verifier : "";
-        if (!TRY(exchange_scram(peer, user, verifier, shared.mock_secret, last_message)))
+        if (!TRY(exchange_scram(peer, user, verifier, shared.mock_secret, attempt.last_message)))
             return password_failed(user);
     }
     if (!role) return refused(fmt::format("role \"{}\" does not exist", user));
@@ -155,11 +163,17 @@ Result<std::string> run_hba_method(Peer& peer, WireShared& shared, const Session
 }  // namespace
 
 Result<std::string> authenticate(Peer& peer, WireShared& shared, const SessionOptions& asked) {
-    std::string last_message;
-    Result<std::string> identity = run_hba_method(peer, shared, asked, last_message);
-    TRY(shared.backend.admit(asked, identity.ok() ? Status() : Status(identity.error().clone())));
+    HbaAttempt attempt;
+    Result<std::string> identity = run_hba_method(peer, shared, asked, attempt);
+    // Wrong passwords must not lock out a method that cannot be guessed, or another user of the Unix socket.
+    if (identity.ok() && !attempt.uses_password) return identity;
+    SessionOptions origin = asked;
+    origin.server_port = peer.address().server_port;
+    if (peer.address().is_local)
+        origin.client_address += fmt::format(" uid {}", peer.address().user_id);
+    TRY(shared.backend.admit(origin, identity.ok() ? Status() : Status(identity.error().clone())));
     peer.channel().return_to_io_thread();
-    peer.channel().output() += last_message;
+    peer.channel().output() += attempt.last_message;
     return identity;
 }
 

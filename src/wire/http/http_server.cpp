@@ -67,10 +67,14 @@ class BeastServer final : public HttpServer {
   private:
     struct Exchange {
         Exchange(Tcp::socket socket, std::shared_ptr<const void> place)
-            : stream(std::move(socket)), place(std::move(place)) {}
+            : stream(std::move(socket)), place(std::move(place)) {
+            boost::system::error_code disconnected;
+            client_address = stream.socket().remote_endpoint(disconnected).address().to_string();
+        }
 
         boost::beast::tcp_stream stream;
         std::shared_ptr<const void> place;
+        std::string client_address;
         boost::beast::flat_buffer buffer{16 << 10};
         http::request<http::empty_body> request;
         http::response<http::string_body> response;
@@ -121,7 +125,9 @@ class BeastServer final : public HttpServer {
     static HttpResponse answer_of(const HttpRoute& route, const Exchange& exchange) {
         bool threw = false;
         Result<HttpResponse> answer = guarded(threw, [&]() -> Result<HttpResponse> {
-            return route.answer(login_of(exchange.request[http::field::authorization]));
+            HttpLogin login = login_of(exchange.request[http::field::authorization]);
+            login.client_address = exchange.client_address;
+            return route.answer(login);
         });
         return answer.ok() ? std::move(*answer)
                            : HttpResponse{500, answer.error().message() + "\n"};

@@ -15,9 +15,10 @@ struct HttpResponse {
     std::string_view content_type = "text/plain; charset=utf-8";
 };
 
-/// The credentials from an "Authorization: Basic" header (RFC 7617). Both are empty if the request has none.
+/// The credentials from an "Authorization: Basic" header (RFC 7617). They are empty if the request has none.
 struct HttpLogin {
     std::string user, password;
+    std::string client_address = {};
 };
 
 struct HttpRoute {
