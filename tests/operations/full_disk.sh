@@ -81,10 +81,12 @@ rm "$work/disk/filler"
 await has_reserve
 
 # The procedure of the runbook, on a disk that the database has filled and another program has topped up.
-sql "CREATE EXTENSION pgcrypto; CREATE ROLE plain;
+sql "CREATE EXTENSION pgcrypto; CREATE ROLE plain LOGIN PASSWORD 'p';
      CREATE TABLE dropped (b bytea); CREATE TABLE truncated (b bytea, tags int[]); CREATE INDEX ON truncated USING gin (tags)"
 for removal in 'DROP TABLE dropped' 'TRUNCATE truncated'; do
     table=${removal##* }
+    # In the second round, every login and statement needs an audit record.
+    [[ $table == dropped ]] || sql "ALTER ROLE ALL SET pgaudit.log = 'all'"
     grow "$table"
     fill
     stored=$(store_megabytes)
@@ -96,6 +98,7 @@ for removal in 'DROP TABLE dropped' 'TRUNCATE truncated'; do
     expect 53100 "$(sql "SELECT lo_from_bytea(0, 'large')")"
     expect 'then run VACUUM' "$(psql -Xc "COPY t FROM STDIN" 2>&1 </dev/null)"
     expect_rows
+    [[ $table == dropped ]] || expect 'is full' "$(PGHOST=127.0.0.1 PGUSER=plain PGPASSWORD=p sql 'SELECT 1')"
     sql "$removal"
     psql -Xq -c 'SET ROLE plain' -c 'VACUUM pg_class'
     expect "$rows" "$(sql "SELECT count(*) FROM t AS OF SYSTEM TIME '$before'")"

@@ -91,6 +91,11 @@ def test_every_way_to_read(node):
               columns="login, role, client_address, statement, nested_statement ~ 'count'")
 
 
+def test_statements_that_pass_rows_to_functions(node):
+    log = Audited(node, "scans", "role = auditor", schema="CREATE DOMAIN d AS int; ALTER TABLE t ADD n d")
+    log.check("ALTER DOMAIN d ADD CHECK (VALUE > 0) | ANALYZE t", "ALTER DOMAIN", "ALTER DOMAIN", "ANALYZE", columns="command")
+
+
 def test_writes_and_their_outcome(node):
     log = Audited(node, "writes", "role = auditor", schema="REVOKE SELECT ON t FROM auditor")
     kept, undone = "WRITE INSERT public.t t", "WRITE INSERT public.t f"
@@ -206,6 +211,7 @@ def test_logins_and_throttling(node):
     equal(log.new_records("command, login, sqlstate"), ["LOGIN clerk", "LOGIN FAILED 28P01"])
     assert all("password authentication failed" in attempt("wrong") for _ in range(10))
     assert "too many failed" in attempt("right") and attempt("right") == attempt("wrong")
+    psycopg2.connect(host="127.0.0.1", port=node.port, dbname="postgres", user="clerk").close()  # trust
     assert "too many failed" not in attempt("wrong", "guest")
     equal(log.new_records("command, login").count("LOGIN ALERT clerk"), 1)
     equal(node.value("SELECT value FROM aerolith.node_metrics WHERE name = 'login_alerts'"), 1)

@@ -65,6 +65,8 @@ class SqlSession {
     virtual Session& session() = 0;
     /// Makes the pool close the session on release instead of reusing it.
     virtual void discard() = 0;
+    /// Keeps reads out of the audit log until the session is released. REQUIRES: no row reaches the client.
+    virtual void omit_audited_reads() = 0;
 };
 
 /// Returns a session to its pool, which closes it if it has an open transaction or any other state.

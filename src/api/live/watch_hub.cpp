@@ -244,6 +244,8 @@ Result<std::size_t> WatchHub::serve(const Group& group,
     const WatchedChangeBatch changes = TRY(tail_.read(tokens.table, demands.front().first));
     // The session is opened second, so that it sees every REVOKE that committed before one of the changes.
     SessionLease session = TRY(gateway_.open_session(demands.front().second->identity()));
+    // Otherwise each progress event of an idle watch would add a permanent record.
+    if (changes.changes.empty()) session->omit_audited_reads();
     PlacedEvents events = TRY(group.query.run(changes, tokens, *session));
     session.reset();
     const auto batch = batch_of(std::move(events), changes.end, tokens);

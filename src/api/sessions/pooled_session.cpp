@@ -60,10 +60,15 @@ void PooledSession::cancel() {
         CancelReason::kAdministrator);  // The next statement would clear kUserRequest.
 }
 
+void PooledSession::omit_audited_reads() {
+    backend_.audit().omit_reads(true);
+}
+
 Status PooledSession::begin_request(const Login& login, std::shared_ptr<const Catalog> catalog) {
     return_to(executor());
     cancel_token().clear_statement();
     catalog_ = std::move(catalog);
+    backend_.audit().omit_reads(false);
     if (claims_ == login.claims) return {};
     TRY(backend_.settings().set_initial("request.jwt.claims", login.claims));
     claims_ = login.claims;

@@ -48,6 +48,7 @@ class PooledSession final : public SqlSession {
     CancelToken& cancel_token() override { return session_->cancel_token(); }
     Session& session() override { return *session_; }
     void discard() override { is_discarded_ = true; }
+    void omit_audited_reads() override;
 
     Oid login_role() const { return login_role_; }
 

@@ -71,7 +71,8 @@ constexpr std::pair<std::string_view, Oid> kAuditRecordColumns[] = {
     {"nested_statement", type_oid::kText},
     {"sqlstate", type_oid::kText},
     {"detail", type_oid::kText},
-    {"committed", type_oid::kBool}};
+    {"committed", type_oid::kBool},
+    {"identity", type_oid::kText}};
 
 constexpr SetFunctionSpec kLedgerSets[] = {
     {.oid = 15740,

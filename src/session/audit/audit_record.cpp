@@ -19,25 +19,26 @@ Status append_audit_record(const AuditRecord& record, Transaction& transaction) 
     const std::string object = number(record.object), process = number(record.process_id),
                       change = number(record.change);
     // On-disk format: the order gives the field numbers.
-    const std::string_view values[kAuditChangeField] = {time,
-                                                        audit_class_name(record.kind),
-                                                        record.command,
-                                                        record.object_type,
-                                                        record.object_name,
-                                                        object,
-                                                        record.columns,
-                                                        record.login,
-                                                        record.role,
-                                                        record.database,
-                                                        record.client,
-                                                        clip_text(record.application, 256),
-                                                        process,
-                                                        record.statement,
-                                                        record.nested_statement,
-                                                        record.sqlstate,
-                                                        clip_text(record.detail, 4096),
-                                                        change};
-    for (std::int16_t field = 1; field <= kAuditChangeField; ++field)
+    const std::string_view values[kAuditFieldCount] = {time,
+                                                       audit_class_name(record.kind),
+                                                       record.command,
+                                                       record.object_type,
+                                                       record.object_name,
+                                                       object,
+                                                       record.columns,
+                                                       record.login,
+                                                       record.role,
+                                                       record.database,
+                                                       record.client,
+                                                       clip_text(record.application, 256),
+                                                       process,
+                                                       record.statement,
+                                                       record.nested_statement,
+                                                       record.sqlstate,
+                                                       clip_text(record.detail, 4096),
+                                                       change,
+                                                       clip_text(record.identity, 512)};
+    for (std::int16_t field = 1; field <= kAuditFieldCount; ++field)
         if (const std::string_view text = values[field - 1]; !text.empty())
             append_ledger_field(field, check_utf8(text).ok() ? text : "?", fields);
     return append_ledger_record(LedgerKind::kAudit, kAuditLedgerTable, record.role, fields,

@@ -24,9 +24,12 @@ struct AuditRecord {
     std::int32_t process_id = 0;
     /// Identifies a change. The transaction that commits the change lists this number in a LedgerKind::kCommitted entry.
     std::uint64_t change = 0;
+    std::string identity = {};  ///< the credential: SYSTEM_USER, or "jwt:" and the subject
 };
 
-/// The field number of AuditRecord::change. The lower numbers are the columns of aerolith.audit_log after the position.
+/// The fields of a record are the columns of aerolith.audit_log after the position.
+inline constexpr std::int16_t kAuditFieldCount = 19;
+/// The field number of AuditRecord::change, from which the column `committed` is derived.
 inline constexpr std::int16_t kAuditChangeField = 18;
 
 /// Adds a record with the current time to a transaction, with which it commits or rolls back.

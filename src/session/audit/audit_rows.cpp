@@ -36,7 +36,7 @@ Status list_audit_records(Backend& session, LedgerResult& result) {
         for (const auto& [name, type] : columns) row.push_back(Value::null({type}));
         row[0] = Value::int8(static_cast<std::int64_t>(entry.position));
         for (const auto& [number, text] : TRY(split_ledger_fields(entry.fields))) {
-            if (number < 1 || number > kAuditChangeField)
+            if (number < 1 || number > kAuditFieldCount)
                 return ledger_invalid("an audit record has an unknown field");
             Value& value = row[static_cast<std::size_t>(number)];
             if (number != kAuditChangeField) {

@@ -66,9 +66,12 @@ bool is_utility_audited(ast::StatementKind statement, AuditClass kind,
     // These can copy audited tables.
     if (statement == kBackup || statement == kCreateDatabase || statement == kUndrop)
         return settings.is_on();
-    // Grants and memberships choose the audited relations, and these statements can pass rows to a function.
-    if ((kind == AuditClass::kRole || statement == kAlterTable || statement == kCreateIndex) &&
-        !settings.role.empty())
+    // These can pass rows to a function, in a constraint, an index or extended statistics.
+    constexpr ast::StatementKind kScanning[] = {kAlterTable, kAlterType, kCreateIndex,
+                                                kReindex,    kCluster,   kVacuum};
+    // Grants and memberships choose the audited relations.
+    if (!settings.role.empty() &&
+        (kind == AuditClass::kRole || std::ranges::count(kScanning, statement) > 0))
         return true;
     return kind == AuditClass::kAudit || settings.classes.has(kind);
 }

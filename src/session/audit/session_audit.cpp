@@ -8,6 +8,7 @@
 #include "session/audit/node_audit.h"
 #include "session/backend/backend.h"
 #include "txn/node/disk_space_guard.h"
+#include "types/json/json_tree.h"
 
 namespace aerolith {
 namespace {
@@ -28,6 +29,21 @@ Digest audit_record_key(const AuditRecord& record) {
 bool has_built_in_message(const Error& failure) {
     const std::string_view file = failure.diagnostic().source.file;
     return !file.empty() && !file.ends_with("remote_connection.cpp");
+}
+
+/// The users of JWTs share sessions. SQL can change the setting with their claims, but not its initial value.
+std::string audited_identity(Backend& session) {
+    const std::string& system_user = session.process().options.system_user;
+    if (!system_user.starts_with("jwt:")) return system_user;
+    const SessionSettings& settings = session.settings();
+    std::string identity = "jwt:";
+    const SettingSpec* spec = settings.find("request.jwt.claims");
+    if (!spec) return identity;
+    const Result<JsonTree> claims = parse_json(settings.initial_value(*spec));
+    if (!claims.ok()) return identity;
+    for (const JsonMember& claim : claims->members)
+        if (claim.first == "sub") identity = "jwt:" + claim.second.text;
+    return identity;
 }
 
 }  // namespace
@@ -114,6 +130,7 @@ Status SessionAudit::describe(AuditRecord& record) {
     const RoleDescriptor* role = known->role(process.role);
     record.role = role ? role->name : std::to_string(process.role);
     record.login = process.options.user;
+    record.identity = audited_identity(session_);
     record.database = process.options.database;
     record.client = process.options.client_address;
     record.application = session_.settings().value("application_name");
@@ -133,6 +150,7 @@ Status SessionAudit::write(std::vector<AuditRecord> records) {
     std::vector<AuditRecord> missing;
     std::map<Digest, Written> added;
     for (AuditRecord& record : records) {
+        if (omits_reads_ && record.kind == AuditClass::kRead) continue;
         TRY(describe(record));
         const Digest& key = keys.emplace_back(audit_record_key(record));
         if (written_.contains(key) || added.contains(key)) continue;
@@ -154,21 +172,33 @@ Status SessionAudit::write(std::vector<AuditRecord> records) {
 
 Status SessionAudit::commit(std::span<const AuditRecord> records) {
     if (records.empty()) return {};
-    // A superuser must be able to repair a node that cannot commit.
-    if (session_.parts().audit->is_unwritable()) {
-        const CatalogPtr known = TRY(catalog());
-        const RoleDescriptor* login = known->find_role(session_.process().options.user);
-        const bool only_reads =
-            session_.settings().hot().reads_without_leader &&
-            (!session_.transaction_state().is_open() || session_.transaction().read_only());
-        if (login && login->superuser &&
-            (only_reads || session_.storage().disk_space().store_lacks_space())) {
-            for (const AuditRecord& record : records)
-                session_.parts().audit->report_unwritten(record,
-                                                         "the node has no leader or no disk space");
-            return {};
-        }
+    const CatalogPtr known = TRY(catalog());
+    const RoleDescriptor* login = known->find_role(session_.process().options.user);
+    DiskSpaceGuard& disk = session_.storage().disk_space();
+    // These commits are admitted on a full disk, but the remaining space is for a superuser to repair the node.
+    Status room = disk.check_room(0);
+    if (!login || !login->superuser) {
+        if (room.ok()) return commit_durably(records);
+        room.error().diagnostic().context = "writing the audit log";
+        return room;
     }
+    NodeAudit& node = *session_.parts().audit;
+    const bool only_reads =
+        session_.settings().hot().reads_without_leader &&
+        (!session_.transaction_state().is_open() || session_.transaction().read_only());
+    // Turning auditing off outlasts the full disk, so that record is worth its space.
+    const bool has_room =
+        room.ok() || (records[0].kind == AuditClass::kAudit && !disk.store_lacks_space());
+    if (has_room && !(only_reads && node.is_unwritable())) {
+        Status committed = commit_durably(records);
+        if (committed.ok() || committed.error().state() != SqlState::kDiskFull) return committed;
+    }
+    for (const AuditRecord& record : records)
+        node.report_unwritten(record, "the node has no leader or no disk space");
+    return {};
+}
+
+Status SessionAudit::commit_durably(std::span<const AuditRecord> records) {
     // A denial has already happened, so cancelling must not suppress its record.
     CancelToken* cancel =
         records[0].kind == AuditClass::kDenial ? nullptr : &session_.cancel_token();

@@ -6,6 +6,7 @@
 #include "replication/ledger/ledger_checkpoint.h"
 #include "replication/ledger/ledger_store.h"
 #include "session/ledger/ledger_signing.h"
+#include "txn/node/disk_space_guard.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -68,6 +69,8 @@ Status LedgerCheckpointScheduler::update(Oid database) {
     const std::uint64_t covered = text.empty() ? 0 : TRY(LedgerCheckpoint::parse(text)).tree.size;
     const bool has_grown = TRY(ledger.sealed()) > covered || TRY(ledger.has_unsealed());
     reader->rollback();
+    // Sealing rewrites every new entry, and its commits are admitted even on a full disk.
+    if (has_grown) TRY(node_.storage->disk_space().check_room(0));
     if (has_grown)
         text = TRY(take_ledger_checkpoint(
             {node_, database, *slot, std::bind_front(&LedgerCheckpointScheduler::warn, this)}));
