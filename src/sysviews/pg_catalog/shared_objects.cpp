@@ -1,6 +1,9 @@
+#include "catalog/api_tokens.h"
 #include "catalog/global_settings.h"
 #include "catalog/tablespaces.h"
 #include "ddl/access/membership_dump.h"
+#include "ddl/access/role_privileges.h"
+#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/acl_text.h"
 #include "sysviews/row_builder.h"
@@ -10,6 +13,13 @@ namespace aerolith {
 namespace {
 
 constexpr int kUtf8 = 6;
+
+/// Omits the API tokens unless the current role may revoke them.
+std::vector<RoleSettings> visible_role_settings(RoleDescriptor role, Backend& session) {
+    if (!role.settings.empty() && !check_may_alter(role, {}, session).ok())
+        set_api_tokens(role, {});
+    return std::move(role.settings);
+}
 
 }  // namespace
 
@@ -45,7 +55,7 @@ Status produce_pg_db_role_setting(SystemViewContext& context, const VirtualTable
                 .emit());
     }
     for (const auto& [oid, role] : context.session.catalog().roles()) {
-        std::vector<RoleSettings> all = role->settings;
+        std::vector<RoleSettings> all = visible_role_settings(*role, context.backend);
         if (const std::string grants = membership_grants(*role, context.session.catalog());
             !grants.empty()) {
             if (all.empty() || all.front().database != kInvalidOid) all.emplace(all.begin());
