@@ -135,6 +135,10 @@ def test_tokens(node):
         node.fails(sqlstate, "SET ROLE app", f"SELECT aerolith.{call}")
     node.fails("25006", "BEGIN READ ONLY", "SELECT aerolith.create_api_token('app', 'a')")
 
+    for source in ["pg_roles", "pg_user", "pg_db_role_setting"]:
+        query = f"SELECT count(*) FROM {source} s WHERE s::text LIKE '%api_tokens%'"
+        equal([node.value(f"SET ROLE {role}", query) for role in ["guest", "app"]], [0, 1])
+
     dump = run("pg_dumpall", "--roles-only", "-d", node.conninfo)
     assert token not in dump
     node.sql("SELECT aerolith.revoke_api_token(role, name) FROM aerolith.api_tokens WHERE role = 'app'")
@@ -167,6 +171,23 @@ def test_jwt_claims_in_rest_writes(node):
     bob.delete(path).expect(204)
     equal(ann.get(path, headers={"Prefer": "count=exact, timezone=Nowhere"}).headers["Content-Range"], "0-0/2")
     node.sql("ALTER ROLE member RESET pgrst.db_max_rows")
+
+
+def test_claims_are_read_only(node):
+    for client in [node.client(token=jwt(sub="ann")), node.client(None)]:
+        for setup in ["SET LOCAL request.jwt.claims = '{}'", "SELECT set_config('Request.JWT.Claims', '', false)",
+                      "CREATE FUNCTION pg_temp.f() RETURNS int SET request.jwt.claims = '{}' RETURN 1;"
+                      "SELECT pg_temp.f()"]:
+            equal(probe(client, setup=setup).json["code"], "42501")
+        query = "current_setting('request.jwt.claims')"
+        equal(value(client, query, "RESET ALL"), value(client, query))
+
+
+def test_extension_functions_are_not_exposed(node):
+    node.sql("CREATE EXTENSION tablefunc")
+    hidden, missing = (node.client(None).post(f"/api/v1/rest/rpc/{name}", body="VALUES ('a', 'b', version())",
+                                              headers={"Content-Type": "text/plain"}) for name in ["crosstab2", "none"])
+    hidden.expect(missing.status, missing.json["code"])
 
 
 def test_jwt_rejections(node):
@@ -257,6 +278,8 @@ def test_sql_endpoint(node):
 def test_unsafe_options(_):
     start = [BINARY, "start", "--data-dir", WORK / "unsafe", "--port", free_port(), "--api-port", free_port()]
     assert "cannot expose" in run(*start, "--api-schemas=pg_catalog", status=1)
+    assert "requires --api-jwt-audience" in run(*start, "--api-schemas=a", "--api-jwt-roles=a", "--api-oidc-issuer",
+                                                ISSUER, "--api-jwt-audience", "", status=1)
     assert "cannot trust" in run(*start, "--api-schemas=a", "--api-jwt-roles=a", "--api-jwks-url=http://a/", status=1)
 
 

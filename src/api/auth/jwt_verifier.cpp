@@ -55,6 +55,13 @@ Status JwtVerifier::open() {
                 "--api-jwt-roles or --api-jwt-default-role.");
     if (uses_public_keys() && !options_.jwks_url.starts_with("file:///"))
         TRY(check_key_url(options_.jwks_url.empty() ? options_.issuer : options_.jwks_url));
+    // A provider signs the tokens of all its applications with the same keys.
+    if (options_.audience.empty() && !options_.issuer.empty())
+        return Error(SqlState::kConfigFileError, "--api-oidc-issuer requires --api-jwt-audience");
+    if (options_.audience.empty() && uses_public_keys())
+        log_(Severity::kWarning,
+             "the API accepts JWTs for any audience; set --api-jwt-audience if other applications "
+             "use the same keys");
     if (options_.secret_file.empty()) return {};
     secret_ = TRY(system_disk().read_file(options_.secret_file));
     while (secret_.ends_with('\n') || secret_.ends_with('\r')) secret_.pop_back();

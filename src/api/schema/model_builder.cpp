@@ -1,6 +1,7 @@
 #include "api/schema/model_builder.h"
 
 #include <algorithm>
+#include <set>
 
 #include "api/schema/relationships.h"
 #include "catalog/authority.h"
@@ -61,11 +62,22 @@ bool is_callable(const FunctionDescriptor& function) {
             function.result == type_oid::kRecord);
 }
 
+/// The functions of extensions are not exposed. PUBLIC may execute them, and some run their argument as SQL.
+std::set<Oid> all_extension_members(const Catalog& catalog, Oid oid) {
+    std::set<Oid> members;
+    const auto database = catalog.databases().find(oid);
+    if (database == catalog.databases().end()) return members;
+    for (const ExtensionDescriptor& extension : database->second->extensions)
+        members.insert(extension.members.begin(), extension.members.end());
+    return members;
+}
+
 class ModelBuilder {
   public:
     ModelBuilder(const Catalog& catalog, Oid database, Oid role, Model& model)
         : catalog_(catalog),
           access_(catalog, database),
+          extension_members_(all_extension_members(catalog, database)),
           role_(role),
           model_(model),
           lineages_(catalog) {}
@@ -80,7 +92,7 @@ class ModelBuilder {
         for (const auto& [oid, routine] : catalog_.routines()) {
             const FunctionDescriptor& function = routine->descriptor;
             if (!schemas_.contains(function.schema)) continue;
-            if (is_callable(function)) add_function(function);
+            if (is_callable(function) && !extension_members_.contains(oid)) add_function(function);
             if (function.aggregate) add_media_handler(function);
         }
         return {};
@@ -285,6 +297,7 @@ class ModelBuilder {
 
     const Catalog& catalog_;
     const AccessChecker access_;
+    const std::set<Oid> extension_members_;
     const Oid role_;
     Model& model_;
     Lineages lineages_;

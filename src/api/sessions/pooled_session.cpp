@@ -9,7 +9,7 @@
 
 namespace aerolith::api {
 
-constexpr std::string_view kPooledStatementName = "api";
+constexpr std::string_view kPooledStatementName = "api", kClaimsSetting = "request.jwt.claims";
 
 PooledSession::PooledSession(SessionPool& pool, std::unique_ptr<Session> session,
                              const Login& login)
@@ -23,8 +23,14 @@ PooledSession::PooledSession(SessionPool& pool, std::unique_ptr<Session> session
     // RESET would not restore a value that a login trigger has set.
     for (const SettingSpec* spec : settings.chosen())
         if (settings.source(*spec) == SettingSource::kSession) discard();
-    settings.on_valid_change = [this, apply = std::move(settings.on_valid_change)](
-                                   const SettingSpec& spec, const std::string& value) {
+    settings.on_valid_change = [this, may_run_sql = login.has_password(),
+                                apply = std::move(settings.on_valid_change)](
+                                   const SettingSpec& spec, const std::string& value) -> Status {
+        // An exposed function that evaluates its argument as SQL must not let a caller pose as another.
+        if (!may_run_sql && same_setting_word(spec.name, kClaimsSetting) && value != claims_)
+            return error(SqlState::kInsufficientPrivilege,
+                         "permission denied to set parameter \"{}\"", kClaimsSetting)
+                .detail("The claims of an API request are read-only.");
         if (is_session_scoped(spec) || !spec.name.starts_with("transaction_"))
             changed_settings_.insert(&spec);
         return apply(spec, value);
@@ -70,9 +76,10 @@ Status PooledSession::begin_request(const Login& login, std::shared_ptr<const Ca
     catalog_ = std::move(catalog);
     backend_.audit().omit_reads(false);
     if (claims_ == login.claims) return {};
-    TRY(backend_.settings().set_initial("request.jwt.claims", login.claims));
     claims_ = login.claims;
-    return {};
+    Status installed = backend_.settings().set_initial(kClaimsSetting, claims_);
+    if (!installed.ok()) discard();
+    return installed;
 }
 
 bool PooledSession::has_session_state() {
