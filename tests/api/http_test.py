@@ -6,7 +6,7 @@ import json
 import socket
 import ssl
 
-from api import BINARY, HANG_TIMEOUT, WORK, ApiNode, basic, equal, run, run_tests
+from api import BINARY, HANG_TIMEOUT, WORK, ApiNode, basic, equal, run, run_tests, wait_until
 from probe import PATH, SCHEMA, probe, value
 
 SLEEPERS = "SELECT count(*) FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
@@ -39,6 +39,13 @@ def request(query, *headers):
 
 def websocket(client, **headers):
     return client.websocket("/api/v1/graphql", "graphql-transport-ws", headers)
+
+
+def initialized_websocket(client):
+    link = websocket(client)
+    link.send({"type": "connection_init"})
+    link.receive()
+    return link
 
 
 def test_malformed_requests(node):
@@ -91,10 +98,20 @@ def test_abandoned_requests_are_cancelled(node):
     sleepers = [send(node, request("pg_sleep(10000)")) for _ in range(6)]
     node.wait_for(SLEEPERS, 2)
     value(node.create_user("other"))  # One role cannot take all sessions.
+    sleepers += [send(node, request("pg_sleep(10000)").replace(basic("postgres"), basic("other"))) for _ in range(2)]
+    node.wait_for(SLEEPERS, 3)
+    value(node.create_user("third"))  # Nor can two.
     for connection in sleepers:
         connection.close()
     node.wait_for(SLEEPERS, 0)
     value(node.client())
+
+
+def test_disconnect_behind_unread_input(node):
+    with send(node, request("pg_sleep(10000)")) as connection:
+        node.wait_for(SLEEPERS, 1)
+        connection.sendall(b"X" * 80000)
+    node.wait_for(SLEEPERS, 0)
 
 
 def test_abandoned_websocket_queries_are_cancelled(node):
@@ -133,17 +150,52 @@ def test_websocket_frames(node):
 
 
 def test_websockets_leave_connections_free(node):
-    links = [websocket(node.client(None)) for _ in range(16)]
-    equal([link.status for link in links], [101] * 15 + [503])
+    links = [websocket(node.client(None)) for _ in range(30)]
+    links += [initialized_websocket(node.client()) for _ in range(16)]
+    equal([link.close_code for link in links[30:]], [None] * 15 + [1013])
+    value(node.client())
+    links.append(initialized_websocket(node.create_user("watcher")))
+    equal(links[-1].close_code, None)
     for link in links:
         link.close()
     node.wait_for(metric("websockets"), 0)
+
+
+def test_slow_uploads_leave_connections_free(node):
+    with contextlib.ExitStack() as stack:
+        statuses = [stack.enter_context(send(node, head("Content-Length: 9", "Expect: 100-continue"))).recv(12)[-3:]
+                    for _ in range(25)]
+        equal(statuses, [b"100"] * 15 + [b"503"] * 10)
+        value(node.create_user("latecomer"))
+    wait_until(lambda: probe(node.client()).status == 200)
+
+
+def test_one_role_cannot_take_all_buffers_or_backends(_):
+    node = ApiNode("--memory-limit=2GB", "--max-connections=12", "--api-timeout", HANG_TIMEOUT)
+    node.sql(SCHEMA, "ALTER ROLE postgres SET aerolith.api_max_request_size = '512MB'")
+    large = "repeat('x', 9000000)" + " " * 200000
+    with send(node, head(f"Content-Length: {200 << 20}")) as upload:
+        for _ in range(193):
+            upload.sendall(bytes(1 << 20))
+        node.wait_for(metric("buffered"), 193 << 20)
+        probe(node.client(), large).expect(503, "53200")
+        value(node.client())
+        equal(len(value(node.create_user("other"), large)), 9000000)
+    node.wait_for(metric("buffered"), 0)
+    for number in range(8):
+        value(node.create_user(f"user{number}"))
+    assert node.value(metric("sessions")) <= 6
+    node.kill()
 
 
 def test_stalled_clients_time_out(_):
     node = ApiNode("--api-timeout=1")
     node.sql(SCHEMA)
     stalled = [send(node, text) for text in ["", "GET /", head("Content-Length: 9"), request("repeat('x', 9000000)")]]
+    link = websocket(node.client())
+    with contextlib.suppress(ConnectionError):  # On a slow machine, the time to authenticate may be over.
+        link.send({"type": "connection_init"})
+        link.send_frame(0x01, b" " * 200000)
     equal(read_all(stalled[0]), b"")
     node.wait_for(metric("connections"), 0)
     node.wait_for(metric("buffered"), 0)

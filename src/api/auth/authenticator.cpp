@@ -83,8 +83,8 @@ Result<LoginPtr> Authenticator::authenticate(std::string_view authorization,
         login = TRY(log_in(authorization, client, catalog));
         cache(key, login);
     } else if (login->has_password()) {
-        TRY(admit(*login,
-                  {}));  // Otherwise a throttled client could still recognize the right password.
+        // Otherwise a throttled client could still recognize the right password.
+        TRY(admit(*login, {}));
     }
     if (rates_.admit(login->role_id, login->requests_per_second, system_clock().monotonic_nanos()))
         return login;
@@ -212,7 +212,16 @@ Status Authenticator::verify_bearer(std::string_view authorization, const Catalo
 Status Authenticator::verify_basic(const std::string& password, const Catalog& catalog,
                                    Login& login) {
     const HbaRule& rule = *TRY(find_admitting_rule(login));
-    if (rule.method == HbaMethod::kLdap) {
+    const bool uses_ldap = rule.method == HbaMethod::kLdap;
+    const std::hash<std::string> hash;
+    FairShare place(waiting_checks_);
+    if (!place.claim(hash(login.client.host), 1,
+                     static_cast<std::uint64_t>(options_.max_connections) / 2))
+        return Error(SqlState::kTooManyConnections, "too many password checks are in progress")
+            .hint("Retry later.");
+    const std::lock_guard turn(
+        lanes_[uses_ldap ? kLanes + hash(login.role) % kLanes : hash(login.client.host) % kLanes]);
+    if (uses_ldap) {
         login.method = LoginMethod::kLdap;
         login.session.system_user = "ldap:" + login.role;
         login.verify_again = Deadline::after(kExternalCheckInterval);

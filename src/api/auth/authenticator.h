@@ -1,11 +1,13 @@
 #pragma once
 
+#include <array>
 #include <mutex>
 #include <unordered_map>
 
 #include "api/auth/jwt_verifier.h"
 #include "api/auth/login.h"
 #include "api/auth/rate_limiter.h"
+#include "api/core/fair_share.h"
 
 namespace aerolith {
 struct WireShared;
@@ -44,6 +46,12 @@ class Authenticator {
     JwtVerifier jwt_;
     RateLimiter rates_;
     const std::string salt_;
+
+    /// A password check takes a CPU or an LDAP connection, even after its client has left. The checks of a lane run one
+    /// at a time: local ones by client address, and those of LDAP by role.
+    static constexpr std::size_t kLanes = 16;
+    std::array<FiberMutex, 2 * kLanes> lanes_;
+    SharedResource waiting_checks_;
 
     std::mutex mutex_;
     /// Two generations of logins by the salted hash of credential and address, which approximate LRU eviction.

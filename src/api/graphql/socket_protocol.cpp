@@ -72,7 +72,7 @@ class SocketProtocol final : public WebSocketHandler {
                        ? close(4403, "Forbidden")
                        : close(1013, "Try again later");
         is_initialized_ = true;
-        socket_->set_authenticated((*identity)->max_request_bytes);
+        socket_->set_authenticated(**identity);
         socket_->send(R"({"type":"connection_ack"})");
         return {};
     }

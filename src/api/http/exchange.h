@@ -18,11 +18,12 @@ inline constexpr std::string_view kJsonType = "application/json; charset=utf-8";
 
 /// The head of an HTTP request. `segments` and `query` are percent-decoded, valid UTF-8 and free of zero bytes.
 struct Request {
-    std::string method;                 ///< such as "GET"
-    std::string target;                 ///< the path and query as received
-    std::vector<std::string> segments;  ///< the path after the route's prefix, without a trailing slash
-    NamedValues query;                  ///< in order, with duplicates
-    NamedValues headers;                ///< names in lower case; repeated headers are joined by ", "
+    std::string method;  ///< such as "GET"
+    std::string target;  ///< the path and query as received
+    std::vector<std::string>
+        segments;         ///< the path after the route's prefix, without a trailing slash
+    NamedValues query;    ///< in order, with duplicates
+    NamedValues headers;  ///< names in lower case; repeated headers are joined by ", "
 
     /// Returns the value of a header, or an empty string. `name` must be in lower case.
     std::string_view header(std::string_view name) const;
@@ -62,7 +63,7 @@ class Exchange {
     /// Appends to the body after respond(). Beyond 64 kB the response is streamed: if the handler fails after that, the
     /// connection is closed without the final chunk.
     virtual Status write(std::string_view data) = 0;
-    /// Starts streaming, and sends the buffered output.
+    /// Sends the buffered output of a long-lived stream. Fails with 53300 if the role has too many streams.
     virtual Status flush() = 0;
 
     /// Returns whether the request is a WebSocket handshake.

@@ -17,6 +17,7 @@ void HttpConnection::start(std::shared_ptr<TlsContext> tls) {
 }
 
 void HttpConnection::check_timeout() {
+    if (is_input_full_ && !is_closed() && has_hung_up()) return abort();
     if (has_fiber_ || !deadline_.passed()) return;
     if (!websocket_ || state_ != State::kOpen) return abort();
     const bool has_transferred = std::exchange(wait_budget_, {}).count() > 0;
@@ -54,8 +55,26 @@ void HttpConnection::close_gracefully() {
 }
 
 bool HttpConnection::is_evictable() const {
-    return !is_closed() &&
-           !(websocket_ ? websocket_->is_authenticated() : is_authenticated_.load());
+    return !is_closed() && !is_protected_;
+}
+
+Status HttpConnection::assign(const Identity& identity, ConnectionUse use) {
+    role_ = identity.role_id;
+    const bool is_stream = use == ConnectionUse::kStream;
+    if (identity.is_anonymous && !is_stream)
+        return {};  // Anyone can send these, so they stay evictable.
+    if (!slot_.claim(std::uint64_t{identity.role_id} * 2 + is_stream, 1,
+                     static_cast<std::uint64_t>(thread_.options.max_connections)))
+        return error(SqlState::kTooManyConnections, "too many API connections for role \"{}\"",
+                     identity.role)
+            .hint("Connect to another node, or raise the server option --api-max-connections.");
+    is_protected_ = true;
+    return {};
+}
+
+void HttpConnection::unassign() {
+    slot_.release();
+    is_protected_ = false;
 }
 
 void HttpConnection::set_session(SqlSession* session) {
@@ -104,12 +123,13 @@ void HttpConnection::serve_request() {
     wait_budget_ = timeout();
     const bool keeps_alive = HttpExchange(*this).serve();
     if (!await_sent().ok()) abort();
-    is_authenticated_ = false;
+    if (!websocket_) unassign();
     if (!keeps_alive) return close_gracefully();
     deadline_ = Deadline::after(websocket_ || !input().empty() ? timeout() : kHttpKeepAliveTimeout);
 }
 
 void HttpConnection::finish() {
+    unassign();
     if (websocket_) std::exchange(websocket_, nullptr)->finish();
     if (state_ != State::kClosed) return;
     state_ = State::kFinished;

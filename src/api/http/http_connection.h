@@ -13,6 +13,9 @@ namespace aerolith::api {
 class HttpConnection;
 class WebSocketLink;
 
+/// A client must transfer at least 4 kB per second.
+inline constexpr std::chrono::microseconds kMaxTimePerByte{250};
+
 /// The state that the connections of one I/O thread share.
 struct HttpThread {
     IoThread& loop;
@@ -22,6 +25,9 @@ struct HttpThread {
     /// Owns the connections. The one with the latest request is last.
     std::list<std::shared_ptr<HttpConnection>> connections;
 };
+
+/// A role has a share of the connections for each use, so that its watchers cannot lock out its requests.
+enum class ConnectionUse : std::uint8_t { kRequest, kStream };
 
 /// One client connection, from accept to close. It has a fiber only while it handles a request or a WebSocket message.
 /// All methods must be called on its event loop.
@@ -51,8 +57,11 @@ class HttpConnection final : public std::enable_shared_from_this<HttpConnection>
     CancelToken& cancel_token() { return cancel_; }
     /// Sets the session that abort() cancels, or nullptr.
     void set_session(SqlSession* session);
-    /// Protects the running request from eviction. Thread-safe.
-    void set_authenticated() { is_authenticated_ = true; }
+    /// Counts the connection for the role until the request or the WebSocket ends, and protects it from eviction. Fails
+    /// with 53300 if the role has used up its share. Called by the connection's fiber, on any thread.
+    Status assign(const Identity& identity, ConnectionUse use);
+    /// Returns the role of the latest assign(), which the buffers are charged to. Thread-safe.
+    Oid role() const { return role_; }
     void upgrade(std::shared_ptr<WebSocketLink> websocket) { websocket_ = std::move(websocket); }
     /// Starts the fiber soon if there is work for it.
     void schedule();
@@ -75,10 +84,12 @@ class HttpConnection final : public std::enable_shared_from_this<HttpConnection>
     void dispatch();
     void run_fiber();
     void serve_request();
+    void unassign();
     void finish();
 
     // Defined in http_connection_io.cpp.
     bool is_closed() const { return state_ >= State::kClosed; }
+    bool has_hung_up();
     void read_available();
     void on_readable();
     void on_input();
@@ -98,7 +109,10 @@ class HttpConnection final : public std::enable_shared_from_this<HttpConnection>
     BufferCharge output_charge_;
     bool expects_input_ = false, is_input_full_ = false, expects_writable_ = false;
     bool has_fiber_ = false;
-    std::atomic<bool> is_authenticated_{false};
+    static inline SharedResource slots_;
+    FairShare slot_{slots_};
+    std::atomic<bool> is_protected_{false};
+    std::atomic<Oid> role_{kInvalidOid};
     Event* socket_event_ = nullptr;
     Deadline deadline_;
     /// How long the request may still wait for the client. Transferred bytes replenish it.

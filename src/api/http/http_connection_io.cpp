@@ -1,3 +1,5 @@
+#include <poll.h>
+
 #include <boost/asio/post.hpp>
 
 #include "api/http/http_connection.h"
@@ -18,6 +20,12 @@ void HttpConnection::consume(std::size_t bytes) {
     // Does not wait for the socket, because the TLS session may have buffered input.
     if (input().size() <= RequestParser::kMaxHeadBytes && std::exchange(is_input_full_, false))
         thread_.loop.post([self = shared_from_this()] { self->on_readable(); });
+}
+
+/// Detects a disconnect behind input that has not been read.
+bool HttpConnection::has_hung_up() {
+    pollfd watched{transport_.socket().native_handle(), POLLRDHUP, 0};
+    return ::poll(&watched, 1, 0) > 0;
 }
 
 void HttpConnection::read_available() {
@@ -79,13 +87,13 @@ void HttpConnection::write_available() {
         const IoResult result = transport_.write(std::string_view(output_).substr(sent_));
         if (result.status == IoStatus::kClosed) return abort();
         if (result.status != IoStatus::kDone)
-            return output_charge_.resize(output_.size()).ok() ? expect_writable() : abort();
+            return output_charge_.resize(output_.size(), role_).ok() ? expect_writable() : abort();
         sent_ += result.bytes;
         credit_transfer(result.bytes);
     }
     std::string().swap(output_);
     sent_ = 0;
-    (void)output_charge_.resize(0);
+    output_charge_.release();
     if (state_ == State::kClosing) transport_.finish_writing();
 }
 
@@ -101,10 +109,9 @@ void HttpConnection::expect_writable() {
 }
 
 void HttpConnection::credit_transfer(std::size_t bytes) {
-    constexpr std::chrono::microseconds kTimePerByte{250};  // a minimum rate of 4 kB/s
     // The cap leaves a whole timeout after await_socket() has subtracted the current wait.
     wait_budget_ = std::min<std::chrono::nanoseconds>(
-        wait_budget_ + kTimePerByte * static_cast<std::int64_t>(bytes), 2 * timeout());
+        wait_budget_ + kMaxTimePerByte * static_cast<std::int64_t>(bytes), 2 * timeout());
 }
 
 Status HttpConnection::await_socket() {

@@ -43,7 +43,7 @@ bool HttpExchange::serve() {
     send_output(true);
     if (!websocket_) return keeps_alive_;
     auto link = std::make_shared<WebSocketLink>(connection_, std::move(websocket_));
-    if (identity_) link->set_authenticated(identity_->max_request_bytes);
+    if (identity_) link->set_authenticated(*identity_);
     connection_.upgrade(std::move(link));
     return true;
 }
@@ -73,8 +73,10 @@ int HttpExchange::status_of(const Error& error) const {
 
 Result<IdentityPtr> HttpExchange::identity() {
     if (identity_) return identity_;
-    identity_ = TRY(thread_.gateway.authenticate(request_.header("authorization"), client()));
-    if (!identity_->is_anonymous) connection_.set_authenticated();
+    IdentityPtr verified =
+        TRY(thread_.gateway.authenticate(request_.header("authorization"), client()));
+    TRY(connection_.assign(*verified, ConnectionUse::kRequest));
+    identity_ = std::move(verified);
     return identity_;
 }
 
@@ -119,7 +121,7 @@ Status HttpExchange::receive(std::uint64_t limit, std::string_view setting) {
             connection_.send("HTTP/1.1 100 Continue\r\n\r\n");
         TRY(connection_.await_input());
     }
-    TRY(body_charge_.resize(body_.size()));
+    TRY(body_charge_.resize(body_.size(), connection_.role()));
     has_body_failed_ = false;
     return {};
 }
@@ -150,11 +152,7 @@ Status HttpExchange::accept_websocket(std::shared_ptr<WebSocketHandler> handler,
         base64_decode(key).value_or("").size() != 16)
         return Error(SqlState::kProtocolViolation,
                      "request is not a WebSocket handshake of version 13");
-    // WebSockets are not evicted, so they must leave connections for other requests.
-    if (4 * api_counters.websockets >=
-        3 * static_cast<std::uint64_t>(thread_.options.max_connections))
-        return Error(SqlState::kTooManyConnections, "too many WebSocket connections")
-            .hint("Connect to another node, or raise the server option --api-max-connections.");
+    if (identity_) TRY(connection_.assign(*identity_, ConnectionUse::kStream));
     set_header("Upgrade", "websocket");
     set_header("Sec-WebSocket-Accept", websocket_accept_value(key));
     if (has_token(request_.header("sec-websocket-protocol"), subprotocol))

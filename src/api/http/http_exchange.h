@@ -41,6 +41,7 @@ class HttpExchange final : public Exchange {
     // Defined in http_response.cpp.
     bool may_have_content() const { return status_ >= 200 && status_ != 204 && status_ != 304; }
     void append_head(std::string& out);
+    Status send_and_wait();
     void send_output(bool is_last);
 
     HttpConnection& connection_;

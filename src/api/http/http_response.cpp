@@ -27,10 +27,15 @@ Status HttpExchange::respond(int status, std::string_view body, std::string_view
 Status HttpExchange::write(std::string_view data) {
     constexpr std::size_t kMaxBufferedBytes = 64 * 1024;
     content_ += data;
-    return content_.size() > kMaxBufferedBytes ? flush() : Status();
+    return content_.size() > kMaxBufferedBytes ? send_and_wait() : Status();
 }
 
 Status HttpExchange::flush() {
+    if (identity_) TRY(connection_.assign(*identity_, ConnectionUse::kStream));
+    return send_and_wait();
+}
+
+Status HttpExchange::send_and_wait() {
     const OnEventLoop on_loop(thread_.loop, thread_.gateway.workers());
     send_output(false);
     Status sent = connection_.await_sent();

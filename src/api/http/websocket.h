@@ -8,8 +8,10 @@
 
 namespace aerolith::api {
 
-/// The sending side of a WebSocket connection. An idle connection holds no fiber, session or buffer. All methods are
-/// thread-safe, and may be called after the connection has closed.
+struct Identity;
+
+/// The sending side of a WebSocket connection. An idle connection holds no fiber, session or buffer. Methods are
+/// thread-safe unless noted, and may be called after the connection has closed.
 class WebSocket {
   public:
     /// A client with more unsent output than this is disconnected by the next send().
@@ -24,8 +26,8 @@ class WebSocket {
     virtual void close(std::uint16_t code, std::string_view reason) = 0;
     /// Declares that the client has authenticated in a message, and sets the size limit of its messages. Until then, a
     /// connection whose handshake was not authenticated is limited to 16 kB per message, and closed with 4408 after
-    /// the request timeout.
-    virtual void set_authenticated(std::uint64_t max_message_bytes) = 0;
+    /// the request timeout. Closes it with 1013 if the role has too many streams. Only on_message() may call it.
+    virtual void set_authenticated(const Identity& identity) = 0;
 };
 
 /// Receives the events of one WebSocket connection, which owns the handler until on_close(). The calls are made one at

@@ -20,9 +20,9 @@ enum class WebSocketOpcode : std::uint8_t {
 
 inline constexpr std::uint16_t kCloseNormal = 1000, kCloseGoingAway = 1001,
                                kCloseProtocolError = 1002, kCloseUnsupportedData = 1003,
-                               kCloseInvalidData = 1007, kCloseTooBig = 1009,
-                               kCloseInternalError = 1011, kCloseTryAgainLater = 1013,
-                               kCloseNotAuthenticated = 4408;
+                               kCloseInvalidData = 1007, kClosePolicyViolation = 1008,
+                               kCloseTooBig = 1009, kCloseInternalError = 1011,
+                               kCloseTryAgainLater = 1013, kCloseNotAuthenticated = 4408;
 
 /// Reassembles the messages of a client from any division of its byte stream.
 class WebSocketReader {

@@ -26,7 +26,7 @@ bool WebSocketLink::enqueue(WebSocketOpcode opcode, std::string_view payload) {
     const std::lock_guard lock(mutex_);
     if (is_closing_) return false;
     const bool overflows = queue_.size() + sending_bytes_ > kMaxUnsentBytes ||
-                           !queue_charge_.resize(queue_.size()).ok();
+                           !queue_charge_.resize(queue_.size(), connection_->role()).ok();
     is_closing_ = overflows || opcode == WebSocketOpcode::kClose;
     if (queue_.empty() || is_closing_)
         connection_->thread().loop.post([self = shared_from_this()] { self->flush(); });
@@ -51,11 +51,18 @@ void WebSocketLink::close(std::uint16_t code, std::string_view reason) {
     enqueue(WebSocketOpcode::kClose, close_frame_payload(code, reason));
 }
 
+void WebSocketLink::set_authenticated(const Identity& identity) {
+    if (const Status assigned = connection_->assign(identity, ConnectionUse::kStream);
+        !assigned.ok())
+        return close(kCloseTryAgainLater, assigned.error().message());
+    max_message_bytes_ = identity.max_request_bytes;
+}
+
 void WebSocketLink::flush() {
     if (!connection_) return;
     const std::lock_guard lock(mutex_);
     if (is_closing_ || connection_->unsent_bytes() == 0) {
-        (void)queue_charge_.resize(0);
+        queue_charge_.release();
         connection_->send(std::exchange(queue_, {}));
     }
     sending_bytes_ = connection_->unsent_bytes();
@@ -66,7 +73,11 @@ void WebSocketLink::flush() {
 }
 
 void WebSocketLink::on_timer() {
-    if (is_authenticated())
+    const std::size_t before = std::exchange(bytes_at_timer_, reader_.buffered_bytes());
+    const auto expected = static_cast<std::size_t>(connection_->timeout() / kMaxTimePerByte);
+    if (before > 0 && bytes_at_timer_ < before + expected)
+        close(kClosePolicyViolation, "the client sends too slowly");
+    else if (is_authenticated())
         enqueue(WebSocketOpcode::kPing, {});
     else
         close(kCloseNotAuthenticated, "the client did not authenticate in time");
@@ -105,14 +116,16 @@ void WebSocketLink::read_message() {
     const auto message = reader_.read(
         input, is_authenticated() ? max_message_bytes_.load() : kMaxUnauthenticatedBytes);
     connection_->consume(connection_->input().size() - input.size());
-    if (const Status charged = reader_charge_.resize(reader_.buffered_bytes()); !charged.ok())
+    if (const Status charged = reader_charge_.resize(reader_.buffered_bytes(), connection_->role());
+        !charged.ok())
         return close(kCloseTryAgainLater, charged.error().message());
     if (!message) return;
     if (message->opcode == WebSocketOpcode::kClose) close(message->close_code, {});
     if (message->opcode == WebSocketOpcode::kPing)
         enqueue(WebSocketOpcode::kPong, message->payload);
-    if (message->opcode == WebSocketOpcode::kText)
-        notify([&] { return handler_->on_message(message->payload); });
+    if (message->opcode != WebSocketOpcode::kText) return;
+    bytes_at_timer_ = 0;
+    notify([&] { return handler_->on_message(message->payload); });
 }
 
 void WebSocketLink::finish() {

@@ -18,9 +18,7 @@ class WebSocketLink final : public WebSocket, public std::enable_shared_from_thi
     bool send(std::string_view text) override { return enqueue(WebSocketOpcode::kText, text); }
     std::size_t unsent_bytes() const override;
     void close(std::uint16_t code, std::string_view reason) override;
-    void set_authenticated(std::uint64_t max_message_bytes) override {
-        max_message_bytes_ = max_message_bytes;
-    }
+    void set_authenticated(const Identity& identity) override;
 
     bool is_authenticated() const { return max_message_bytes_ != 0; }
     bool has_work() const;
@@ -28,7 +26,8 @@ class WebSocketLink final : public WebSocket, public std::enable_shared_from_thi
     void serve();
     /// Passes the queued frames to the connection if it has sent the earlier ones.
     void flush();
-    /// Sends a ping, which keeps proxies from closing the connection, or closes it if it is not authenticated.
+    /// Sends a ping, which keeps proxies from closing the connection, or closes it if it is not authenticated or a
+    /// message has stalled.
     void on_timer();
     /// Detaches the link from the connection and notifies the handler. REQUIRES: a fiber.
     void finish();
@@ -43,6 +42,7 @@ class WebSocketLink final : public WebSocket, public std::enable_shared_from_thi
     std::shared_ptr<WebSocketHandler> handler_;
     WebSocketReader reader_;
     BufferCharge reader_charge_;
+    std::size_t bytes_at_timer_ = 0;  // of the incomplete message
     bool has_opened_ = false, has_drained_ = false;
     std::atomic<std::uint64_t> max_message_bytes_{0};
 

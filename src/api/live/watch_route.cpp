@@ -69,7 +69,7 @@ class CollectionSocket final : public WebSocketHandler {
             return Error(SqlState::kInvalidParameterValue,
                          "the first message must have the string \"authorization\"");
         const IdentityPtr identity = TRY(gateway_.authenticate(credentials->text, client_));
-        socket_->set_authenticated(identity->max_request_bytes);
+        socket_->set_authenticated(*identity);
         watch_ = TRY(request_.open(gateway_, identity));
         forward();
         return {};

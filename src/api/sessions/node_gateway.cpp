@@ -97,8 +97,11 @@ Result<SessionLease> NodeGateway::borrow(const Identity& identity, CancelToken* 
     const OnEventLoop on_loop(executor, workers());
     CatalogPtr catalog = TRY(local_catalog());
     const LoginPtr updated = TRY(authenticator_.refresh(login_of(identity), *catalog));
-    return pool_.borrow(updated ? *updated : login_of(identity), std::move(catalog), executor,
-                        cancel);
+    SessionLease session = TRY(pool_.borrow(updated ? *updated : login_of(identity),
+                                            std::move(catalog), executor, cancel));
+    // Instance::terminate_sessions() may have run before this session started.
+    if (is_stopping_) return gateway_is_stopping();
+    return session;
 }
 
 bool NodeGateway::start_fiber(std::function<void()> body) {

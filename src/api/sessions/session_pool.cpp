@@ -15,8 +15,8 @@ void ReleaseSession::operator()(SqlSession* session) const {
 
 /// REQUIRES: mutex_ is held.
 bool SessionPool::try_reserve(Oid role) {
-    if (reserved_.size() == capacity_ ||
-        2 * static_cast<std::size_t>(std::ranges::count(reserved_, role)) >= capacity_)
+    if (static_cast<std::size_t>(std::ranges::count(reserved_, role)) >=
+        capacity_ - reserved_.size())
         return false;
     reserved_.push_back(role);
     return true;
@@ -41,11 +41,15 @@ void SessionPool::end_reservation(Oid role, std::unique_ptr<PooledSession> reusa
     const std::lock_guard lock(mutex_);
     if (reusable) idle_.push_back({std::move(reusable), system_clock().monotonic_nanos()});
     reserved_.erase(std::ranges::find(reserved_, role));
-    const auto next =
-        std::ranges::find_if(waiters_, [&](Waiter* each) { return try_reserve(each->role); });
-    if (next == waiters_.end()) return;
-    (*next)->admitted.set();
-    waiters_.erase(next);
+    Oid refused = kInvalidOid;  // keeps the scan of a long queue cheap
+    for (auto next = waiters_.begin(); next != waiters_.end();) {
+        if ((*next)->role == refused || !try_reserve((*next)->role)) {
+            refused = (*next++)->role;
+            continue;
+        }
+        (*next)->admitted.set();
+        next = waiters_.erase(next);
+    }
 }
 
 /// Removes and returns the most recently used match, or nullptr. Calls `matches` with mutex_ held.

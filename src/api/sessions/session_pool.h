@@ -7,8 +7,8 @@
 
 namespace aerolith::api {
 
-/// Lends at most `capacity` sessions, and at most half of them to one role, so that the slow requests of a role cannot
-/// starve the others. Further requests wait in order of arrival. Thread-safe; must be called on fibers.
+/// Lends at most `capacity` sessions. A role gets half of those that the others leave, so that its slow requests cannot
+/// starve them. Further requests wait in order of arrival. Thread-safe; must be called on fibers.
 class SessionPool {
   public:
     SessionPool(Instance& instance, std::size_t capacity, std::chrono::seconds timeout)
