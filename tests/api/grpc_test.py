@@ -34,7 +34,7 @@ class TlsNode(GrpcNode):
         key, certificate = WORK / "key.pem", WORK / "certificate.pem"
         run("openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", key,
             "-out", certificate, "-subj", "/CN=test", "-addext", "subjectAltName=IP:127.0.0.1")
-        super().__init__("--certificate", certificate, "--key", key)
+        super().__init__("--certificate", certificate, "--key", key, "--api-max-connections", "40")
         self.channel = grpc.secure_channel(f"127.0.0.1:{self.grpc_port}", grpc.ssl_channel_credentials(
             certificate.read_bytes()), [("grpc.enable_http_proxy", 0)])
         grpc.channel_ready_future(self.channel).result(HANG_TIMEOUT)
@@ -118,6 +118,28 @@ def test_access_and_bad_input(node):
     fails("INVALID_ARGUMENT", "22P03", node.stub().Get, b"\xff")
 
 
+def test_rate_limit(node):
+    node.create_user("limited")
+    node.sql("ALTER ROLE limited SET aerolith.api_rate_limit = 1")
+    api = node.stub("limited")
+    fails("RESOURCE_EXHAUSTED", None, lambda: [api.List() for _ in range(1000)])
+    node.stub().List()
+
+
+def test_share_of_calls(node):
+    node.create_user("greedy")
+    node.sql("GRANT SELECT ON c TO greedy")
+    calls = []
+    for _ in range(20):
+        calls.append(node.stub("greedy").Watch(collection="c"))
+        next(calls[-1])
+    fails("RESOURCE_EXHAUSTED", "53400", node.stub("greedy").List)
+    node.stub().List()
+    node.sql("REVOKE SELECT ON c FROM greedy", "UPDATE c SET doc = doc")
+    for call in calls:
+        fails("PERMISSION_DENIED", "42501", list, call)
+
+
 def test_cancellation(node):
     holder = node.connect()
     holder.cursor().execute("BEGIN; LOCK c")
@@ -134,8 +156,8 @@ def test_watch(node):
              "CREATE POLICY p ON c USING (id <> 'hidden')")
     call = node.stub("reader").Watch(collection="c", filter='{"n": 1}')
     start = next(call).resume
-    node.stub().Batch(collection="c", changes=[{"id": key, "json": json.dumps({"n": n})}
-                                               for key, n in (("hidden", 1), ('"é', 1), ('"é', 2))])
+    for key, n in (("hidden", 1), ('"é', 1), ('"é', 2)):
+        node.stub().Write(collection="c", change={"id": key, "json": json.dumps({"n": n})})
     events = (event for event in call if event.op != event.PROGRESS)
     inserted, deleted = next(events), next(events)
     equal((inserted.op, deleted.op), (inserted.INSERT, deleted.DELETE))

@@ -67,6 +67,10 @@ class CallReactor final : public RawReactor, private Call {
     }
     void OnCancel() override { cancelled_.cancel(CancelReason::kUserRequest); }
     void OnDone() override {
+        if (identity_) {
+            const std::lock_guard lock(host_.mutex);
+            --host_.calls_by_role[identity_->role_id];
+        }
         --host_.calls;
         delete this;
     }
@@ -125,10 +129,23 @@ class CallReactor final : public RawReactor, private Call {
         return has_transferred_;
     }
 
+    /// A watch lasts indefinitely, so one role must not hold all calls.
+    Status admit(IdentityPtr identity) {
+        const std::lock_guard lock(host_.mutex);
+        int& calls = host_.calls_by_role[identity->role_id];
+        if (2 * calls >= host_.max_calls)
+            return error(SqlState::kConfigurationLimitExceeded,
+                         "too many concurrent gRPC calls for role \"{}\"", identity->role);
+        ++calls;
+        identity_ = std::move(identity);
+        return {};
+    }
+
     void run() {
         bool threw = false;
         Status status = guarded(threw, [&]() -> Status {
-            identity_ = TRY(host_.gateway.authenticate(authorization_, client_));
+            IdentityPtr identity = TRY(host_.gateway.authenticate(authorization_, client_));
+            TRY(admit(std::move(identity)));
             return method_.handle(*this);
         });
         const Unmetered unmetered;

@@ -3,6 +3,9 @@
 #include <grpcpp/server_context.h>
 #include <grpcpp/support/server_callback.h>
 
+#include <map>
+#include <mutex>
+
 #include "api/grpc/call.h"
 
 namespace aerolith::api::rpc {
@@ -14,6 +17,8 @@ struct CallHost {
     int max_calls = 0;
     bool is_encrypted = false;
     std::atomic<int> calls{0};
+    std::mutex mutex{};
+    std::map<Oid, int> calls_by_role{};  ///< protected by `mutex`
 };
 
 using RawReactor = grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>;
