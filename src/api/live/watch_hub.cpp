@@ -10,6 +10,7 @@ using namespace std::chrono_literals;
 
 // Polling keeps wake-ups off the commit path, and batches the changes of a busy table.
 constexpr std::chrono::milliseconds kWatchPoll = 5ms, kIdleWatchPoll = 50ms;
+constexpr int kMaxLaneFibers = 4;
 
 std::shared_ptr<const Watcher::Batch> batch_of(PlacedEvents events, ChangePosition end,
                                                const ResumeTokens& tokens) {
@@ -174,19 +175,45 @@ void WatchHub::schedule_until_stopped() {
     const std::lock_guard lock(mutex_);
     for (const auto& [key, group] : groups_)
         for (const auto& watcher : group->watchers) watcher->fail(stopped_.error());
+    interrupt_executions();
+}
+
+WatchHub::Execution::Execution(WatchHub& owner, Group& served, LaneKey key, SqlSession& borrowed)
+    : hub(owner), group(served), lane(key), session(borrowed) {
+    const std::lock_guard lock(hub.mutex_);
+    hub.executions_.insert(this);
+}
+
+WatchHub::Execution::~Execution() {
+    const std::lock_guard lock(hub.mutex_);
+    hub.executions_.erase(this);
+    if (slow_at.passed() && (lane.is_slow || is_interrupted))
+        group.slow_until = Deadline::after(60s);
+}
+
+void WatchHub::interrupt_executions() {
+    for (Execution* execution : executions_) {
+        const Lane& lane = lanes_.at(execution->lane);
+        const bool delays_others = !execution->lane.is_slow && execution->slow_at.passed() &&
+                                   lane.fibers == kMaxLaneFibers && !lane.queue.empty();
+        const bool is_needless = execution->group.watchers.empty() || stopped_.is_cancelled();
+        if ((delays_others || is_needless) && !execution->is_interrupted.exchange(true))
+            execution->session.cancel();
+    }
 }
 
 std::vector<WatchHub::LaneKey> WatchHub::schedule() {
-    constexpr int kMaxLaneFibers = 4;
     std::vector<LaneKey> new_fibers;
     const std::lock_guard lock(mutex_);
+    interrupt_executions();
     extents_ = tail_.extents();
     for (const auto& [sharing_key, group] : groups_) {
         for (const bool is_lagging : {false, true}) {
             if (group->is_scheduled[is_lagging] || demands_of(*group, is_lagging, 1).empty())
                 continue;
             group->is_scheduled[is_lagging] = true;
-            const LaneKey key{group->role, group->query.table(), is_lagging};
+            const LaneKey key{group->role, group->query.table(), is_lagging,
+                              !group->slow_until.passed()};
             Lane& lane = lanes_[key];
             lane.queue.push_back(group);
             if (lane.fibers == kMaxLaneFibers) continue;
@@ -225,7 +252,8 @@ void WatchHub::run_lane(LaneKey key) {
         std::ranges::sort(demands, {}, &Demands::value_type::first);
         for (std::span rest(demands); !rest.empty();) {
             bool threw = false;
-            const Result<std::size_t> met = guarded(threw, [&] { return serve(*group, rest); });
+            const Result<std::size_t> met =
+                guarded(threw, [&] { return serve(*group, key, rest); });
             // The error may be due to the first watcher's credentials or position, so the others get their own attempt.
             if (!met.ok()) rest.front().second->fail(met.error());
             rest = rest.subspan(met.ok() ? *met : 1);
@@ -238,7 +266,7 @@ void WatchHub::run_lane(LaneKey key) {
     if (--lane.fibers == 0) lanes_.erase(key);
 }
 
-Result<std::size_t> WatchHub::serve(const Group& group,
+Result<std::size_t> WatchHub::serve(Group& group, LaneKey lane,
                                     std::span<const Demands::value_type> demands) {
     const ResumeTokens tokens{token_key_, group.role, group.query.table()};
     const WatchedChangeBatch changes = TRY(tail_.read(tokens.table, demands.front().first));
@@ -246,7 +274,14 @@ Result<std::size_t> WatchHub::serve(const Group& group,
     SessionLease session = TRY(gateway_.open_session(demands.front().second->identity()));
     // Otherwise each progress event of an idle watch would add a permanent record.
     if (changes.changes.empty()) session->omit_audited_reads();
-    PlacedEvents events = TRY(group.query.run(changes, tokens, *session));
+    PlacedEvents events;
+    {
+        const Execution execution(*this, group, lane, *session);
+        TRY(stopped_.check());
+        Result<PlacedEvents> result = group.query.run(changes, tokens, *session);
+        if (execution.is_interrupted) return demands.size();  // They are scheduled again.
+        events = TRY(std::move(result));
+    }
     session.reset();
     const auto batch = batch_of(std::move(events), changes.end, tokens);
     const std::chrono::milliseconds interval = progress_interval();

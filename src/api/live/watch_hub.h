@@ -28,16 +28,30 @@ class WatchHub : public std::enable_shared_from_this<WatchHub> {
         Oid role = kInvalidOid;
         std::set<std::shared_ptr<Watcher>> watchers = {};
         bool is_scheduled[2] = {};  // by LaneKey::is_lagging
+        Deadline slow_until{0};
     };
     /// Each lane has its own fibers, so an expensive query, a locked table or a lagging watcher delays only its lane.
     struct LaneKey {
         Oid role, table;
         bool is_lagging;  // reads from the store instead of the cache
+        bool is_slow;     // for queries that have delayed others: many clients can share a role
         auto operator<=>(const LaneKey&) const = default;
     };
     struct Lane {
         std::deque<std::shared_ptr<Group>> queue;
         int fibers = 0;
+    };
+    /// Lets the scheduler cancel a query while this object exists.
+    struct Execution {
+        Execution(WatchHub& owner, Group& served, LaneKey key, SqlSession& borrowed);
+        ~Execution();
+
+        WatchHub& hub;
+        Group& group;
+        const LaneKey lane;
+        SqlSession& session;
+        const Deadline slow_at = Deadline::after(std::chrono::milliseconds(250));
+        std::atomic<bool> is_interrupted{false};
     };
     using Demands = std::vector<std::pair<ChangePosition, std::shared_ptr<Watcher>>>;
 
@@ -54,11 +68,14 @@ class WatchHub : public std::enable_shared_from_this<WatchHub> {
     void schedule_until_stopped();
     /// Queues the groups that have work, and returns a lane for each fiber to start.
     std::vector<LaneKey> schedule();
+    /// Cancels the queries that nobody needs, and those that must move to a slow lane. REQUIRES: the caller holds mutex_.
+    void interrupt_executions();
     /// Returns the demands of the group that the lane should meet. REQUIRES: the caller holds mutex_.
     Demands demands_of(const Group& group, bool is_lagging, std::size_t max_count) const;
     void run_lane(LaneKey key);
-    /// Runs the query for the first demand, and meets all that the batch covers. Returns their number.
-    Result<std::size_t> serve(const Group& group, std::span<const Demands::value_type> demands);
+    /// Runs the query for the first demand, and meets all that the batch covers. Returns how many to skip.
+    Result<std::size_t> serve(Group& group, LaneKey lane,
+                              std::span<const Demands::value_type> demands);
 
     Gateway& gateway_;
     CancelToken stopped_;
@@ -77,6 +94,7 @@ class WatchHub : public std::enable_shared_from_this<WatchHub> {
     std::map<Oid, std::int64_t> watchers_by_role_, watchers_by_table_;
     std::map<Oid, ChangeTail::Extent> extents_;
     std::map<LaneKey, Lane> lanes_;
+    std::set<Execution*> executions_;
 };
 
 }  // namespace aerolith::api::live
