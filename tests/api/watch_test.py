@@ -94,6 +94,51 @@ def test_current_rights(node):
     ann.expect("error 42501")
 
 
+def test_uncommitted_versions(node):
+    create_collection(node, "drafts", private=True)
+    node.sql("ALTER TABLE drafts ADD size int GENERATED ALWAYS AS (length(id)) VIRTUAL, ADD large text",
+             "CREATE FUNCTION redact() RETURNS trigger LANGUAGE plpgsql AS "
+             "$$BEGIN UPDATE drafts SET doc = doc - 'card' WHERE id = NEW.id; RETURN NULL; END$$",
+             "CREATE TRIGGER redact AFTER INSERT OR UPDATE ON drafts FOR EACH ROW WHEN (NEW.doc ? 'card') "
+             "EXECUTE FUNCTION redact()")
+    client = node.client(token=member_token("ann"))
+    watch = Watch(client, "drafts")
+    node.sql("BEGIN", insert("drafts", "hidden", owner="all"), "UPDATE drafts SET large = repeat('x', 300000)",
+             "UPDATE drafts SET doc = '{}'", insert("drafts", "gone", owner="all"), "DELETE FROM drafts WHERE id = 'gone'",
+             insert("drafts", "a", owner="all", card=1), insert("drafts", "b", owner="all", card=2), "COMMIT",
+             insert("drafts", "a", owner="all", card=3, n=1) + " ON CONFLICT (id) DO UPDATE SET doc = excluded.doc",
+             "BEGIN", *(f"UPDATE drafts SET id = '{new}' WHERE id = '{old}'" for old, new in ("at", "ba", "tb")), "COMMIT",
+             "BEGIN", insert("drafts", "c", owner="all"), "ALTER TABLE drafts ADD n int DEFAULT 1", "DELETE FROM drafts", "COMMIT",
+             insert("drafts", "d", owner="all"), "BEGIN", insert("drafts", "e", owner="all"), "TRUNCATE drafts", "COMMIT")
+    equal(watch.expect("insert a")["document"], {"owner": "all"})
+    node.kill()
+    node.start()
+    watch = Watch(client, "drafts", resume=watch.resume)
+    equal(watch.expect("insert b", "update a")["document"], {"owner": "all", "n": 1})
+    watch.expect("delete a", "update a", "insert b", "reset", "insert d", "reset")
+
+
+def test_slow_queries(node):
+    create_collection(node, "shared", private=True)
+    node.sql("""CREATE FUNCTION gate(id text) RETURNS boolean LANGUAGE plpgsql AS $$BEGIN
+                  IF current_setting('request.jwt.claims') LIKE '%slow%' THEN PERFORM pg_advisory_xact_lock_shared(1); END IF;
+                  RETURN true; END$$""", "CREATE POLICY gate ON shared AS RESTRICTIVE USING (gate(id))")
+    holder = node.connect()
+    slow = [Watch(node.client(token=member_token(f"slow{n}")), "shared") for n in range(4)]
+    waiting = "SELECT least(count(*), 4) FROM pg_locks WHERE NOT granted"
+    holder.cursor().execute("SELECT pg_advisory_lock(1)")
+    node.sql(insert("shared", "a", owner="all"))
+    node.wait_for(waiting, 4)
+    fast = Watch(node.client(token=member_token("ann")), "shared")
+    node.sql(insert("shared", "b", owner="all"))
+    fast.expect("insert b")
+    for watch in slow[1:]:
+        watch.socket.close()
+    node.wait_for(waiting, 1)
+    holder.close()
+    slow[0].expect("insert a", "insert b")
+
+
 def test_revoked_credentials(node):
     old = Watch(node.create_user("leaver"), "orders")
     token = Watch(node.client(token=node.value("SELECT aerolith.create_api_token('leaver', 't')")), "orders")
@@ -128,6 +173,18 @@ def test_slow_client(node):
                 FROM generate_series(1, 900) n""")  # more than the cache and the socket buffers hold
     for watch in (fast, slow):
         watch.expect(*(f"insert {n}" for n in range(1, 901)))
+
+
+def test_invalidated_slot(node):
+    watch = Watch(node.client(), "bulk")
+    setting = node.value("SHOW max_slot_wal_keep_size")
+    node.sql("DELETE FROM bulk WHERE length(id) < 3")
+    configure(node, "max_slot_wal_keep_size", "1MB")
+    wait_until(lambda: node.client().websocket(watch_path("bulk", resume=watch.resume)).status == 410)
+    configure(node, "max_slot_wal_keep_size", setting)
+    watch = Watch(node.client(), "bulk")
+    node.sql(insert("bulk", "new"))
+    watch.expect("insert new")
 
 
 def test_limits_and_retention(node):

@@ -11,9 +11,7 @@ Result<bool> ChangeTail::advance(const std::set<Oid>& tables) {
         idle_readers_.clear();
     }
     if (tables.empty()) return false;
-    if (!reader)
-        reader =
-            std::make_unique<WatchedChangeReader>(TRY(slot_.read(limit)), ChangePosition{limit});
+    if (!reader) reader = std::make_unique<WatchedChangeReader>(slot_, ChangePosition{limit});
     const ChangePosition start = reader->position();
     WatchedChangeBatch batch = TRY(reader->read(tables, limit));
     shared_reader_ = std::move(reader);
@@ -109,8 +107,7 @@ Result<WatchedChangeBatch> ChangeTail::read_stored(Oid table, ChangePosition sta
             idle_readers_.erase(idle);
         }
     }
-    if (!reader)
-        reader = std::make_unique<WatchedChangeReader>(TRY(slot_.read(start.resolved())), start);
+    if (!reader) reader = std::make_unique<WatchedChangeReader>(slot_, start);
     const Timestamp limit = slot_.end();
     WatchedChangeBatch batch = TRY(reader->read({table}, limit));
     if (batch.end.resolved() >= limit) return batch;

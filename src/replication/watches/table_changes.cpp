@@ -1,7 +1,7 @@
 #include "replication/watches/table_changes.h"
 
 #include "catalog/inheritance.h"
-#include "types/type_info.h"
+#include "replication/watches/watch_slot.h"
 
 namespace aerolith {
 namespace {
@@ -31,15 +31,6 @@ ChangeRow as_watched_row(const ChangeRow& row, const WatchedChange& change,
     return arranged;
 }
 
-std::size_t changed_row_bytes(const std::optional<ChangeRow>& row) {
-    if (!row) return 0;
-    std::size_t bytes = row->size() * sizeof(Value);
-    for (const Value& value : *row)
-        if (!value.is_null() && type_info(value.type().oid).physical == Physical::kBytes)
-            bytes += value.as<std::string_view>().size();
-    return bytes;
-}
-
 /// Returns the storage of the table and its descendants.
 std::set<IndexId> storage_of_family(Oid table, const Catalog& catalog) {
     std::set<IndexId> storage;
@@ -55,61 +46,105 @@ std::set<IndexId> storage_of_family(Oid table, const Catalog& catalog) {
 Result<WatchedChangeBatch> WatchedChangeReader::read(const std::set<Oid>& tables, Timestamp limit) {
     constexpr int kMaxSteps = 100'000;
     WatchedChangeBatch batch;
+    if (!reader_) reader_ = TRY(slot_.read(start_.resolved()));
+    if (!previewer_) previewer_ = TRY(slot_.read(start_.resolved()));
+    if (tables != previewed_tables_) {
+        previewed_tables_ = tables;
+        if (position_.sequence != ChangePosition::kEnd) TRY(preview(tables));
+    }
     for (int step = 0; step < kMaxSteps && !batch.is_full(); step += position_ >= start_) {
         if (position_.sequence == ChangePosition::kEnd) {
-            transaction_ = TRY(reader_->next_transaction(limit));
-            if (!transaction_) {
-                position_ = {reader_->resolved()};
-                break;
-            }
-            position_ = {transaction_->commit, 0};
-            catalog_before_ = reader_->catalog();
-        } else if (const StreamChange* change = TRY(reader_->next_change())) {
-            ++position_.sequence;
-            add_change(*change, tables, batch);
-        } else {
-            position_.sequence = ChangePosition::kEnd;
-            end_transaction(tables, batch);
+            if (!TRY(begin_transaction(limit))) break;
+            TRY(preview(tables));
         }
+        const StreamChange* change = nullptr;
+        if (has_rows_) change = TRY(reader_->next_change());
+        if (change)
+            add_change(*change, batch);
+        else
+            end_transaction(batch);
     }
     batch.end = position();
     return batch;
 }
 
-void WatchedChangeReader::add_change(const StreamChange& change, const std::set<Oid>& tables,
-                                     WatchedChangeBatch& batch) {
-    using Kind = StreamChange::Kind;
-    const Catalog& catalog = *reader_->catalog();
-    if (change.kind == Kind::kTruncate) {
-        for (const RelationPtr& leaf : change.truncated)
-            for (const Oid table : tables_containing(*leaf, catalog)) reset_.insert(table);
-        return;
+Result<bool> WatchedChangeReader::begin_transaction(Timestamp limit) {
+    const StreamTransaction* transaction = TRY(reader_->next_transaction(limit));
+    position_ =
+        transaction ? ChangePosition{transaction->commit, 0} : ChangePosition{reader_->resolved()};
+    unpreviewed_ = TRY(previewer_->next_transaction(position_.commit));
+    return transaction != nullptr;
+}
+
+Status WatchedChangeReader::preview(const std::set<Oid>& tables) {
+    const StreamTransaction* transaction = std::exchange(unpreviewed_, nullptr);
+    if (!transaction) {
+        previewer_ = TRY(slot_.read(position_.resolved()));
+        transaction = TRY(previewer_->next_transaction(position_.commit));
     }
-    if (change.kind == Kind::kMessage || position_ <= start_) return;
+    if (!transaction || transaction->commit != position_.commit)
+        return Error(SqlState::kSerializationFailure,
+                     "could not read a transaction of the change stream again");
+    net_.clear();
+    const auto reset = [&](const RelationDescriptor& leaf) {
+        for (const Oid table : tables_containing(leaf, *previewer_->catalog()))
+            if (tables.contains(table)) net_[table].require_reset();
+    };
+    const CatalogPtr before = previewer_->catalog();
+    for (std::uint64_t sequence = 1;; ++sequence) {
+        const StreamChange* change = TRY(previewer_->next_change());
+        if (!change) break;
+        if (change->kind == StreamChange::Kind::kTruncate) {
+            for (const RelationPtr& leaf : change->truncated) reset(*leaf);
+        } else if (change->kind != StreamChange::Kind::kMessage) {
+            for (const Oid table : tables_containing(*change->table, *previewer_->catalog()))
+                if (tables.contains(table)) net_[table].add(sequence, *change);
+        }
+    }
+    // Rewriting a table, or adding or removing a partition, can change rows without recording them.
+    const CatalogPtr after = previewer_->catalog();
+    for (const auto& [oid, columns] : transaction->converted)
+        if (const RelationPtr leaf = after->relation(oid)) reset(*leaf);
+    if (before != after)
+        for (const Oid table : tables)
+            if (storage_of_family(table, *before) != storage_of_family(table, *after))
+                net_[table].require_reset();
+    has_rows_ = false;
+    for (auto& [table, net] : net_) {
+        net.finish();
+        has_rows_ |= net.has_rows();
+    }
+    return {};
+}
+
+void WatchedChangeReader::add_change(const StreamChange& change, WatchedChangeBatch& batch) {
+    using Kind = StreamChange::Kind;
+    ++position_.sequence;
+    if (change.kind == Kind::kTruncate || change.kind == Kind::kMessage || position_ <= start_)
+        return;
+    const Catalog& catalog = *reader_->catalog();
     for (const Oid table : tables_containing(*change.table, catalog)) {
-        if (!tables.contains(table)) continue;
+        const auto net = net_.find(table);
+        if (net == net_.end() || !net->second.has_rows()) continue;
+        const auto [before, after] = net->second.rows_of(position_.sequence, change);
+        if (!before && !after) continue;
         WatchedChange row{position_, table, change.table->oid};
-        if (change.kind != Kind::kInsert)
-            row.old_row = as_watched_row(change.old_row, row, catalog);
-        if (change.kind != Kind::kDelete)
-            row.new_row = as_watched_row(change.new_row, row, catalog);
-        row.bytes += changed_row_bytes(row.old_row) + changed_row_bytes(row.new_row);
+        if (before)
+            row.bytes +=
+                changed_row_bytes(row.old_row.emplace(as_watched_row(*before, row, catalog)));
+        if (after)
+            row.bytes +=
+                changed_row_bytes(row.new_row.emplace(as_watched_row(*after, row, catalog)));
         batch.add(std::make_shared<const WatchedChange>(std::move(row)));
     }
 }
 
-// Rewriting a table, or adding or removing a partition, can change rows without recording them.
-void WatchedChangeReader::end_transaction(const std::set<Oid>& tables, WatchedChangeBatch& batch) {
-    const Catalog &before = *catalog_before_, &after = *reader_->catalog();
-    for (const auto& [oid, columns] : transaction_->converted)
-        if (const RelationPtr leaf = after.relation(oid))
-            for (const Oid table : tables_containing(*leaf, after)) reset_.insert(table);
-    if (&before == &after && reset_.empty()) return;
-    for (const Oid table : tables)
-        if (reset_.contains(table) ||
-            storage_of_family(table, before) != storage_of_family(table, after))
+void WatchedChangeReader::end_transaction(WatchedChangeBatch& batch) {
+    position_.sequence = ChangePosition::kEnd;
+    for (const auto& [table, net] : net_)
+        if (net.needs_reset())
             batch.add(std::make_shared<const WatchedChange>(WatchedChange{position_, table}));
-    reset_.clear();
+    net_.clear();
 }
 
 }  // namespace aerolith

@@ -4,8 +4,11 @@
 #include <set>
 
 #include "replication/stream/change_reader.h"
+#include "replication/watches/net_changes.h"
 
 namespace aerolith {
+
+class WatchSlot;
 
 /// A position in the change stream, which is the same on every node.
 struct ChangePosition {
@@ -47,25 +50,29 @@ struct WatchedChangeBatch {
 /// Reads the change stream in bounded batches, which may end within a transaction. Must not be used after an error.
 class WatchedChangeReader {
   public:
-    /// REQUIRES: `reader` starts after start.resolved().
-    WatchedChangeReader(std::unique_ptr<ChangeReader> reader, ChangePosition start)
-        : reader_(std::move(reader)), start_(start), position_{start.resolved()} {}
+    WatchedChangeReader(const WatchSlot& slot, ChangePosition start)
+        : slot_(slot), start_(start), position_{start.resolved()} {}
 
-    /// Returns the next changes of `tables`, up to the transaction at `limit`.
+    /// Returns the next net changes of `tables`, up to the transaction at `limit`.
     Result<WatchedChangeBatch> read(const std::set<Oid>& tables, Timestamp limit);
     ChangePosition position() const { return std::max(start_, position_); }
 
   private:
-    void add_change(const StreamChange& change, const std::set<Oid>& tables,
-                    WatchedChangeBatch& batch);
-    void end_transaction(const std::set<Oid>& tables, WatchedChangeBatch& batch);
+    /// Returns false if there is no transaction up to `limit`.
+    Result<bool> begin_transaction(Timestamp limit);
+    /// Reads the whole current transaction to compute net_.
+    Status preview(const std::set<Oid>& tables);
+    void add_change(const StreamChange& change, WatchedChangeBatch& batch);
+    void end_transaction(WatchedChangeBatch& batch);
 
-    const std::unique_ptr<ChangeReader> reader_;
+    const WatchSlot& slot_;
     const ChangePosition start_;
     ChangePosition position_;
-    const StreamTransaction* transaction_ = nullptr;
-    CatalogPtr catalog_before_;  // of the current transaction
-    std::set<Oid> reset_;  // the tables that it has truncated or converted, and their ancestors
+    std::unique_ptr<ChangeReader> reader_, previewer_;  // both are in the same transaction
+    const StreamTransaction* unpreviewed_ = nullptr;    // of previewer_, until its changes are read
+    std::set<Oid> previewed_tables_;
+    std::map<Oid, NetChanges> net_;  // by watched table
+    bool has_rows_ = false;          // whether any of net_ has
 };
 
 }  // namespace aerolith
