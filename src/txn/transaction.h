@@ -274,6 +274,12 @@ class Transaction {
     /// REQUIRES: a lock on an index entry that turns out to exist is rolled back. Such an entry can be deleted by a
     /// transaction that locks only its row.
     std::size_t lock_ahead(std::span<const RowToLock> rows);
+    /// Returns whether commit groups own the rows of user tables, so that any read may need a network call.
+    bool has_commit_groups() const;
+    /// Locks and fetches, in one call, a table row for which get() and then lock_row() are about to be called. Does
+    /// nothing if the row is absent, locked, or newer than the snapshot.
+    /// REQUIRES: has_commit_groups(), and `mode` is stronger than FOR KEY SHARE.
+    Status lock_if_unchanged(const Snapshot& snapshot, std::string_view key, RowLockMode mode);
     /// Returns all locks of the transaction. Fails with 54000 if this node no longer has the complete list.
     Result<std::vector<LockName>> held_locks();
     /// Returns whether the row is locked in any mode. May be false for old locks of a large transaction.

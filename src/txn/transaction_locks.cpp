@@ -82,6 +82,25 @@ bool Transaction::locks_are_remote() const {
     return manager_.locks_.is_remote();
 }
 
+bool Transaction::has_commit_groups() const {
+    return manager_.rows_.groups() != nullptr;
+}
+
+Status Transaction::lock_if_unchanged(const Snapshot& snapshot, std::string_view key,
+                                      RowLockMode mode) {
+    if (!GroupLayout::is_data(key)) return {};
+    TRY(before_row_locks());
+    std::optional<std::string> row =
+        TRY(group_locks().acquire_and_read({std::string(key), mode, {}}, snapshot.timestamp));
+    if (!row) return {};
+    LockedRowCache::Batch batch{{}, session_.locks_.position(), LockedRowCache::kForever};
+    batch.versions.add(std::string(key),
+                       {true, false, group_locks_->locked_version(key), std::move(*row)});
+    if (!locked_rows_) locked_rows_ = std::make_unique<LockedRowCache>();
+    locked_rows_->add(std::move(batch));
+    return {};
+}
+
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
     if (!before_row_locks().ok()) return 0;
     if (manager_.rows_.groups()) {

@@ -1,4 +1,5 @@
 """Tests a cluster with --commit-groups; see docs/internals/cross-group-commit.md."""
+import contextlib
 import threading
 
 import psycopg2
@@ -48,6 +49,15 @@ def test_a_slot_gets_whole_transactions(cluster):
     changes = cluster.nodes[2].sql("SELECT left(data, 5) FROM pg_logical_slot_get_changes('s', NULL, NULL)")
     equal(changes, [("BEGIN",)] + [("table",)] * 20 + [("COMMI",)])
     cluster.sql("SELECT pg_drop_replication_slot('s')")
+
+
+def test_an_update_locks_only_the_row_that_it_changes(cluster):
+    with contextlib.closing(cluster.nodes[1].connect()) as connection:
+        connection.cursor().execute("""BEGIN; UPDATE account SET balance = 0 WHERE id = 1;
+            UPDATE account SET balance = 0 WHERE id = 2 AND balance < 0; DELETE FROM account WHERE id = 21""")
+        equal(cluster.sql("SELECT id FROM account WHERE id <= 2 FOR UPDATE SKIP LOCKED"), [(2,)])
+        cluster.sql("SET lock_timeout = '20s'; BEGIN; INSERT INTO account VALUES (21, 0); ROLLBACK")
+        connection.cursor().execute("ROLLBACK")
 
 
 def test_transfers_are_atomic_while_nodes_crash(cluster):

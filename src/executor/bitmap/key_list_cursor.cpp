@@ -47,7 +47,7 @@ Status KeyListCursor::pick_from_scan(KeyValueBatch& batch, std::size_t max_rows)
 
 Status KeyListCursor::look_up(KeyValueBatch& batch, std::size_t max_rows) {
     Transaction& transaction = context_.transaction;
-    if (!ahead_ && may_be_remote(table_)) {
+    if (!ahead_ && (may_be_remote(table_) || transaction.has_commit_groups())) {
         ahead_.emplace().clear(context_.snapshot.timestamp);
         TRY(transaction.prefetch_remote_rows(
             context_.snapshot, {keys_.begin() + static_cast<std::ptrdiff_t>(at_), keys_.end()},

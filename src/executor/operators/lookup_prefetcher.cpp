@@ -10,7 +10,9 @@ LookupPrefetcher::LookupPrefetcher(const PhysicalNode& inner, ExecContext& conte
     while (node->children.size() == 1) node = node->children[0].get();
     if (node->kind != PlanKind::kScan) return;
     const auto& scan = static_cast<const PhysicalScan&>(*node);
-    if (scan.unique_lookup && may_be_remote(*scan.table)) scan_ = &scan;
+    if (scan.unique_lookup &&
+        (may_be_remote(*scan.table) || context.transaction.has_commit_groups()))
+        scan_ = &scan;
 }
 
 Status LookupPrefetcher::get(std::size_t rows,

@@ -197,7 +197,7 @@ class RowScan final : public BatchSource {
 
     Status request_remote_rows() {
         PendingRowFetch& pending = *pending_;
-        if (!may_be_remote(*scan_.table)) return {};
+        if (!may_be_remote(*scan_.table) && !context_.transaction.has_commit_groups()) return {};
         pending.ahead.clear(context_.snapshot.timestamp);
         return context_.transaction.prefetch_remote_rows(context_.snapshot, pending.keys,
                                                          pending.ahead);

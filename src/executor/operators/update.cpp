@@ -2,6 +2,7 @@
 #include "executor/operators/modify.h"
 #include "executor/operators/modifying_cte.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/point_lock.h"
 #include "executor/rows/key_columns.h"
 #include "executor/rows/row_locker.h"
 
@@ -54,6 +55,7 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         } sink(*this, target);
         begin_statement();
         if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kChange, context_);
+        TRY(lock_point_row(node_.child(), RowLockMode::kNoKeyUpdate, context_));
         return run_between(Change::kUpdate, *child_, sink);
     }
 
@@ -199,6 +201,7 @@ class DeleteOperator final : public ReusableOperator, ModifyBase {
         } sink(*this, target);
         begin_statement();
         if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kChange, context_);
+        TRY(lock_point_row(node_.child(), RowLockMode::kUpdate, context_));
         return run_between(Change::kDelete, *child_, sink);
     }
 

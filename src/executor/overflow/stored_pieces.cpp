@@ -69,7 +69,7 @@ Status StoredPieces::join_chunks(std::uint64_t size, std::string& out) {
 }
 
 Status StoredPieces::expect(std::span<const std::string_view> names) {
-    if (!may_be_remote(table_)) return {};
+    if (!may_be_remote(table_) && !transaction_.has_commit_groups()) return {};
     std::vector<std::string> keys;
     for (std::string_view name : names) keys.push_back(key_of(name));
     ahead_.clear(snapshot_.timestamp);

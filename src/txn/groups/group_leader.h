@@ -65,6 +65,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
 
     bool guards(GroupGuard guard) const { return host_.disabled != guard; }
     Status check_lease() const;
+    void undo_grant(const LockKeys& request);
     Result<bool> reads_are_unchanged(const CommitShare& share);
     /// Returns the name of the record with the timestamp of the last commit that locked `key` without writing it. Many
     /// keys share a record.

@@ -35,6 +35,7 @@ Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys&
             return FieldReader::corrupt();
         const auto others = locks_.conflicts(holder, wanted);
         if (wanted.granted != Timestamp() && (!others.empty() || !TRY(may_relock(wanted)))) break;
+        if (request.read_at && (!others.empty() || has_pending_write(wanted.key))) break;
         if (others.empty()) {
             locks_.grant(holder, wanted);
             continue;
@@ -82,10 +83,30 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
     const bool reports_version =
         answer.versions.size() == 1 && !has_pending_write(request.locks[0].key);
     lock.unlock();
-    if (RowBuffer row; reports_version)
-        answer.versions[0] = TRY(host_.store.latest(request.locks[0].key, row)).commit;
+    RowBuffer row;
+    MvccStore::Version version;
+    if (reports_version) {
+        version = TRY(host_.store.latest(request.locks[0].key, row));
+        answer.versions[0] = version.commit;
+    }
+    if (request.read_at) {
+        if (version.found && !version.deleted && version.commit <= *request.read_at) {
+            answer.row = row.view();
+        } else {
+            answer.versions.clear();
+            undo_grant(request);
+        }
+    }
     TRY(check_lease());
     return answer;
+}
+
+void GroupLeader::undo_grant(const LockKeys& request) {
+    const Lock lock(mutex_);
+    KeyLockTable::Holder& holder = locks_.holder(request.transaction);
+    if (holder.is_committing || holder.request > request.number) return;
+    locks_.truncate(holder, request.held.count);
+    if (holder.locks.empty()) locks_.remove(request.transaction);
 }
 
 Result<ListKeyLocks::Answer> GroupLeader::serve(const ListKeyLocks& request, CancelToken&) {

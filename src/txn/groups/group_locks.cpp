@@ -95,6 +95,23 @@ Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy) 
     return outcome;
 }
 
+Result<std::optional<std::string>> GroupLocks::acquire_and_read(const KeyLock& lock,
+                                                                Timestamp snapshot) {
+    if (by_key_.contains(lock.key) || position() >= kMaxLocks) return std::optional<std::string>();
+    const GroupId group = groups_.host().layout.group_of(lock.key);
+    LockKeys request = new_request(group);
+    request.locks = {lock};
+    request.read_at = snapshot;
+    Result<LockKeys::Answer> answer = ask(group, request);
+    if (!answer.ok()) {
+        release_unrecorded({group});
+        return answer.take_error();
+    }
+    if (answer->versions.empty()) return std::optional<std::string>();
+    record(group, request, *answer, 0);
+    return std::optional(std::move(answer->row));
+}
+
 Result<LockOutcome> GroupLocks::await_lock(GroupId group, const KeyLock& lock, bool queues) {
     using State = LockKeys::Answer::State;
     const Deadline timeout = owner_.lock_deadline();

@@ -17,6 +17,8 @@ class GroupLocks {
     Result<LockOutcome> acquire(const KeyLock& lock, WaitPolicy policy);
     /// Like LockManager::lock_ahead(), with one request to each group.
     std::size_t acquire_available(std::span<const KeyLock> locks);
+    /// Implements Transaction::lock_if_unchanged(). Returns the row, or nullopt if this call has not locked it.
+    Result<std::optional<std::string>> acquire_and_read(const KeyLock& lock, Timestamp snapshot);
     /// Returns whether the key is locked in `mode` or a stronger one.
     bool holds(std::string_view key, RowLockMode mode) const;
     /// Returns the timestamp of the key's newest version if a lock keeps that from changing; 0 if it is unknown.

@@ -87,8 +87,11 @@ struct LockKeys {
     std::vector<KeyLock> locks;
     bool queues = false;
     std::uint32_t wait_millis = 0;
+    /// If set, the one lock is granted only if it is free and this snapshot sees the key's newest version, a live row.
+    std::optional<Timestamp> read_at{};
     void fields(auto& archive) {
-        archive(transaction, process_id, transaction_id, number, held, locks, queues, wait_millis);
+        archive(transaction, process_id, transaction_id, number, held, locks, queues, wait_millis,
+                read_at);
     }
 
     struct Answer {
@@ -99,7 +102,8 @@ struct LockKeys {
         /// For each granted lock, the timestamp of the key's newest version; 0 if there is none or it is unknown.
         std::vector<Timestamp> versions;
         LockToken token;
-        void fields(auto& archive) { archive(state, has_waited, time, versions, token); }
+        std::string row{};  ///< for `read_at`
+        void fields(auto& archive) { archive(state, has_waited, time, versions, token, row); }
     };
 };
 

@@ -211,6 +211,8 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
             std::array{Transaction::RowToLock{where, RowLockMode::kUpdate}});
     // The lock of a key that is never written, as in a foreign key check
     const bool locks_parent = world_.has_commit_groups && key < 2;
+    if (world_.has_commit_groups && !locks_parent && random_.below(2) == 0)
+        TRY(transaction.lock_if_unchanged(snapshot, where, RowLockMode::kUpdate));
     TRY(transaction.lock_row(locks_parent ? ListWorld::key_of(ListWorld::kKeys + 1 + key) : where,
                              RowLockMode::kUpdate));
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
