@@ -39,6 +39,7 @@ Status Transaction::commit(const CommitOptions& options) {
 }
 
 Status Transaction::commit_reads() {
+    if (group_locks_) TRY(group_locks_->confirm());
     SsiConflictTracker* judge = manager_.commits_.ssi_tracker();
     // Reads AS OF SYSTEM TIME conflict with nothing.
     if (!judge || !read_spans_ || snapshot_.timestamp != serializable_since_) return {};

@@ -60,6 +60,22 @@ def test_an_update_locks_only_the_row_that_it_changes(cluster):
         connection.cursor().execute("ROLLBACK")
 
 
+def test_a_transaction_without_writes_notices_lost_locks(cluster):
+    number = cluster.value("SELECT leader FROM aerolith.shards ORDER BY raft_group DESC LIMIT 1")
+    leader, gateway = cluster.nodes[number - 1], cluster.nodes[number % 3]
+    holder = gateway.connect().cursor()
+    holder.execute("BEGIN; SELECT FROM account FOR UPDATE")
+    leader.kill()
+    gateway.wait_for("""WITH changed AS (UPDATE account SET balance = 100
+        WHERE id IN (SELECT id FROM account FOR UPDATE SKIP LOCKED) RETURNING 1) SELECT count(*) > 0 FROM changed""")
+    try:
+        holder.execute("COMMIT")
+        raise AssertionError("the transaction has committed")
+    except psycopg2.Error as error:
+        equal(error.pgcode, "40001")
+    leader.start()
+
+
 def test_transfers_are_atomic_while_nodes_crash(cluster):
     sums, stopped = [], threading.Event()
 

@@ -79,6 +79,15 @@ Status GroupLocks::relock(GroupId group) {
     return {};
 }
 
+Status GroupLocks::confirm() {
+    std::map<GroupId, LockKeys> requests;
+    for (const GroupId group : locked_groups()) requests[group] = new_request(group);
+    const auto answers = TRY(groups_.client().ask_all(std::move(requests), cancel_));
+    for (const auto& [group, answer] : answers)
+        if (answer.state != LockKeys::Answer::State::kDone) TRY(relock(group));
+    return {};
+}
+
 Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy) {
     if (holds(lock.key, lock.mode)) return LockOutcome::kAcquired;
     if (position() >= kMaxLocks)
@@ -116,6 +125,8 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId group, const KeyLock& lock, b
     using State = LockKeys::Answer::State;
     const Deadline timeout = owner_.lock_deadline();
     Deadline check = Deadline::after(owner_.deadlock_timeout);
+    // Without `queues`, only a committing holder is waited for, but its outcome can be in doubt for long.
+    const Deadline in_doubt = Deadline::after(groups_.host().system.timeouts().release);
     bool may_be_victim = true;
     for (LockKeys request = new_request(group);;) {
         request.locks = {lock};
@@ -135,6 +146,9 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId group, const KeyLock& lock, b
         if (answer.state == State::kLocksMissing) {
             TRY(relock(group));
             request = new_request(group);
+        } else if (!queues && in_doubt.passed()) {
+            release_unrecorded({group});
+            return LockOutcome::kNotAvailable;
         } else if (check.passed()) {
             // The check repeats, because a table lock request that closes a cycle does not see row locks. A later check
             // first leaves time for the request that has closed the cycle, which is the victim in PostgreSQL.

@@ -32,6 +32,8 @@ class GroupLocks {
     HeldKeyLocks held_in(GroupId group);
     /// Acquires the locks again at a leader that does not have them. Fails with 40001 if that is not safe.
     Status relock(GroupId group);
+    /// Fails with 40001 if a lock was lost. For a transaction without writes, on which no group votes.
+    Status confirm();
     /// Records that the outcome of the commit releases the locks in `group`.
     void hand_over(GroupId group) { handed_over_.insert(group); }
 
