@@ -17,8 +17,7 @@ def test_scans_merge_the_groups(cluster):
 
 
 def test_missing_features_are_refused(cluster):
-    for statement in ["ALTER TABLE account SPLIT AT VALUES (5)", "ALTER TABLE account SET (replicas = 1)",
-                      "BEGIN; DELETE FROM account; PREPARE TRANSACTION 'a'"]:
+    for statement in ["ALTER TABLE account SPLIT AT VALUES (5)", "ALTER TABLE account SET (replicas = 1)"]:
         assert "--commit-groups" in cluster.fails("0A000", statement)
 
 
@@ -74,6 +73,25 @@ def test_a_transaction_without_writes_notices_lost_locks(cluster):
     except psycopg2.Error as error:
         equal(error.pgcode, "40001")
     leader.start()
+
+
+def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(cluster):
+    one, two, three = cluster.nodes
+    free = "SELECT min(id) FROM (SELECT id FROM account FOR UPDATE SKIP LOCKED) rows"
+    overwrite = "BEGIN ISOLATION LEVEL SERIALIZABLE; UPDATE account SET balance = 100 WHERE id = 20; COMMIT"
+    one.sql("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT balance FROM account WHERE id = 20",
+            "UPDATE account SET balance = balance + 2 * id - 7 WHERE id <= 6", "PREPARE TRANSACTION 'a'")
+    two.sql("BEGIN; DELETE FROM account WHERE id BETWEEN 7 AND 12", "PREPARE TRANSACTION 'b'")
+    cluster.kill()
+    for node in cluster.nodes:
+        node.start(wait=False)
+    for node in cluster.nodes:
+        node.wait_for("SELECT min(balance) FROM account", 100)
+    equal(three.value(free), 13)
+    three.fails("40001", overwrite)
+    equal(three.value("ROLLBACK PREPARED 'b'", free), 7)
+    equal(two.value("COMMIT PREPARED 'a'", free), 1)
+    equal(one.sql(overwrite, "SELECT min(balance), count(*) FROM account"), [(95, 20)])
 
 
 def test_transfers_are_atomic_while_nodes_crash(cluster):

@@ -3,6 +3,7 @@
 #include "cluster/commands/notify.h"
 #include "txn/commit/read_spans.h"
 #include "txn/commit/recent_commits.h"
+#include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith {
 
@@ -30,6 +31,9 @@ class CommitCoordinator {
         for (auto& [group, request] : open_) {
             request.id = id_;
             request.share->participants = participants;
+            request.share->ends_prepared = !request_.ends_prepared.empty();
+            if (request.share->ends_prepared) request.share->prepared_id = request_.ends_prepared;
+            if (request_.prepares) request.share->prepared_id = request_.prepares->id;
         }
         if (has_system_share_) return commit_with_system_group();
         TRY(collect_votes());
@@ -68,6 +72,9 @@ class CommitCoordinator {
         if (request_.large_writes) TRY(std::exchange(request_.large_writes, nullptr)(add));
         has_system_share_ = request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
         for (const GroupId group : locks_.locked_groups()) share_of(group);
+        // The record of a prepared transaction does not name the groups that keep its locks.
+        if (!request_.ends_prepared.empty())
+            for (const GroupId group : host_.layout.groups()) share_of(group);
         if (!request_.read_spans) return {};
         for (const KeySpan& span : request_.read_spans->spans()) {
             has_system_share_ = has_system_share_ || !GroupLayout::is_data(span.start);

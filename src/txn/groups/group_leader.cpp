@@ -11,6 +11,7 @@ Status GroupLeader::recover(CancelToken& cancel) {
     TRY(first.await_or_fail(cancel, [this] { return is_current(); }));
     const Lock lock(mutex_);
     locks_.set_leader(first.index());
+    TRY(recover_holds());
     if (!guards(GroupGuard::kRestorePrepared)) return {};
     const std::string prefix = state_names::group_record(group(), kPrepareRecord);
     const auto records = host_.store.iterate_state(prefix);
@@ -21,8 +22,19 @@ Status GroupLeader::recover(CancelToken& cancel) {
         commit->phase = PendingCommit::Phase::kPrepared;
         KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);
         holder.is_committing = true;
+        holds_.set_committing(commit->share, true);
         for (const KeyLock& each : commit->locks) locks_.grant(holder, each);
         pending_[commit->id.transaction] = commit;
+    }
+    return records->status();
+}
+
+Status GroupLeader::recover_holds() {
+    const std::string prefix = state_names::group_record(group(), kHoldRecord);
+    const auto records = host_.store.iterate_state(prefix);
+    for (records->seek(prefix); records->valid(); records->next()) {
+        auto record = TRY(decode_group_fields<PreparedHolds::Record>(records->value()));
+        holds_.add(std::string(records->key().substr(prefix.size())), std::move(record));
     }
     return records->status();
 }
@@ -116,7 +128,7 @@ std::vector<GlobalTransactionId> GroupLeader::old_transactions() {
     const Lock lock(mutex_);
     std::vector<GlobalTransactionId> old;
     for (const auto& [id, holder] : locks_.holders())
-        if (holder.check_at.passed()) old.push_back(id);
+        if (id.node != PreparedHolds::kNoGateway && holder.check_at.passed()) old.push_back(id);
     return old;
 }
 

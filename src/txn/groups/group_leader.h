@@ -3,8 +3,7 @@
 #include "cluster/commands/group_commit.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/state_names.h"
-#include "txn/groups/key_lock_table.h"
-#include "txn/groups/pending_commit.h"
+#include "txn/groups/prepared_holds.h"
 
 namespace aerolith {
 
@@ -61,7 +60,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
   private:
     using Lock = std::unique_lock<std::mutex>;
     // The first bytes of the names of the group's records
-    static constexpr char kPrepareRecord[] = "p", kVoteRecord[] = "v", kLockRecord[] = "l";
+    static constexpr char kPrepareRecord[] = "p", kVoteRecord[] = "v", kLockRecord[] = "l",
+                          kHoldRecord[] = "h";
 
     bool guards(GroupGuard guard) const { return host_.disabled != guard; }
     Status check_lease() const;
@@ -81,6 +81,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     // --- REQUIRES: mutex_ is held.
     /// Waits, without the mutex, for progress of `commit`. Returns false after the deadline or a cancellation.
     static bool await(Lock& lock, PendingCommit& commit, Deadline deadline, CancelToken& cancel);
+    Status recover_holds();
     ResolvedTimestamp resolved_at(Timestamp issued);
     bool has_pending_write(std::string_view key) const;
     Result<bool> may_relock(const KeyLock& lock);
@@ -103,6 +104,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
 
     std::mutex mutex_;
     KeyLockTable locks_;
+    PreparedHolds holds_{locks_};
     std::map<GlobalTransactionId, PendingCommitPtr> pending_;
     std::vector<PendingCommitPtr> unstamped_;
     OracleTime newest_;  // at or above every applied commit

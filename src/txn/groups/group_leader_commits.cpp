@@ -15,7 +15,8 @@ static bool gives_way(const PendingCommit& commit, const PendingCommit& other) {
 
 PendingCommit* GroupLeader::find_conflict(const PendingCommit& commit) const {
     for (const auto& [id, other] : pending_) {
-        if (other->writes_any(commit.keys) || other->overwrites_reads_of(commit) ||
+        if ((commit.share.prepared_id && commit.share.prepared_id == other->share.prepared_id) ||
+            other->writes_any(commit.keys) || other->overwrites_reads_of(commit) ||
             (commit.overwrites_reads_of(*other) && guards(GroupGuard::kHeldReads)))
             return other.get();
     }
@@ -53,6 +54,8 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
                 return undecided;
             else
                 (void)await(lock, *other, yields ? earlier(patience, deadline) : deadline, cancel);
+        } else if (holds_.conflict_with(*commit)) {
+            refuse(std::exchange(commit, nullptr), Kind::kReadChanged);
         } else if (!admit(lock, std::exchange(commit, nullptr), request.held)) {
             return GroupVote{Kind::kLocksMissing, newest_};
         }
@@ -65,6 +68,7 @@ bool GroupLeader::admit(Lock& lock, const PendingCommitPtr& commit, const HeldKe
     if (!holder.has(held) && guards(GroupGuard::kLockCheck)) return false;
     locks_.truncate(holder, held.count);
     holder.is_committing = true;
+    holds_.set_committing(commit->share, true);
     commit->locks = holder.locks;
     commit->time.timestamp = {std::max(issued_, newest_.timestamp).value + 1};
     pending_[commit->id.transaction] = commit;
@@ -110,6 +114,7 @@ void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
     newest_.raise(time);
     if (time.timestamp > commit->expires || std::ranges::none_of(epochs, covers)) {
         locks_.holder(commit->id.transaction).is_committing = false;
+        holds_.set_committing(commit->share, false);
         pending_.erase(commit->id.transaction);
         return commit->wake();
     }
@@ -150,7 +155,20 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
         entry.commit = vote.time.timestamp;
         entry.writes = commit->share.writes;
     }
-    propose(entry, [this, commit] {
+    const CommitShare& share = commit->share;
+    const bool changes_hold = share.prepared_id && !vote.is_refusal();
+    if (changes_hold)
+        entry.records.push_back({kHoldRecord + *share.prepared_id,
+                                 share.ends_prepared ? std::string()
+                                                     : encode_group_fields(PreparedHolds::Record{
+                                                           commit->locks, share.reads})});
+    propose(entry, [this, commit, &share, changes_hold] {
+        if (!changes_hold)
+            holds_.set_committing(share, false);
+        else if (share.ends_prepared)
+            holds_.remove(*share.prepared_id);
+        else
+            holds_.add(*share.prepared_id, {commit->locks, share.reads});
         pending_.erase(commit->id.transaction);
         locks_.remove(commit->id.transaction);
         commit->wake();

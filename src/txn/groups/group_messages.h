@@ -136,7 +136,12 @@ struct CommitShare {
     std::string writes;                 ///< as in a WriteTransaction
     std::vector<Span> reads;            ///< of a serializable transaction
     Timestamp snapshot;
-    void fields(auto& archive) { archive(participants, writes, reads, snapshot); }
+    /// The identifier, if the commit is that of PREPARE TRANSACTION, COMMIT PREPARED or ROLLBACK PREPARED.
+    std::optional<std::string> prepared_id;
+    bool ends_prepared = false;
+    void fields(auto& archive) {
+        archive(participants, writes, reads, snapshot, prepared_id, ends_prepared);
+    }
 };
 
 /// A group's decision about a commit. Only kAccepted, kRefused and kReadChanged are logged, and they are final.

@@ -1,5 +1,4 @@
 // The Transaction methods that implement both phases of an externally coordinated two-phase commit.
-#include "cluster/commands/group_commit.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shards/shard_map.h"
 #include "storage/encoding/fields.h"
@@ -27,7 +26,6 @@ bool is_of_catalog(std::string_view key) {
 /// Returns the encoded writes and adds the held locks. The size is limited because every leader keeps prepared
 /// transactions in memory.
 Result<std::string> Transaction::effects_to_prepare(PreparedHold& hold) {
-    if (manager_.rows_.groups()) return unsupported_with_commit_groups("PREPARE TRANSACTION");
     // The options of small nodes and of tests must not make ordinary transactions fail.
     constexpr std::uint64_t kAlwaysAllowedBytes = 16u << 20;
     const SpillSpace* space = spill_space();

@@ -123,7 +123,7 @@ void ListSession::transact() {
         Status done = work(*transaction, record);
         if (done.ok() && random_.below(12) != 0) {
             // Between the phases only the leader guards the reads of a serializable transaction.
-            if (world_.uses_all_requests && !world_.has_commit_groups && random_.below(6) == 0 &&
+            if (world_.uses_all_requests && random_.below(6) == 0 &&
                 record.isolation != history::Isolation::kSerializable) {
                 done = commit_in_two_phases(*transaction, record.outcome);
             } else {

@@ -23,7 +23,7 @@ struct ListWorld {
     bool quiet = false;   ///< sessions exit after their current transaction
     /// Sessions also lock and rewrite the table, prepare transactions, use sequences and read the past.
     bool uses_all_requests = false;
-    /// Sessions prepare no transactions. They also scan, write system keys, and guard some lists with other keys' locks.
+    /// Sessions also scan, write system keys, and guard some lists with other keys' locks.
     bool has_commit_groups = false;
     std::vector<std::pair<std::string, std::string>> inserted;  ///< acknowledged keys and rows
     std::set<std::string> being_prepared;  ///< ids; sessions roll back all others
