@@ -94,6 +94,16 @@ def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(clust
     equal(one.sql(overwrite, "SELECT min(balance), count(*) FROM account"), [(95, 20)])
 
 
+def test_column_segments_show_the_commits_of_all_groups(cluster):
+    writer, reader, _ = cluster.nodes
+    writer.sql("CREATE TABLE sale (id int PRIMARY KEY, amount int) WITH (columnar = on)",
+               "INSERT INTO sale SELECT n, 0 FROM generate_series(1, 2000) n")
+    for round in range(1, 11):
+        writer.sql("UPDATE sale SET amount = amount + 1 WHERE id <= 10")
+        equal(reader.value("SELECT sum(amount) FROM sale"), 10 * round)
+    reader.wait_for("SELECT sum(amount) FROM sale; SELECT sum(scans) > 0 FROM aerolith.column_segments")
+
+
 def test_transfers_are_atomic_while_nodes_crash(cluster):
     sums, stopped = [], threading.Event()
 

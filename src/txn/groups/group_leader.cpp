@@ -102,12 +102,14 @@ Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
     const Deadline deadline = Deadline::after(kGroupWaitSlice);
     ReadGroupRows::Answer answer;
     Lock lock(mutex_);
+    issued_ = std::max(issued_, read.seen);
     std::vector<PendingCommitPtr> writers;
     for (const auto& [id, commit] : pending_) {
         if (!guards(GroupGuard::kReadWait) || (commit->phase == PendingCommit::Phase::kMarked &&
                                                !guards(GroupGuard::kWaitForUnknown)))
             continue;
-        if (read.has_keys() ? commit->writes_any(read.keys) : commit->writes_in(read.span))
+        if (request.only_index ||
+            (read.has_keys() ? commit->writes_any(read.keys) : commit->writes_in(read.span)))
             writers.push_back(commit);
     }
     for (const PendingCommitPtr& writer : writers) {
@@ -119,7 +121,10 @@ Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
     }
     answer.resolved = resolved_at(read.seen);
     lock.unlock();
-    answer.rows = TRY(read_group_rows(host_.store, host_.layout, group(), read));
+    if (request.only_index)
+        replica_->announce_commits();
+    else
+        answer.rows = TRY(read_group_rows(host_.store, host_.layout, group(), read));
     TRY(check_lease());
     return answer;
 }

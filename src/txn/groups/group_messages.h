@@ -118,7 +118,9 @@ struct ResolvedTimestamp {
 struct ReadGroupRows {
     static constexpr GroupMessage kKind = GroupMessage::kRead;
     RowReadRequest read;  ///< `seen` is any timestamp that the oracle has issued
-    void fields(auto& archive) { archive(read); }
+    /// If set, no rows are read. The answer waits until the group has resolved the snapshot (Raft's ReadIndex).
+    bool only_index = false;
+    void fields(auto& archive) { archive(read, only_index); }
 
     struct Answer {
         std::optional<RowReadResponse> rows;  ///< nullopt while the read waits for a pending key

@@ -53,7 +53,9 @@ void GroupRows::note_resolved(GroupId group, ResolvedTimestamp resolved) {
     const std::lock_guard lock(mutex_);
     Progress& progress = progress_[group];
     if (resolved.timestamp <= progress.newest.timestamp) return;
-    if (is_applied(group, progress.newest)) progress.applied = progress.newest;
+    if (progress.applied.timestamp < progress.newest.timestamp &&
+        is_applied(group, progress.newest))
+        progress.applied = progress.newest;
     progress.newest = resolved;
 }
 
@@ -65,12 +67,43 @@ Timestamp GroupRows::resolved() {
     return lowest;
 }
 
-bool GroupRows::can_read_here(GroupId group, const RowReadRequest& request) {
+bool GroupRows::can_read_here(GroupId group, Timestamp snapshot) {
     const auto covers = [&](const ResolvedTimestamp& resolved) {
-        return newest_version_read(request) <= resolved.timestamp && is_applied(group, resolved);
+        return snapshot <= resolved.timestamp && is_applied(group, resolved);
     };
     const std::lock_guard lock(mutex_);
     return covers(progress_[group].applied) || covers(progress_[group].newest);
+}
+
+bool GroupRows::has_all_groups() const {
+    return std::ranges::all_of(layout_.groups(), [&](GroupId group) {
+        const std::shared_ptr<RaftReplica> replica = find_(group);
+        return replica && !replica->is_spare();
+    });
+}
+
+bool GroupRows::is_complete_at(Timestamp snapshot) {
+    return std::ranges::all_of(layout_.groups(),
+                               [&](GroupId group) { return can_read_here(group, snapshot); });
+}
+
+bool GroupRows::catch_up(Timestamp snapshot, CancelToken& cancel) {
+    if (!has_all_groups()) return false;
+    std::map<GroupId, ReadGroupRows> requests;
+    for (const GroupId group : layout_.groups())
+        if (!can_read_here(group, snapshot))
+            requests[group] = {{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
+    const auto answers = client_.call_all(requests, cancel);
+    const Deadline deadline = Deadline::after(kGroupWaitSlice);
+    for (const auto& [group, answer] : answers) {
+        if (!answer.ok() || answer->resolved.timestamp < snapshot) return false;
+        for (; !is_applied(group, answer->resolved); system_.pause())
+            if (deadline.passed() || cancel.is_cancelled()) return false;
+        const std::lock_guard lock(mutex_);
+        ResolvedTimestamp& applied = progress_[group].applied;
+        if (applied.timestamp < answer->resolved.timestamp) applied = answer->resolved;
+    }
+    return true;
 }
 
 Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
@@ -78,7 +111,7 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
     std::map<GroupId, RowReadResponse> results;
     for (auto& [group, request] : requests) {
         request.read.seen = system_.visible();
-        if (can_read_here(group, request.read))
+        if (can_read_here(group, newest_version_read(request.read)))
             results[group] = TRY(read_group_rows(store_, layout_, group, request.read));
     }
     for (const Deadline deadline = system_.next_leader_deadline();;) {
@@ -101,7 +134,9 @@ Result<RowReadResponse> GroupRows::read(const RowReadRequest& request, CancelTok
     if (request.kind == RowReadKind::kDivide || request.kind == RowReadKind::kSize)
         return execute_row_read(store_, request);
     const std::vector<GroupId> groups = layout_.groups_of(request.span);
-    if (std::ranges::all_of(groups, [&](GroupId group) { return can_read_here(group, request); }))
+    if (std::ranges::all_of(groups, [&](GroupId group) {
+            return can_read_here(group, newest_version_read(request));
+        }))
         return read_group_rows(store_, layout_, 0, request);
     std::map<GroupId, ReadGroupRows> requests;
     for (const GroupId group : groups) requests[group] = {request};

@@ -32,6 +32,13 @@ class GroupRows {
     Status read_keys(RowReadKind kind, std::vector<std::string> keys, Timestamp at,
                      const RemoteKeyVisitor& visit, CancelToken& cancel);
 
+    /// Returns whether this node is a member of every group.
+    bool has_all_groups() const;
+    /// Returns whether the local store has the commits of all groups up to `snapshot`.
+    bool is_complete_at(Timestamp snapshot);
+    /// Like is_complete_at(), but first gets a read index from each leader, and waits briefly until it is applied.
+    bool catch_up(Timestamp snapshot, CancelToken& cancel);
+
     void note_resolved(GroupId group, ResolvedTimestamp resolved);
     /// Returns a timestamp at or below which no group has, or will have, a pending commit.
     Timestamp resolved();
@@ -42,7 +49,7 @@ class GroupRows {
         ResolvedTimestamp applied;  ///< an earlier one, which a busy follower has reached
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
-    bool can_read_here(GroupId group, const RowReadRequest& request);
+    bool can_read_here(GroupId group, Timestamp snapshot);
     Result<std::map<GroupId, RowReadResponse>> read_all(std::map<GroupId, ReadGroupRows> requests,
                                                         CancelToken& cancel);
 

@@ -166,7 +166,7 @@ KeySpan CommittedRows::first_piece(const KeySpan& span) const {
 SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const KeySpan& span,
                                         Timestamp at) {
     if (!sources_) return store_.segments().first_piece(request, span, at);
-    if (groups()) return {span};
+    if (groups() && !groups()->rows().catch_up(at, statement_cancel_token())) return {span};
     const Placement& placement = sources_->placement;
     Placement::Piece placed = placement.first_piece(span, Direction::kForward, at);
     if (!placed.here) return {std::move(placed.span)};
@@ -177,7 +177,7 @@ SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const Key
 
 void CommittedRows::missed_segments(const SegmentRequest& request, const KeySpan& span,
                                     std::size_t rows) {
-    if (groups()) return;
+    if (groups() && !groups()->rows().has_all_groups()) return;
     if (!sources_ || sources_->placement.serves(span, kNewest))
         store_.segments().missed(request, span, rows);
 }
@@ -365,7 +365,12 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
         KeySpan piece = rest_;
         if (piece.start < GroupLayout::kFirstKey && piece.end > GroupLayout::kFirstKey)
             (forward_ ? piece.end : piece.start) = GroupLayout::kFirstKey;
-        if (!GroupLayout::is_data(piece.start)) return read_here(piece, batch, max_rows);
+        GroupRows& rows = reader_.groups()->rows();
+        // A read index costs as much as a page, so only a scan that needs a second page requests one.
+        if (!GroupLayout::is_data(piece.start) ||
+            (++pages_ == 2 ? rows.catch_up(at_, cancel_) : rows.is_complete_at(at_)))
+            return read_here(piece, batch, max_rows);
+        here_.reset();
         RowReadRequest question{RowReadKind::kScan, at_, {}, piece, !forward_};
         question.count = static_cast<std::uint32_t>(std::min<std::size_t>(max_rows, UINT32_MAX));
         const RowReadResponse page = TRY(reader_.ask(question, cancel_));
@@ -402,6 +407,7 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
     CancelToken& cancel_;
     std::unique_ptr<ScanCursor> here_;  // scans the local store up to here_end_
     std::string here_end_;
+    std::size_t pages_ = 0;
 };
 
 std::unique_ptr<ScanCursor> CommittedRows::scan(KeySpan span, Timestamp at, Direction direction,
