@@ -56,7 +56,9 @@ Status Archiver::write(const ArchiveWindow& window) const {
     MvccStore& store = storage_.store();
     ArchiveFile file{window, TRY(written_version(storage_))};
     file.sequences = store.watch().states(window.from, window.to);
-    const bool known = store.watch().is_complete_since(window.from);
+    // Sequence changes are dated by the system group's commits, so they have no place among those of commit groups.
+    const bool known =
+        store.watch().is_complete_since(window.from) && !storage_.transactions().rows().groups();
     if (!known || !has_written_) {
         // The current sequence states cover every value that the window's commits have used. If changes were missed,
         // they go last so that they override the recorded states.

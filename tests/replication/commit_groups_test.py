@@ -106,6 +106,10 @@ def test_column_segments_show_the_commits_of_all_groups(cluster):
 
 def test_transfers_are_atomic_while_nodes_crash(cluster):
     sums, stopped = [], threading.Event()
+    for node in cluster.nodes:
+        node.sql(f"ALTER SYSTEM SET aerolith.backup_to = '{BACKUPS}'",
+                 "ALTER SYSTEM SET aerolith.archive_interval = '1s'", "SELECT pg_reload_conf()")
+    cluster.wait_for("SELECT count(*) > 0 FROM aerolith.jobs WHERE kind = 'backup' AND state = 'succeeded'")
 
     def transfer(node, account):
         while not stopped.is_set():

@@ -16,7 +16,7 @@ void ChangeTracker::add(std::string_view key, Timestamp commit) {
     // Each key also represents all keys that have it as a prefix.
     if (range.last.starts_with(key) || (key > range.last && !key.starts_with(range.last)))
         range.last = key;
-    range.newest = commit;
+    range.newest = std::max(range.newest, commit);
 }
 
 void ChangeTracker::note_state(std::string_view name, std::string_view value, Timestamp after) {
@@ -24,14 +24,14 @@ void ChangeTracker::note_state(std::string_view name, std::string_view value, Ti
     if (is_on_.load() && states_.size() < max_keys_)
         states_.push_back({after, std::string(name), std::string(value)});
     else
-        missed_.store(after.value + 1);
+        note_missed({after.value + 1});
 }
 
 void ChangeTracker::turn(bool on) {
     is_on_.store(on);
     if (on) return;
     const std::lock_guard lock(mutex_);
-    if (!keys_.empty()) forgotten_ = std::max(forgotten_, keys_.back().commit);
+    for (const Key& key : keys_) forgotten_ = std::max(forgotten_, key.commit);
     if (!states_.empty()) forgotten_ = std::max(forgotten_, {states_.back().after.value + 1});
     for (const auto& [index, range] : ranges_) forgotten_ = std::max(forgotten_, range.newest);
     keys_ = {};

@@ -23,8 +23,8 @@ struct StateChange {
 
 /// Tracks the keys written by recent commits, so that the commit archive can find their versions without scanning all
 /// rows. Memory is bounded: beyond the key limit, only the smallest and largest key of each index are kept.
-/// A single thread calls note_row() and note_state(), in commit order and before the commit becomes visible. All other
-/// methods are thread-safe.
+/// A single thread calls note_row() and note_state() before the commit becomes visible. Rows of different commit groups
+/// arrive in any order. All other methods are thread-safe.
 class ChangeTracker {
   public:
     explicit ChangeTracker(std::size_t max_keys = 256 << 10) : max_keys_(max_keys) {}
@@ -34,7 +34,12 @@ class ChangeTracker {
         if (is_on_.load(std::memory_order_relaxed))
             add(key, commit);
         else
-            missed_.store(commit.value, std::memory_order_relaxed);
+            note_missed(commit);
+    }
+    /// Records that commits up to `last` may have been stored without note_row().
+    void note_missed(Timestamp last) {
+        for (std::uint64_t old = missed_.load(); old < last.value;)
+            missed_.compare_exchange_weak(old, last.value);
     }
     /// Records that the metadata entry `name` (Family::kState) was set to `value` after the commit at timestamp
     /// `after`.

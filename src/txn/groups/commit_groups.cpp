@@ -1,6 +1,7 @@
 #include "txn/groups/commit_groups.h"
 
 #include "runtime/random.h"
+#include "storage/mvcc/change_tracker.h"
 
 namespace aerolith {
 
@@ -87,7 +88,12 @@ Status CommitGroups::follow_leadership(GroupId group) {
         GroupLeader::Host{host_.store, host_.layout, host_.disabled, request_timestamps}, replica,
         leadership.term);
     TRY(next->recover(stopping_));
-    (void)next->advance(TRY(now()));
+    const std::uint64_t replacements = host_.store.replacements();
+    const OracleTime time = TRY(now());
+    // After a restart or a snapshot, the store can have commits that are newer than any that this node has seen.
+    if (std::exchange(tracked_store_, replacements) != replacements)
+        host_.store.watch().note_missed(time.timestamp);
+    (void)next->advance(time);
     const std::lock_guard lock(mutex_);
     leaders_[group] = next;
     return {};

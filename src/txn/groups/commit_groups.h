@@ -72,6 +72,8 @@ class CommitGroups final : public PeerHandler {
     std::set<std::uint64_t> running_;
     std::uint64_t next_number_;
     std::vector<std::unique_ptr<Service>> services_;  // the first runs stamp_commits()
+    std::uint64_t tracked_store_ =
+        UINT64_MAX;  // MvccStore::replacements(); used by follow_leadership()
 };
 
 /// A transaction in the system group that belongs to no session. Its locks are released when it is destroyed.

@@ -36,8 +36,8 @@ Result<RowReadResponse> read_group_rows(MvccStore& store, GroupLayout layout, Gr
                                         const RowReadRequest& read) {
     RowReadResponse answer = TRY(execute_row_read(store, read));
     if (is_below_horizon(read, store)) return Error(SqlState::kSnapshotTooOld, "snapshot too old");
-    if (read.kind != RowReadKind::kScan || answer.lines.empty()) return answer;
-    answer.row = answer.lines.back().key;
+    if (read.has_keys() || answer.lines.empty()) return answer;
+    if (read.kind == RowReadKind::kScan) answer.row = answer.lines.back().key;
     if (group != 0)
         std::erase_if(answer.lines,
                       [&](const RowReadEntry& line) { return layout.group_of(line.key) != group; });
@@ -110,6 +110,8 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
     std::map<GroupId, ReadGroupRows> requests, CancelToken& cancel) {
     std::map<GroupId, RowReadResponse> results;
     for (auto& [group, request] : requests) {
+        if (request.read.kind == RowReadKind::kChanges)
+            continue;  // only a leader's ChangeTracker is reliable
         request.read.seen = system_.visible();
         if (can_read_here(group, newest_version_read(request.read)))
             results[group] = TRY(read_group_rows(store_, layout_, group, request.read));
@@ -145,6 +147,21 @@ Result<RowReadResponse> GroupRows::read(const RowReadRequest& request, CancelTok
     RowReadResponse& first = results.begin()->second;
     for (const auto& [group, result] : results) first.found = first.found && result.found;
     return std::move(first);
+}
+
+Status GroupRows::read_changes(const RowReadRequest& request,
+                               const std::function<Status(const RowReadResponse&)>& visit,
+                               CancelToken& cancel) {
+    for (const GroupId group : layout_.groups()) {
+        for (ReadGroupRows rest{request};;) {
+            const auto pages = TRY(read_all({{group, rest}}, cancel));
+            const RowReadResponse& page = pages.at(group);
+            TRY(visit(page));
+            if (!page.more) break;
+            rest.read.span.start = page.row;
+        }
+    }
+    return {};
 }
 
 Status GroupRows::read_keys(RowReadKind kind, std::vector<std::string> keys, Timestamp at,

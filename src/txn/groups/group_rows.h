@@ -28,6 +28,10 @@ class GroupRows {
     /// Answers a request for one key, or of the kinds kScan, kUntouched, kDivide and kSize. A scan with
     /// RowReadResponse::more continues after RowReadResponse::row. REQUIRES: the span has no system keys.
     Result<RowReadResponse> read(const RowReadRequest& request, CancelToken& cancel);
+    /// Visits all pages that the groups return for a request of the kind kChanges, one group after another.
+    Status read_changes(const RowReadRequest& request,
+                        const std::function<Status(const RowReadResponse&)>& visit,
+                        CancelToken& cancel);
     /// Like read_remote_keys(). Skips system keys, and those that do not fit into one reply of their group.
     Status read_keys(RowReadKind kind, std::vector<std::string> keys, Timestamp at,
                      const RemoteKeyVisitor& visit, CancelToken& cancel);

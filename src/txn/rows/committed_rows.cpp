@@ -229,9 +229,17 @@ Result<bool> CommittedRows::scan_written(const KeySpan& span, Timestamp since, T
 
 Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
                                    CancelToken& cancel) {
-    if (groups()) return unsupported_with_commit_groups("archiving commits");
+    const auto visit = [&](const RowReadResponse& page) -> Status {
+        for (const RowReadEntry& line : page.lines) {
+            ByteReader row(line.row);
+            const Timestamp end{TRY(row.get<std::uint64_t>())};
+            TRY(each({line.key, row.rest(), line.commit, end}));
+        }
+        return {};
+    };
+    const std::string system_end(groups() ? GroupLayout::kFirstKey : kEndOfKeys);
     const DroppedRows dropped(TRY(read_dropped_indexes(store_)));
-    for (KeySpan rest{{}, kEndOfKeys}; rest.start < rest.end;) {
+    for (KeySpan rest{{}, system_end}; rest.start < rest.end;) {
         TRY(cancel.check());
         const RowReadRequest question{RowReadKind::kChanges, from, to, first_piece(rest)};
         if (dropped.were_dropped_by(question.span, from)) {
@@ -242,14 +250,12 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
         if (!asked.ok()) return dropped.explain_failure(asked.take_error(), question.span);
         const std::optional<RowReadResponse>& answer = *asked;
         if (!answer) continue;
-        for (const RowReadEntry& line : answer->lines) {
-            ByteReader row(line.row);
-            const Timestamp end{TRY(row.get<std::uint64_t>())};
-            TRY(each({line.key, row.rest(), line.commit, end}));
-        }
+        TRY(visit(*answer));
         rest.start = answer->more ? answer->row : question.span.end;
     }
-    return {};
+    if (!groups()) return {};
+    return groups()->rows().read_changes(
+        {RowReadKind::kChanges, from, to, {system_end, kEndOfKeys}}, visit, cancel);
 }
 
 Status CommittedRows::check_kept(Timestamp since, CancelToken& cancel) {
