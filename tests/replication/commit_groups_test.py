@@ -4,7 +4,7 @@ import threading
 
 import psycopg2
 
-from servers import Cluster, equal, is_failover_error, run, run_tests, wait_until
+from servers import WORK, Cluster, equal, is_failover_error, run, run_tests, wait_until
 
 
 def test_scans_merge_the_groups(cluster):
@@ -60,7 +60,7 @@ def test_an_update_locks_only_the_row_that_it_changes(cluster):
 
 
 def test_a_transaction_without_writes_notices_lost_locks(cluster):
-    number = cluster.value("SELECT leader FROM aerolith.shards ORDER BY raft_group DESC LIMIT 1")
+    number = cluster.value("SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1")
     leader, gateway = cluster.nodes[number - 1], cluster.nodes[number % 3]
     holder = gateway.connect().cursor()
     holder.execute("BEGIN; SELECT FROM account FOR UPDATE")
@@ -96,20 +96,40 @@ def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(clust
 
 def test_column_segments_show_the_commits_of_all_groups(cluster):
     writer, reader, _ = cluster.nodes
-    writer.sql("CREATE TABLE sale (id int PRIMARY KEY, amount int) WITH (columnar = on)",
+    writer.sql("CREATE TABLE sale (id int PRIMARY KEY, amount int) WITH (segments = on)",
                "INSERT INTO sale SELECT n, 0 FROM generate_series(1, 2000) n")
     for round in range(1, 11):
         writer.sql("UPDATE sale SET amount = amount + 1 WHERE id <= 10")
         equal(reader.value("SELECT sum(amount) FROM sale"), 10 * round)
-    reader.wait_for("SELECT sum(amount) FROM sale; SELECT sum(scans) > 0 FROM aerolith.column_segments")
+    reader.wait_for("SELECT sum(amount) FROM sale; SELECT sum(scans) > 0 FROM aerolith.segments")
+
+
+def test_the_archive_restores_each_point_in_time(cluster):
+    place, writer, states = f"'file://{WORK}/backups'", cluster.nodes[1], {}
+    writer.sql("CREATE TABLE event (id serial PRIMARY KEY, n int)")
+    for node in cluster.nodes:
+        node.sql("ALTER SYSTEM SET aerolith.archive_interval = '100ms'", "ALTER SYSTEM SET aerolith.backup_busy_share = 100",
+                 f"ALTER SYSTEM SET aerolith.backup_to = {place}", "SELECT pg_reload_conf()")
+    cluster.wait_for("SELECT count(DISTINCT name) FROM aerolith.node_metrics WHERE name IN ('backup_age', 'archive_age')", 2)
+    for step in range(4):
+        writer.sql(f"""INSERT INTO event (n) SELECT generate_series(1, 50); UPDATE event SET n = n + 1;
+                       DELETE FROM event WHERE id % 5 = {step}""")
+        moment = writer.value("SELECT (now() + '2 ms')::text")
+        writer.wait_for(f"SELECT now() - interval '2 ms' > '{moment}'")
+        states[moment] = writer.sql("SELECT * FROM event ORDER BY id")
+
+    def is_archived():
+        with contextlib.suppress(psycopg2.Error):
+            return writer.sql(f"VERIFY BACKUP IN {place} WITH (until = '{moment}')")
+
+    wait_until(is_archived, "the archive")
+    for number, (moment, rows) in enumerate(states.items()):
+        writer.sql(f"RESTORE TABLE event AS event{number} FROM {place} WITH (until = '{moment}')")
+        equal(writer.sql(f"SELECT * FROM event{number} ORDER BY id"), rows)
 
 
 def test_transfers_are_atomic_while_nodes_crash(cluster):
     sums, stopped = [], threading.Event()
-    for node in cluster.nodes:
-        node.sql(f"ALTER SYSTEM SET aerolith.backup_to = '{BACKUPS}'",
-                 "ALTER SYSTEM SET aerolith.archive_interval = '1s'", "SELECT pg_reload_conf()")
-    cluster.wait_for("SELECT count(*) > 0 FROM aerolith.jobs WHERE kind = 'backup' AND state = 'succeeded'")
 
     def transfer(node, account):
         while not stopped.is_set():
