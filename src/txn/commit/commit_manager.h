@@ -48,7 +48,7 @@ struct CommitRequest {
     std::uint64_t* log_index = nullptr;
     /// Set if the entry records a PREPARE TRANSACTION: the locks that the prepared transaction holds from then on.
     const PreparedHold* prepares = nullptr;
-    /// The id of the prepared transaction that this commit ends, whose locks are then released. Empty if there is none.
+    /// The PreparedHold::key() of the transaction that this commit ends, whose locks are then released; or empty.
     std::string_view ends_prepared;
     /// The conditions that replicas check in byzantine mode (see CommitManager::needs_conditions()), or nullptr. The
     /// CommitManager fills in their CommitTicket.

@@ -61,7 +61,7 @@ Status CommitPipeline::commit(LockOwner& owner, CommitRequest request) {
 
 Result<Timestamp> CommitPipeline::commit_entry(LockOwner& owner, CommitRequest request) {
     std::optional<std::string> prepares, ends;
-    if (request.prepares) prepares = request.prepares->id;
+    if (request.prepares) prepares = request.prepares->key();
     if (!request.ends_prepared.empty()) ends = request.ends_prepared;
     if (prepares) TRY(prepared_.keep(*request.prepares));
     ProposedXids ids;

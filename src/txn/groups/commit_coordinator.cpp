@@ -33,7 +33,7 @@ class CommitCoordinator {
             request.share->participants = participants;
             request.share->ends_prepared = !request_.ends_prepared.empty();
             if (request.share->ends_prepared) request.share->prepared_id = request_.ends_prepared;
-            if (request_.prepares) request.share->prepared_id = request_.prepares->id;
+            if (request_.prepares) request.share->prepared_id = request_.prepares->key();
         }
         if (has_system_share_) return commit_with_system_group();
         TRY(collect_votes());

@@ -138,7 +138,7 @@ struct CommitShare {
     std::string writes;                 ///< as in a WriteTransaction
     std::vector<Span> reads;            ///< of a serializable transaction
     Timestamp snapshot;
-    /// The identifier, if the commit is that of PREPARE TRANSACTION, COMMIT PREPARED or ROLLBACK PREPARED.
+    /// PreparedHold::key(), if the commit is that of PREPARE TRANSACTION, COMMIT PREPARED or ROLLBACK PREPARED.
     std::optional<std::string> prepared_id;
     bool ends_prepared = false;
     void fields(auto& archive) {

@@ -31,7 +31,7 @@ Status PreparedLocks::keep(const PreparedHold& prepared) {
 }
 
 void PreparedLocks::take_up(const PreparedHold& prepared) {
-    release(prepared.id);
+    release(prepared.key());
     auto kept = std::make_unique<Kept>();
     kept->owner.database = prepared.database;
     kept->owner.set_transaction_id(prepared.transaction_id);
@@ -41,14 +41,14 @@ void PreparedLocks::take_up(const PreparedHold& prepared) {
     table_.attach(kept->owner);
     table_.grant_unchecked(kept->owner, prepared.locks);
     std::lock_guard lock(mutex_);
-    kept_[prepared.id] = std::move(kept);
+    kept_[prepared.key()] = std::move(kept);
 }
 
-void PreparedLocks::release(std::string_view id) {
+void PreparedLocks::release(std::string_view key) {
     std::unique_ptr<Kept> kept;
     {
         std::lock_guard lock(mutex_);
-        const auto found = kept_.find(id);
+        const auto found = kept_.find(key);
         if (found == kept_.end()) return;
         kept = std::move(found->second);
         kept_.erase(found);
@@ -71,7 +71,7 @@ bool PreparedLocks::conflicts_with_prepared(const ReadSpans& reads, const Writte
     std::lock_guard lock(mutex_);
     return std::ranges::any_of(kept_, [&](const auto& entry) {
         const auto& [id, kept] = entry;
-        if (prepares && prepares->id == id) return false;
+        if (prepares && prepares->key() == id) return false;
         return written.were_read(kept->reads) || (prepares && kept->written.were_read(reads));
     });
 }

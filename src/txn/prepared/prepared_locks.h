@@ -28,7 +28,8 @@ class PreparedLocks {
     /// Takes over the locks of a transaction that is being prepared. Returns 53200 if there are too many prepared
     /// transactions. REQUIRES: the transaction holds its locks until this returns.
     Status keep(const PreparedHold& prepared);
-    void release(std::string_view id);
+    /// Releases the locks of the transaction with this PreparedHold::key().
+    void release(std::string_view key);
 
     bool empty();
     /// Returns whether a serializable transaction must abort because it writes a key that a prepared transaction has

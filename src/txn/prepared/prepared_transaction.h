@@ -26,6 +26,8 @@ struct PreparedHold {
     // Set only for a serializable transaction
     std::vector<Read> reads;
     std::vector<std::string> writes;  ///< the keys that the transaction writes
+    /// Returns the name under which leaders keep the locks. Unlike `id`, it is never empty.
+    std::string key() const { return id + '\0'; }
     bool valid() const { return std::ranges::all_of(locks, &LockName::valid); }
     void fields(auto& archive) { archive(id, transaction_id, database, locks, reads, writes); }
 };
@@ -45,7 +47,7 @@ struct PreparedTransaction {
     Oid owner = kInvalidOid;
     std::int64_t prepared_at = 0;     ///< microseconds since 1970
     std::vector<Sequence> forgotten;  ///< sequences to delete when it commits
-    std::uint32_t pieces = 0;  ///< number of stored rows that hold the transaction's writes
+    std::uint32_t pieces = 0;         ///< number of stored rows that hold the transaction's writes
     void fields(auto& archive) { archive(hold, owner, prepared_at, forgotten, pieces); }
 
     static constexpr std::size_t kPieceBytes = 1u << 20;

@@ -124,7 +124,7 @@ Status Transaction::end_prepared(const PreparedTransaction& prepared, bool commi
     const std::string head = PreparedTransaction::head_key(prepared.hold.id);
     const Timestamp prepared_at = TRY(latest(head, piece)).commit;
     write_set_->add(head, {}, WriteKind::kErase, command_);
-    ends_prepared_ = prepared.hold.id;
+    ends_prepared_ = prepared.hold.key();
     if (!commits) return {};
     ByteReader stored(entry);
     FieldReader fields(TRY(stored.get_string()));
