@@ -12,6 +12,8 @@ struct NetworkFaults {
     std::uint64_t loss_percent = 0;
     std::uint64_t duplicate_percent = 0;
     bool reorder = false;
+    /// The maximum of the occasional longer delays of calls (SimPeers). The longer they are, the rarer. 0 for none.
+    std::uint32_t spike_millis = 0;
 };
 
 /// A simulated network that delays, drops and duplicates messages.

@@ -117,8 +117,10 @@ void SimPeers::give_up(const Pair& pair) {
 
 void SimPeers::carry(const Pair& pair, std::int64_t& last, std::function<void()> arrive) {
     const std::int64_t now = scheduler_.clock().monotonic_nanos();
-    const std::int64_t delay =
-        static_cast<std::int64_t>(1 + random_.below(links_.faults.delay_millis * 1000)) * 1000;
+    const NetworkFaults& faults = links_.faults;
+    const bool is_spike = faults.spike_millis > 0 && random_.below(faults.spike_millis / 4) == 0;
+    const std::uint64_t millis = is_spike ? faults.spike_millis : faults.delay_millis;
+    const std::int64_t delay = static_cast<std::int64_t>(1 + random_.below(millis * 1000)) * 1000;
     last = std::max(last + 1, now + delay);
     const std::uint64_t epoch = connections_[pair].epoch;
     scheduler_.schedule_after(std::chrono::nanoseconds(last - now),

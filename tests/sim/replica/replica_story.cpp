@@ -375,6 +375,7 @@ void ReplicaStory::stop_faults() {
     network_.heal();
     network_.faults.loss_percent = 0;
     network_.faults.duplicate_percent = 0;
+    network_.faults.spike_millis = 0;
     for (auto& node : nodes_) {
         node->disk().set_capacity(UINT64_MAX);
         if (changes_mode() && node->replication != replication_) follow_mode(*node);

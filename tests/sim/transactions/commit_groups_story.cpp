@@ -10,6 +10,8 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled)
       calmness_(1 + random_.below(6)) {
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
+    network_.faults.spike_millis = std::array{0u, 150u, 3000u}[seed % 3];
+    world_.is_serializable = seed % 7 >= 5;
     world_.splits = world_.places = false;
     world_.has_commit_groups = true;
 }
@@ -51,6 +53,7 @@ bool are_group_guards_needed(std::uint64_t count) {
         {GroupGuard::kLockCheck, "lock check", 2},
         {GroupGuard::kRelockCheck, "relock check", 2},
         {GroupGuard::kKeptVote, "kept vote", 2},
+        {GroupGuard::kHeldReads, "held reads", 82},
     };
     const auto is_needed = [&](const Needed& needed) {
         std::fflush(stdout);

@@ -57,6 +57,7 @@ void ListSession::run() {
         if (random_.below(20) == 0) node_.collect();
         if (world_.splits && random_.below(30) == 0) change_shards();
         if (world_.uses_all_requests) use_other_requests();
+        if (world_.has_commit_groups && random_.below(2) == 0) (void)scan_twice();
         transact();
         sleep_up_to(40);
     }
@@ -114,6 +115,7 @@ void ListSession::place() {
 void ListSession::transact() {
     history::Transaction record;
     record.isolation = static_cast<history::Isolation>(random_.below(3));
+    if (world_.is_serializable) record.isolation = history::Isolation::kSerializable;
     record.client = fmt::format("session {} at node {}", slot_->process_id(), node_.id());
     record.begun = world_.now();
     record.outcome = Outcome::kAborted;
@@ -122,9 +124,9 @@ void ListSession::transact() {
             *slot_, {static_cast<IsolationLevel>(record.isolation), false});
         Status done = work(*transaction, record);
         if (done.ok() && random_.below(12) != 0) {
-            // Between the phases only the leader guards the reads of a serializable transaction.
+            // Between the phases, the reads of a serializable transaction are guarded only against serializable writers.
             if (world_.uses_all_requests && random_.below(6) == 0 &&
-                record.isolation != history::Isolation::kSerializable) {
+                (world_.is_serializable || record.isolation != history::Isolation::kSerializable)) {
                 done = commit_in_two_phases(*transaction, record.outcome);
             } else {
                 done = transaction->commit();
@@ -206,15 +208,15 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
     const history::Instant called = world_.now();
     const auto [snapshot, where] = TRY(begin_statement(transaction, key, true));
     pause();
-    if (world_.uses_all_requests && random_.below(4) == 0)
-        (void)transaction.lock_ahead(
-            std::array{Transaction::RowToLock{where, RowLockMode::kUpdate}});
     // The lock of a key that is never written, as in a foreign key check
     const bool locks_parent = world_.has_commit_groups && key < 2;
-    if (world_.has_commit_groups && !locks_parent && random_.below(2) == 0)
-        TRY(transaction.lock_if_unchanged(snapshot, where, RowLockMode::kUpdate));
-    TRY(transaction.lock_row(locks_parent ? ListWorld::key_of(ListWorld::kKeys + 1 + key) : where,
-                             RowLockMode::kUpdate));
+    const std::string locked = locks_parent ? ListWorld::key_of(ListWorld::kKeys + 1 + key) : where;
+    if (world_.uses_all_requests && random_.below(4) == 0)
+        (void)transaction.lock_ahead(
+            std::array{Transaction::RowToLock{locked, RowLockMode::kUpdate}});
+    if (world_.has_commit_groups && random_.below(2) == 0)
+        TRY(transaction.lock_if_unchanged(snapshot, locked, RowLockMode::kUpdate));
+    TRY(transaction.lock_row(locked, RowLockMode::kUpdate));
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
         TRY(transaction.changed_since(snapshot, where)))
         return changed_meanwhile();

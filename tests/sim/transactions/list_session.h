@@ -25,6 +25,7 @@ struct ListWorld {
     bool uses_all_requests = false;
     /// Sessions also scan, write system keys, and guard some lists with other keys' locks.
     bool has_commit_groups = false;
+    bool is_serializable = false;  ///< sessions use no lower isolation level
     std::vector<std::pair<std::string, std::string>> inserted;  ///< acknowledged keys and rows
     std::set<std::string> being_prepared;  ///< ids; sessions roll back all others
     std::string failure;                   ///< an anomaly that the history does not show
@@ -80,6 +81,8 @@ class ListSession {
     Status rewrite_frozen_table();
     Status insert_numbered();
     Status read_past_twice();
+    /// Checks that no commit appears in a current snapshot after it has been read.
+    Status scan_twice();
     void ask_unchecked();
     /// Leaves `outcome` as it is unless COMMIT PREPARED was attempted.
     Status commit_in_two_phases(Transaction& transaction, history::Outcome& outcome);

@@ -131,6 +131,23 @@ Status ListSession::read_past_twice() {
     return {};
 }
 
+Status ListSession::scan_twice() {
+    const auto transaction = node_.transactions().begin(*slot_);
+    const Snapshot snapshot = TRY(transaction->begin_statement());
+    const KeySpan lists{ListWorld::key_of(0), ListWorld::key_of(ListWorld::kKeys)};
+    std::string seen[2];
+    for (std::string& rows : seen) {
+        const auto cursor = TRY(transaction->scan(snapshot, lists));
+        KeyValueBatch batch;
+        TRY(cursor->next(batch, 1000));
+        for (std::size_t i = 0; i < batch.size(); ++i) rows += batch.value(i);
+        if (&rows == seen) sleep_up_to(150);
+    }
+    if (node_.alive() && seen[0] != seen[1])
+        world_.failure = fmt::format("node {} shows two states for one snapshot", node_.id());
+    return {};
+}
+
 /// No check covers these replies, but a false one must do no other harm.
 void ListSession::ask_unchecked() {
     ClusterTransactions& cluster = node_.cluster();
