@@ -101,6 +101,26 @@ def test_types():
         equal(len(field(query, filter={"c15": condition, "c13": {"overlaps": ["sad", "glad"]}})["nodes"]), 2)
 
 
+def test_types_outside_the_search_path():
+    node.sql("CREATE SCHEMA far", *(f"CREATE EXTENSION {name} SCHEMA far" for name in ["citext", "hstore", "ltree"]), """
+        CREATE DOMAIN email AS far.citext;
+        CREATE DOMAIN couple AS pair;
+        CREATE TABLE person (name email PRIMARY KEY, boss far.citext REFERENCES person, h far.hstore, l far.ltree, c couple);
+        INSERT INTO person VALUES ('a', 'b', 'k=>1', 'x', '(1,)'), ('B', 'C', 'k=>2', 'x.y', '(2,)'),
+                                  ('c', NULL, NULL, NULL, NULL);
+        GRANT SELECT ON person TO reader""")
+    query = """query ($order: [personOrderBy!], $after: String) {
+                   person(orderBy: $order, after: $after) { edges { cursor node { name } } } }"""
+    for client in [admin, reader]:
+        for order in [{column: direction} for column in ["name", "boss", "h", "l"] for direction in ["ASC", "DESC"]]:
+            edges = field(query, client, order=order)["edges"]
+            for i in range(3):
+                equal(field(query, client, order=order, after=edges[i]["cursor"])["edges"], edges[i + 1:])
+    equal(field('{ person_by_pk(name: "A") { person_by_boss { name } } }'), {"person_by_boss": {"name": "B"}})
+    equal(field("""{ person(filter: {name: {in: "b", notIn: "A", like: "b%", ilike: "b", regex: "b"}, l: {gt: "x"},
+                                     c: {in: "(2,)"}}) { totalCount } }"""), {"totalCount": 1})
+
+
 def test_pagination_over_repeated_keys():
     node.sql("CREATE TABLE base (id int PRIMARY KEY, n int)", "CREATE TABLE heir () INHERITS (base)",
              "INSERT INTO base VALUES (1, 1)", "INSERT INTO heir VALUES (1, 2)")

@@ -55,6 +55,9 @@ struct DataType {
     std::vector<std::string> labels;    ///< of an enum, in sort order
     /// The functions of the implicit casts of a domain, which SQL ignores and REST applies.
     std::optional<FunctionName> to_json, from_json, from_text;
+    const DataType* underlying = nullptr;  ///< the type with the OID `base`
+    bool is_from_extension = false;        ///< a scalar type whose operators are in `schema`
+    bool can_use_schema = true;            ///< whether the role has USAGE on `schema`
 };
 
 struct Column {

@@ -149,6 +149,12 @@ class ModelBuilder {
         }
         name_type(oid, result);
         result.oid = oid;
+        result.underlying = type(base.oid);
+        if (result.schema != "pg_catalog") {
+            result.is_from_extension = type_info(oid).kind == 'b' && !result.element;
+            const SchemaDescriptor* home = catalog_.find_schema(result.schema);
+            result.can_use_schema = home && may_use(home->oid);
+        }
         return &result;
     }
 

@@ -14,9 +14,10 @@ Sql comparison(const schema::Column& column, const Value& operand, RowScope& row
     if (column.type->base == type_oid::kJson) value.add("::pg_catalog.jsonb");
     const FilterOperator& known =
         *std::ranges::find(kFilterOperators, std::string_view(operand.name), &FilterOperator::name);
-    return compose(
-        known.sql, value,
-        operand_for(column, parameter_of(operand), known.operand == FilterOperator::kList));
+    const bool is_list = known.operand == FilterOperator::kList;
+    Sql right = operand_for(column, parameter_of(operand), is_list);
+    if (is_list) right = compose("{} ({})", known.name == "in" ? Sql("ANY") : Sql("ALL"), right);
+    return value.add(operator_for(column, Sql(known.symbol))).add(right);
 }
 
 struct FilterCompiler {
@@ -85,7 +86,9 @@ Sql join_condition(const schema::Relationship& link, RowScope& source, RowScope&
     for (std::size_t i = 0; i < link.columns.size(); ++i)
         all.separate(" AND ")
             .add(target.column(*link.target_columns[i]))
-            .add(" = ")
+            .add(link.columns[i]->type->base == link.target_columns[i]->type->base
+                     ? operator_for(*link.columns[i], Sql("="))
+                     : Sql(" = "))
             .add(source.column(*link.columns[i]));
     return all;
 }

@@ -56,14 +56,20 @@ Sql bind_variables(Sql statement, const Variables& variables) {
     return statement;
 }
 
+Sql operator_for(const schema::Column& column, const Sql& symbol) {
+    const schema::DataType& type = *column.type->underlying;
+    if (!type.is_from_extension || !type.can_use_schema) return compose(" {} ", symbol);
+    return compose(" OPERATOR({}.{}) ", Sql().name(type.schema), symbol);
+}
+
 Sql operand_for(const schema::Column& column, const Sql& operand, bool is_list) {
     // The operators of these types take record, oid or oid[], whose input functions reject the value.
-    const schema::DataType& type = *column.type;
+    const schema::DataType& type = *column.type->underlying;
     const bool is_catalog_type =
         type.schema == "pg_catalog" &&
         (type.name.starts_with("reg") || (type.element && !maps_to_list(type)));
     if (type.kind != schema::DataType::Kind::kComposite && !is_catalog_type) return operand;
-    return compose("{}::{}{}", operand, qualified(*column.type), is_list ? Sql("[]") : Sql());
+    return compose("{}::{}{}", operand, qualified(type), is_list ? Sql("[]") : Sql());
 }
 
 Sql null_test(const schema::Column& column, const Sql& value, bool is_null) {

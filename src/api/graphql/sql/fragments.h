@@ -24,6 +24,9 @@ Sql bind_variables(Sql statement, const Variables& variables);
 inline Sql qualified(const auto& object) {
     return Sql().name(object.schema, object.name);
 }
+/// Returns the operator `symbol` of the type of `column`, between spaces. That of an extension is qualified if the role
+/// may use its schema: outside the search path, citext would silently be compared as text.
+Sql operator_for(const schema::Column& column, const Sql& symbol);
 /// Returns the parameter `operand` for a comparison with `column`, with a cast if its type cannot be inferred.
 Sql operand_for(const schema::Column& column, const Sql& operand, bool is_list = false);
 /// Returns a test for null. Unlike IS NULL, it does not look at the fields of a composite value.

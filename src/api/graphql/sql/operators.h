@@ -17,28 +17,28 @@ struct FilterOperator {
     enum Operand { kValue, kList, kString };
 
     std::string_view name;
-    SqlText sql;  ///< A pattern for compose(), with the column and the operand.
+    SqlText symbol;
     unsigned families;
     Operand operand = kValue;
 };
 
 inline constexpr FilterOperator kFilterOperators[] = {
-    {"eq", "{} = {}", FilterOperator::kAll},
-    {"neq", "{} <> {}", FilterOperator::kAll},
-    {"lt", "{} < {}", FilterOperator::kScalar},
-    {"lte", "{} <= {}", FilterOperator::kScalar},
-    {"gt", "{} > {}", FilterOperator::kScalar},
-    {"gte", "{} >= {}", FilterOperator::kScalar},
-    {"in", "{} = ANY ({})", FilterOperator::kScalar, FilterOperator::kList},
-    {"notIn", "{} <> ALL ({})", FilterOperator::kScalar, FilterOperator::kList},
-    {"like", "{} LIKE {}", FilterOperator::kText},
-    {"ilike", "{} ILIKE {}", FilterOperator::kText},
-    {"regex", "{} ~ {}", FilterOperator::kText},
-    {"contains", "{} @> {}", FilterOperator::kArray | FilterOperator::kJson},
-    {"containedBy", "{} <@ {}", FilterOperator::kArray | FilterOperator::kJson},
-    {"overlaps", "{} && {}", FilterOperator::kArray},
-    {"hasKey", "{} ? {}", FilterOperator::kJson, FilterOperator::kString},
-    {"matches", "{} @@ {}", FilterOperator::kJson, FilterOperator::kString},
+    {"eq", "=", FilterOperator::kAll},
+    {"neq", "<>", FilterOperator::kAll},
+    {"lt", "<", FilterOperator::kScalar},
+    {"lte", "<=", FilterOperator::kScalar},
+    {"gt", ">", FilterOperator::kScalar},
+    {"gte", ">=", FilterOperator::kScalar},
+    {"in", "=", FilterOperator::kScalar, FilterOperator::kList},
+    {"notIn", "<>", FilterOperator::kScalar, FilterOperator::kList},
+    {"like", "~~", FilterOperator::kText},
+    {"ilike", "~~*", FilterOperator::kText},
+    {"regex", "~", FilterOperator::kText},
+    {"contains", "@>", FilterOperator::kArray | FilterOperator::kJson},
+    {"containedBy", "<@", FilterOperator::kArray | FilterOperator::kJson},
+    {"overlaps", "&&", FilterOperator::kArray},
+    {"hasKey", "?", FilterOperator::kJson, FilterOperator::kString},
+    {"matches", "@@", FilterOperator::kJson, FilterOperator::kString},
 };
 
 }  // namespace aerolith::api::graphql

@@ -85,6 +85,13 @@ SortKey directed(SortKey key, bool is_reversed) {
     return {key.column, key.is_descending != is_reversed, key.has_nulls_first != is_reversed};
 }
 
+/// Returns whether the role can name operators < and > that agree with ORDER BY.
+bool has_order_operators(const schema::DataType& type) {
+    if (type.is_from_extension && !type.can_use_schema) return false;
+    constexpr std::string_view kWithout[] = {"aclitem", "cid", "hstore", "refcursor", "xid"};
+    return std::ranges::count(kWithout, std::string_view(type.name)) == 0;
+}
+
 /// Returns the condition for the rows whose key sorts after `value`, or equals it if `is_inclusive`.
 Sql sorts_after(const SortKey& key, const Value& value, bool is_inclusive, RowScope& rows) {
     const Sql column = rows.column(*key.column);
@@ -92,9 +99,14 @@ Sql sorts_after(const SortKey& key, const Value& value, bool is_inclusive, RowSc
         if (key.has_nulls_first == is_inclusive) return is_inclusive ? Sql("true") : Sql("false");
         return null_test(*key.column, column, is_inclusive);
     }
-    Sql bound =
-        compose("{} {}{} {}", column, key.is_descending ? Sql("<") : Sql(">"),
-                is_inclusive ? Sql("=") : Sql(), operand_for(*key.column, parameter_of(value)));
+    Sql symbol = key.is_descending ? Sql("<") : Sql(">");
+    if (is_inclusive) symbol.add("=");
+    // Arrays compare in the sort order of their elements, but cannot bound an index scan.
+    Sql bound = has_order_operators(*key.column->type->underlying)
+                    ? compose("{}{}{}", column, operator_for(*key.column, symbol),
+                              operand_for(*key.column, parameter_of(value)))
+                    : compose("({} AND ARRAY[{}] {} {})", null_test(*key.column, column, false),
+                              column, symbol, parameter_of({Value::Kind::kList, "", {value}}));
     if (key.has_nulls_first || key.column->not_null) return bound;
     return compose("({} OR {})", bound, null_test(*key.column, column, true));
 }

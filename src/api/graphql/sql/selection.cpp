@@ -93,7 +93,10 @@ Result<Sql> row_source(const SelectedField& selected, RowScope& parent, RowScope
         for (const Field& part : field.arguments->fields) {
             const Sql operand =
                 operand_for(*part.column, parameter_of(*selected.arguments.find(part.name)));
-            condition.separate(" AND ").add(rows.column(*part.column)).add(" = ").add(operand);
+            condition.separate(" AND ")
+                .add(rows.column(*part.column))
+                .add(operator_for(*part.column, Sql("=")))
+                .add(operand);
         }
     }
     if (!field.function) return compose("{} {}", qualified(*field.table), rows.alias);
