@@ -245,9 +245,10 @@ def test_socket_protocol():
         while socket.receive():
             pass
         equal(socket.close_code, code)
-    socket = connect(INIT, watch, {"type": "complete", "id": "1"}, subscribe("{ nope }"), {"type": "ping"},
-                     subscribe("{ __typename }"))
-    equal([socket.receive()["type"] for _ in range(5)], ["connection_ack", "error", "pong", "next", "complete"])
+    socket = connect(INIT, watch, {"type": "complete", "id": "1"}, {"type": "ping"}, subscribe("{ nope }"))
+    equal([socket.receive()["type"] for _ in range(3)], ["connection_ack", "pong", "error"])
+    socket.send(subscribe("{ subscription: __typename }"))
+    equal([socket.receive()["type"] for _ in range(2)], ["next", "complete"])
 
 
 def test_abandoned_socket_query_is_cancelled():
@@ -259,6 +260,14 @@ def test_abandoned_socket_query_is_cancelled():
         node.wait_for(running, 1)
         abandon()
         node.wait_for(running, 0)
+    # The connection still reads messages while its operations wait for a session.
+    socket = connect(INIT, *(subscribe("{ endless }") | {"id": str(i)} for i in range(4)))
+    node.wait_for(running, 4)
+    for message in [subscribe("{ endless }") | {"id": "waits"}, {"type": "ping"}]:
+        socket.send(message)
+    equal([socket.receive()["type"] for _ in range(2)], ["connection_ack", "pong"])
+    socket.close()
+    node.wait_for(running, 0)
 
 
 def test_subscription_resumes_after_a_crash():
@@ -283,7 +292,7 @@ def test_subscription_resumes_after_a_crash():
     equal(next(messages)["payload"][0]["extensions"]["code"], "42501")
 
 
-node = ApiNode(schemas="public,extra")
+node = ApiNode("--api-max-sessions", 8, schemas="public,extra")
 admin, reader = node.client(), node.create_user("reader")
 node.sql("CREATE SCHEMA extra", SCHEMA)
 run_tests()

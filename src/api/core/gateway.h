@@ -62,6 +62,10 @@ class Gateway {
     /// Returns the exposed schema `name`, or the default one if `name` is empty. Fails with 3F000 for any other.
     virtual Result<std::string_view> exposed_schema(std::string_view name) const = 0;
     virtual Instance& instance() = 0;
+
+    /// Like open_session(), but relies on a recent authenticate() to have caught up with the leader. `cancel`, if not
+    /// null, ends the wait for a free session.
+    virtual Result<SessionLease> borrow(const Identity& identity, CancelToken* cancel) = 0;
 };
 
 }  // namespace aerolith::api

@@ -85,6 +85,13 @@ Result<OperationRequest> OperationRequest::from_json(Json object) {
     return request;
 }
 
+Result<bool> is_subscription(const OperationRequest& request) {
+    if (request.query.find("subscription") == std::string::npos) return false;
+    const Document document = TRY(parse_document(request.query));
+    const Operation* operation = TRY(choose_operation(document, request.operation_name));
+    return operation->kind == OperationKind::kSubscription;
+}
+
 Result<PreparedOperation> prepare_operation(OperationCache& cache, const Gateway& gateway,
                                             SqlSession& session, const OperationRequest& request) {
     const schema::ModelPtr model = TRY(schema::model_of(*session.catalog(), session.database(),

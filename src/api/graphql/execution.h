@@ -30,4 +30,7 @@ Result<std::string> execute_operation(PreparedOperation operation, SqlSession& s
 /// Returns the response for an error of execute_operation().
 std::string execution_failure(const Error& error);
 
+/// Returns whether `request` selects a subscription. Needs no session, and may fail for an invalid document.
+Result<bool> is_subscription(const OperationRequest& request);
+
 }  // namespace aerolith::api::graphql

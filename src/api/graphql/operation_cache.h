@@ -9,7 +9,7 @@ namespace aerolith::api::graphql {
 
 /// Caches the schema of each catalog model, the documents that were validated against it, and their plans. Above its
 /// memory limit it evicts the least recently used schemas with all their documents. Thread-safe.
-class OperationCache {
+class OperationCache : public std::enable_shared_from_this<OperationCache> {
   public:
     using SchemaPtr = std::shared_ptr<const CatalogSchema>;
 

@@ -28,6 +28,7 @@ void SocketOperation::stop() {
     if (feed_) std::exchange(feed_, nullptr)->stop();
     const std::lock_guard lock(mutex_);
     has_ended_ = true;
+    stopped_.cancel(CancelReason::kAdministrator);
     if (session_) session_->cancel();
 }
 
@@ -37,28 +38,41 @@ void SocketOperation::set_session(SqlSession* session) {
     if (session && has_ended_) session->cancel();
 }
 
-Result<std::string> SocketOperation::execute(Gateway& gateway, const Identity& identity,
-                                             PreparedOperation prepared) {
-    const SessionLease session = TRY(gateway.open_session(identity));
+/// Returns the payload of "next", or the error that kept the operation from starting.
+Result<std::string> SocketOperation::execute(Gateway& gateway, OperationCache& cache,
+                                             const Identity& identity,
+                                             const OperationRequest& request) {
+    const SessionLease session = TRY(gateway.borrow(identity, &stopped_));
+    PreparedOperation prepared = TRY(prepare_operation(cache, gateway, *session, request));
     set_session(session.get());
     bool threw = false;
     Result<std::string> response =
         guarded(threw, [&] { return execute_operation(std::move(prepared), *session); });
     set_session(nullptr);
     if (threw) session->discard();
+    if (!response.ok()) return execution_failure(response.error());
     return response;
 }
 
-Status SocketOperation::start(Gateway& gateway, const IdentityPtr& identity,
-                              PreparedOperation prepared) {
-    if (prepared.plan->kind == OperationKind::kSubscription)
+Status SocketOperation::start(Gateway& gateway, OperationCache& cache, const IdentityPtr& identity,
+                              const OperationRequest& request) {
+    if (TRY(is_subscription(request))) {
+        SessionLease session = TRY(gateway.open_session(*identity));
+        const PreparedOperation prepared =
+            TRY(prepare_operation(cache, gateway, *session, request));
+        session.reset();
         return watch(gateway, identity, prepared);
-    const bool has_started = gateway.spawn([self = shared_from_this(), &gateway, identity,
-                                            prepared = std::move(prepared)]() mutable {
-        const Result<std::string> response = self->execute(gateway, *identity, std::move(prepared));
-        self->send("next", response.ok() ? *response : execution_failure(response.error()));
-        self->send("complete");
-    });
+    }
+    // Shutdown releases the route, which owns the cache, before it waits for this fiber.
+    const bool has_started = gateway.spawn(
+        [self = shared_from_this(), &gateway, cache = cache.shared_from_this(), identity, request] {
+            bool threw = false;
+            const Result<std::string> response =
+                guarded(threw, [&] { return self->execute(gateway, *cache, *identity, request); });
+            if (!response.ok()) return self->fail(response.error(), request.query);
+            self->send("next", *response);
+            self->send("complete");
+        });
     return has_started ? Status() : Error(SqlState::kAdminShutdown, "The server is shutting down.");
 }
 

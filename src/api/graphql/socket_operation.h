@@ -4,6 +4,7 @@
 
 #include "api/graphql/execution.h"
 #include "api/live/socket_feed.h"
+#include "runtime/wait.h"
 
 namespace aerolith::api::graphql {
 
@@ -15,8 +16,10 @@ class SocketOperation : public std::enable_shared_from_this<SocketOperation> {
     SocketOperation(std::string_view id, std::shared_ptr<WebSocket> socket)
         : id_(json_text(Json::string(id))), socket_(std::move(socket)) {}
 
-    /// Starts a query, mutation or subscription. REQUIRES: the caller holds no session.
-    Status start(Gateway& gateway, const IdentityPtr& identity, PreparedOperation prepared);
+    /// Starts a query, mutation or subscription. Only a subscription waits for a session, so that it sees the writes of
+    /// later operations. REQUIRES: the caller holds no session.
+    Status start(Gateway& gateway, OperationCache& cache, const IdentityPtr& identity,
+                 const OperationRequest& request);
     /// Ends the operation with an error whose position refers to `document`.
     void fail(const Error& error, std::string_view document = {});
     /// Continues a subscription that waits for a slow client.
@@ -28,8 +31,8 @@ class SocketOperation : public std::enable_shared_from_this<SocketOperation> {
 
   private:
     Status watch(Gateway& gateway, const IdentityPtr& identity, const PreparedOperation& prepared);
-    Result<std::string> execute(Gateway& gateway, const Identity& identity,
-                                PreparedOperation prepared);
+    Result<std::string> execute(Gateway& gateway, OperationCache& cache, const Identity& identity,
+                                const OperationRequest& request);
     void send_event(const Plan& plan, const live::WatchEvent& event);
     void send(std::string_view type, std::string_view payload = {});
     void set_session(SqlSession* session);
@@ -37,7 +40,8 @@ class SocketOperation : public std::enable_shared_from_this<SocketOperation> {
     const std::string id_;  ///< As a JSON string.
     const std::shared_ptr<WebSocket> socket_;
     std::shared_ptr<live::SocketFeed> feed_;
-    std::mutex mutex_;  ///< Protects session_, and orders messages with stop().
+    std::mutex mutex_;     ///< Protects session_, and orders messages with stop().
+    CancelToken stopped_;  ///< Ends the wait for a session.
     SqlSession* session_ = nullptr;
     std::atomic<bool> has_ended_ = false;
 };

@@ -100,10 +100,7 @@ class SocketProtocol final : public WebSocketHandler {
                          "A connection can have at most {} active operations.", kMaxOperations);
         // Authenticating each operation applies the role's rate limit.
         const IdentityPtr identity = TRY(gateway_.authenticate(authorization_, client_));
-        SessionLease session = TRY(gateway_.open_session(*identity));
-        PreparedOperation prepared = TRY(prepare_operation(cache_, gateway_, *session, request));
-        session.reset();
-        return operation.start(gateway_, identity, std::move(prepared));
+        return operation.start(gateway_, cache_, identity, request);
     }
 
     Gateway& gateway_;

@@ -22,14 +22,13 @@ class NodeGateway final : public Gateway {
     /// Closes all sessions, blocking the thread. REQUIRES: start() was called, and no session is borrowed.
     void close();
 
-    /// Like open_session(), but relies on a recent authenticate() to have caught up with the leader.
-    Result<SessionLease> borrow(const Identity& identity, CancelToken* cancel);
     FiberExecutor& workers() const;
 
     Result<IdentityPtr> authenticate(std::string_view authorization,
                                      const ClientAddress& client) override;
     Status revalidate(const Identity& identity) override;
     Result<SessionLease> open_session(const Identity& identity) override;
+    Result<SessionLease> borrow(const Identity& identity, CancelToken* cancel) override;
     Status run(const std::function<Status()>& work) override;
     bool spawn(std::function<void()> work) override;
     bool is_stopping() const override { return is_stopping_; }
