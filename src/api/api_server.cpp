@@ -82,8 +82,8 @@ Status ApiServer::Parts::start_grpc() {
     for (const std::string& address : options.listen) {
         auto listener =
             listen_tcp(loops, address, options.grpc_port,
-                       [this, limit](IoThread&, Transport::Socket socket, const PeerAddress&) {
-                           grpc->adopt(socket.release(), limit);
+                       [this, limit](IoThread&, Transport::Socket socket, const PeerAddress& peer) {
+                           grpc->adopt(socket.release(), {peer.text, peer.port}, limit);
                        });
         if (!listener.ok())
             return listener.take_error().hint("Check --api-listen and --api-grpc-port.");

@@ -1,6 +1,7 @@
 """The gRPC service over TLS, through a client that learns all message types by reflection."""
 
 import json
+import socket
 
 import grpc
 from google.protobuf import descriptor_pb2, message_factory
@@ -138,6 +139,21 @@ def test_share_of_calls(node):
     node.sql("REVOKE SELECT ON c FROM greedy", "UPDATE c SET doc = doc")
     for call in calls:
         fails("PERMISSION_DENIED", "42501", list, call)
+
+
+def test_silent_connections_make_room(node):
+    watch = node.stub().Watch(collection="c")
+    next(watch)
+    silent = [socket.create_connection(("127.0.0.1", node.grpc_port)) for _ in range(60)]
+    credentials = grpc.ssl_channel_credentials((WORK / "certificate.pem").read_bytes())
+    options = [("grpc.enable_http_proxy", 0), ("grpc.use_local_subchannel_pool", 1)]
+    with grpc.secure_channel(f"127.0.0.1:{node.grpc_port}", credentials, options) as channel:
+        Stub(channel, node.files, SERVICE, basic("postgres")).List()
+    node.sql("UPDATE c SET doc = doc")
+    next(event for event in watch if event.op == event.UPDATE)
+    watch.cancel()
+    for each in silent:
+        each.close()
 
 
 def test_cancellation(node):

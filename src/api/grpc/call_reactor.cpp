@@ -70,6 +70,7 @@ class CallReactor final : public RawReactor, private Call {
         if (identity_) {
             const std::lock_guard lock(host_.mutex);
             --host_.calls_by_role[identity_->role_id];
+            host_.connections.count_call(client_, -1);
         }
         --host_.calls;
         delete this;
@@ -137,6 +138,7 @@ class CallReactor final : public RawReactor, private Call {
             return error(SqlState::kConfigurationLimitExceeded,
                          "too many concurrent gRPC calls for role \"{}\"", identity->role);
         ++calls;
+        host_.connections.count_call(client_, 1);
         identity_ = std::move(identity);
         return {};
     }

@@ -7,6 +7,7 @@
 #include <mutex>
 
 #include "api/grpc/call.h"
+#include "api/grpc/connection_table.h"
 
 namespace aerolith::api::rpc {
 
@@ -19,6 +20,7 @@ struct CallHost {
     std::atomic<int> calls{0};
     std::mutex mutex{};
     std::map<Oid, int> calls_by_role{};  ///< protected by `mutex`
+    ConnectionTable connections{};
 };
 
 using RawReactor = grpc::ServerBidiReactor<grpc::ByteBuffer, grpc::ByteBuffer>;

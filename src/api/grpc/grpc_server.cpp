@@ -12,7 +12,6 @@
 #include <grpcpp/server_builder.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
-#include <sys/stat.h>
 #include <unistd.h>
 
 #include "api/grpc/call_reactor.h"
@@ -66,11 +65,6 @@ void set_transport_limits(const ApiOptions& options, grpc::ServerBuilder& builde
     builder.AddChannelArgument(GRPC_ARG_HTTP2_MIN_RECV_PING_INTERVAL_WITHOUT_DATA_MS, 5'000);
 }
 
-ino_t inode_of(int descriptor) {
-    struct stat status {};
-    return fstat(descriptor, &status) == 0 ? status.st_ino : 0;
-}
-
 class LibraryServer final : public GrpcServer {
   public:
     LibraryServer(const ApiOptions& options, bool is_encrypted, Gateway& gateway)
@@ -98,8 +92,8 @@ class LibraryServer final : public GrpcServer {
         return {};
     }
 
-    void adopt(int socket, std::size_t max_connections) override {
-        if (!admit(socket, max_connections)) {
+    void adopt(int socket, const ClientAddress& client, std::size_t max_connections) override {
+        if (!host_.connections.admit(socket, client, max_connections)) {
             close(socket);
             return;
         }
@@ -114,18 +108,6 @@ class LibraryServer final : public GrpcServer {
     void disconnect_all() override { grpc_server_cancel_all_calls(server_->c_server()); }
 
   private:
-    /// The library does not report closed connections, so they are recognized by their descriptors.
-    bool admit(int socket, std::size_t max_connections) {
-        const std::lock_guard lock(mutex_);
-        inodes_.erase(socket);
-        if (inodes_.size() >= max_connections && next_sweep_.passed()) {
-            std::erase_if(inodes_,
-                          [](const auto& entry) { return inode_of(entry.first) != entry.second; });
-            next_sweep_ = Deadline::after(std::chrono::milliseconds(100));
-        }
-        return inodes_.size() < max_connections && inodes_.emplace(socket, inode_of(socket)).second;
-    }
-
     void report_health() {
         const bool is_ready = host_.gateway.instance().check_ready().ok();
         if (std::exchange(was_ready_, is_ready) == is_ready) return;
@@ -137,9 +119,6 @@ class LibraryServer final : public GrpcServer {
     RawService service_{collection_methods(), host_};
     std::unique_ptr<grpc::Server> server_;
     std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
-    std::mutex mutex_;
-    std::map<int, ino_t> inodes_;  // of the adopted sockets, by descriptor
-    Deadline next_sweep_{0};
     std::optional<bool> was_ready_;
     std::unique_ptr<Service> health_;
 };

@@ -16,8 +16,8 @@ class GrpcServer {
                                                      const WireOptions& wire, Gateway& gateway);
     virtual ~GrpcServer() = default;
 
-    /// Takes ownership of a connected socket. Closes it if `max_connections` are already open.
-    virtual void adopt(int socket, std::size_t max_connections) = 0;
+    /// Takes ownership of a connected socket. For `max_connections`, see ConnectionTable::admit().
+    virtual void adopt(int socket, const ClientAddress& client, std::size_t max_connections) = 0;
     /// Closes all connections and cancels their calls, without waiting.
     virtual void disconnect_all() = 0;
 };

@@ -1,0 +1,38 @@
+#pragma once
+
+#include <sys/types.h>
+
+#include <map>
+#include <mutex>
+
+#include "api/core/gateway.h"
+#include "runtime/wait.h"
+
+namespace aerolith::api::rpc {
+
+/// Limits the number of gRPC connections. The library owns the sockets and does not report closing them, so a closed
+/// connection is recognized by the inode of its descriptor. Thread-safe.
+class ConnectionTable {
+  public:
+    /// Registers a new connection. At the limit, it disconnects the one that has been unauthenticated or idle the
+    /// longest, unauthenticated ones first. Returns false if every connection has an authenticated call in progress.
+    bool admit(int socket, const ClientAddress& client, std::size_t limit);
+    /// Records that an authenticated call has begun (`change` is 1) or ended (-1).
+    void count_call(const ClientAddress& client, int change);
+
+  private:
+    struct Entry {
+        int socket = -1;
+        ino_t inode = 0;
+        std::uint64_t last_use = 0;
+        bool is_authenticated = false;
+        int calls = 0;
+    };
+
+    std::mutex mutex_;
+    std::map<std::pair<std::string, int>, Entry> entries_;  // by the client's host and port
+    std::uint64_t uses_ = 0;
+    Deadline next_sweep_{0};
+};
+
+}  // namespace aerolith::api::rpc
