@@ -185,6 +185,10 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
     type = base_type({type}).oid;
     if (type == type_oid::kJson) {
         out += value.as<std::string_view>();
+    } else if (type == type_oid::kText || type == type_oid::kVarchar) {
+        append_json_string(value.as<std::string_view>(), out);
+    } else if (type == type_oid::kInt2 || type == type_oid::kInt4 || type == type_oid::kInt8) {
+        type_info(type).print(value, settings, out);
     } else if (is_stored_as_jsonb(type)) {
         print_jsonb(JsonbView(value.as<std::string_view>()), out);
     } else if (type == type_oid::kRecord || type_info(type).kind == 'c') {

@@ -304,7 +304,12 @@ int json_error_offset(std::string_view text) {
 
 void append_json_string(std::string_view text, std::string& out) {
     out += '"';
-    for (char c : text) {
+    std::size_t copied = 0;
+    for (std::size_t at = 0; at < text.size(); ++at) {
+        const char c = text[at];
+        if (static_cast<unsigned char>(c) >= 0x20 && c != '"' && c != '\\') continue;
+        out += text.substr(copied, at - copied);
+        copied = at + 1;
         switch (c) {
             case '"':
                 out += "\\\"";
@@ -328,12 +333,10 @@ void append_json_string(std::string_view text, std::string& out) {
                 out += "\\t";
                 break;
             default:
-                if (static_cast<unsigned char>(c) < 0x20)
-                    fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<int>(c));
-                else
-                    out += c;
+                fmt::format_to(std::back_inserter(out), "\\u{:04x}", static_cast<int>(c));
         }
     }
+    out += text.substr(copied);
     out += '"';
 }
 
