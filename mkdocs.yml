@@ -43,6 +43,12 @@ nav:
   - HTTP API:
       - api/index.md
       - api/access.md
+      - api/collections.md
+      - api/doc-command.md
+      - api/rest.md
+      - api/graphql.md
+      - api/watches.md
+      - api/grpc.md
       - api/*.md
   - Logical replication and changefeeds:
       - guides/logical-replication.md
