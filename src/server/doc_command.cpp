@@ -1,5 +1,6 @@
 #include <unistd.h>
 #include <CLI/CLI.hpp>
+#include <sstream>
 #include "server/commands.h"
 #include "server/doc/actions.h"
 #include "server/doc/output.h"
@@ -22,7 +23,12 @@ Example:
 class DocCommands {
   public:
     DocCommands(CLI::App& parent, int& exit_code) : parent_(parent), exit_code_(exit_code) {
-        options_->user = "postgres";
+        // With CLI11's envname(), the subcommands that do not run would overwrite the shared options.
+        options_->user = variable("AEROLITH_USER", "postgres");
+        options_->ca_file = variable("AEROLITH_CA_FILE");
+        std::istringstream urls(variable("AEROLITH_URL"));
+        for (std::string url; std::getline(urls, url, ',');)
+            if (!url.empty()) options_->urls.push_back(url);
         options_->format = isatty(STDOUT_FILENO) ? "table" : "json";
         options_->progress = isatty(STDERR_FILENO) != 0;
     }
@@ -88,6 +94,11 @@ class DocCommands {
   private:
     using Action = Status (*)(doc::Invocation&);
 
+    static std::string variable(const char* name, const char* fallback = "") {
+        const char* value = std::getenv(name);
+        return value && *value ? value : fallback;
+    }
+
     static Status invoke(Action action, const doc::DocOptions& options) {
         doc::FieldCipher cipher = TRY(doc::FieldCipher::load(options));
         doc::Invocation call{options, doc::ApiClient(options), std::move(cipher)};
@@ -125,14 +136,14 @@ class DocCommands {
 
     CLI::App& remote(const char* name, const char* help, Action action) {
         CLI::App& command = local(name, help, action);
-        list(command, "--url", options_->urls, "URL of the API, or the URLs of several nodes")
-            ->envname("AEROLITH_URL")
-            ->required();
-        text(command, "-U,--user", options_->user, "Role for password authentication")
-            ->envname("AEROLITH_USER")
+        list(command, "--url", options_->urls,
+             "URL of the API, or the URLs of several nodes (AEROLITH_URL)")
+            ->required(options_->urls.empty());
+        text(command, "-U,--user", options_->user,
+             "Role for password authentication (AEROLITH_USER)")
             ->capture_default_str();
-        text(command, "--ca-file", options_->ca_file, "Certificate that signed the server's")
-            ->envname("AEROLITH_CA_FILE");
+        text(command, "--ca-file", options_->ca_file,
+             "Certificate that signed the server's (AEROLITH_CA_FILE)");
         return command;
     }
 

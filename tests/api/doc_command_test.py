@@ -36,6 +36,8 @@ def test_documents(node):
            "../é   1815             [1]"])
     doc("delete", "people", "grace", "--url", f"http://127.0.0.1:{free_port()},{node.url}")
     fails("does not exist", "get", "people", "grace")
+    fails("request to", "list", "--url", f"http://127.0.0.1:{free_port()}")  # Options override the environment.
+    fails("28P01", "list", "--user", "nobody")
     fails("28P01", "list", env=os.environ | {"AEROLITH_PASSWORD": "wrong"})
 
 
@@ -86,8 +88,32 @@ def test_encryption(node):
                    {"ssn": ssn | {"keys": ssn["keys"] | {bob_public: ""}}}]:
         doc("put", "vault", "1", json.dumps(forged))
         fails("could not decrypt", "rekey", "vault", "--key", new)
+    fails("1 of the documents could not", "rekey", "vault", "--key", new, "--revoke", bob_public)
+    equal(doc("get", "vault", "2", "--key", bob), doc("get", "vault", "2"))
+
+    deep = '{"ssn":' + "[" * 300 + "]" * 300 + "}"
+    doc("put", "vault", "deep", deep, "--key", ann, "--encrypt", "ssn")
+    equal(doc("get", "vault", "deep", "--key", ann), [json.loads(deep)])
     ann.chmod(0o644)
     fails("group or world access", "query", "vault", "--key", ann)
+
+
+def test_tls_and_tokens(_):
+    run(BINARY, "cert", "--out", WORK)
+    node = ApiNode("--certificate", WORK / "server.crt", "--key", WORK / "server.key")
+    node.sql("CREATE USER app; GRANT CREATE ON SCHEMA public TO app")
+    env = os.environ | {"AEROLITH_URL": f"https://localhost:{node.api_port}",
+                        "AEROLITH_TOKEN": node.value("SELECT aerolith.create_api_token('app', 'shell')")}
+    fails("certificate", "list", env=env)
+    env["AEROLITH_CA_FILE"] = str(WORK / "server.crt")
+    fails("must begin with", "list", "--url", f"localhost:{node.api_port}", env=env)
+    doc("create", "owned", env=env)
+    equal(node.value("SELECT tableowner FROM pg_tables WHERE tablename = 'owned'"), "app")
+    doc("import", "owned", input='{"_id": "a"}', env=env)
+    equal(doc("export", "owned", env=env), [{"_id": "a"}])
+    node.sql("SELECT aerolith.revoke_api_token('app', 'shell')")
+    fails("SQLSTATE 28", "list", env=env)
+    node.kill()
 
 
 def test_completion(node):

@@ -89,6 +89,8 @@ void ApiClient::configure(const ApiRequest& request) {
     curl_easy_setopt(curl, CURLOPT_PATH_AS_IS, 1L);  // ".." is a valid id.
     curl_easy_setopt(curl, CURLOPT_CONNECTTIMEOUT, 10L);
     curl_easy_setopt(curl, CURLOPT_TCP_KEEPALIVE, 1L);
+    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_LIMIT, request.max_silent_seconds > 0 ? 1L : 0L);
+    curl_easy_setopt(curl, CURLOPT_LOW_SPEED_TIME, request.max_silent_seconds);
     curl_easy_setopt(curl, CURLOPT_WRITEFUNCTION, ApiTransfer::receive);
     curl_easy_setopt(curl, CURLOPT_READFUNCTION, ApiTransfer::supply);
     if (!options_.ca_file.empty()) curl_easy_setopt(curl, CURLOPT_CAINFO, options_.ca_file.c_str());
@@ -107,6 +109,11 @@ void ApiClient::configure(const ApiRequest& request) {
 }
 
 Result<Json> ApiClient::send(const ApiRequest& request) {
+    // Without a scheme, libcurl uses HTTP, and would send the credentials in clear text.
+    for (const std::string& url : options_.urls)
+        if (!options_.ca_file.empty() && !url.starts_with("https://"))
+            return Error(SqlState::kInvalidParameterValue,
+                         "with --ca-file, each URL must begin with \"https://\"");
     configure(request);
     ApiTransfer transfer{curl_.get(), request};
     const ApiHeaderList headers = header_list(request);

@@ -19,6 +19,8 @@ struct ApiRequest {
     std::function<Result<std::string>()> upload = {};
     /// If set, receives each line of a successful response as it arrives, and returns whether to continue.
     std::function<Result<bool>(std::string_view)> each_line = {};
+    /// If not 0, the connection counts as failed once the server has been silent for about this long.
+    long max_silent_seconds = 0;
 };
 
 /// An HTTP client that keeps its connection open. It reads its credentials from AEROLITH_TOKEN or AEROLITH_PASSWORD.

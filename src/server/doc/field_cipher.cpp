@@ -12,7 +12,9 @@ using FieldVisitor = std::function<Result<bool>(api::Json&, int depth)>;
 /// Visits `value` and the values inside it, while `location` tracks their path.
 Status walk_fields(api::Json& value, FieldLocation& location, int depth,
                    const FieldVisitor& visit) {
-    if (depth > api::kMaxRequestJsonDepth)
+    // Whatever can be stored must be readable, and each sealed value on the path adds a level.
+    constexpr int kMaxDepth = kMaxJsonLevels + 100;
+    if (depth > kMaxDepth)
         return error(SqlState::kStatementTooComplex,
                      "document \"{}\" is nested too deeply for encryption", location.id);
     if (!location.path.empty() && TRY(visit(value, depth))) return {};

@@ -16,6 +16,8 @@ class EventPrinter {
             is_connected_ = false;
             ApiRequest request{"GET", path()};
             request.each_line = [this](std::string_view line) { return handle(line); };
+            // A host that freezes closes no connection. A healthy one reports progress every 10 seconds.
+            request.max_silent_seconds = 30;
             Result<Json> ended = call_.client.send(request);
             if (is_done()) return {};
             if (!ended.ok() && (!has_started_ || !is_transient(ended.error())))
