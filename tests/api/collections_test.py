@@ -152,6 +152,17 @@ def test_options(node, client):
     client.put(f"{ledger}/documents/1", {}).expect(400, "42809")
 
 
+def test_small_requests_cannot_expand_in_memory(node, client):
+    collection = create(client, "expanding")
+    for query in [{"filter": {"a." * 199 + "a": {"$all": [1] * 1000}}},
+                  {"filter": {"$or": [{"a": {"$regex": "a"}}] * 201}}, {"projection": {"a" * 300000: 1}}]:
+        equal(client.post(f"{collection}/query", query).json["code"], "54001")
+    numbers = '{"a": [' + "1e131000," * 20 + "1]}"
+    client.post(f"{collection}/documents", body=numbers).expect(400, "22003")
+    client.get(f"{collection}/watch", query={"filter": numbers}).expect(400, "22003")
+    node.client().post(f"{collection}/import", body='{"a": 1e131000}\n' * 20).expect(400, "22003")
+
+
 def test_bad_input_changes_nothing(node, client):
     collection = create(client, "strict")
     node.sql("CREATE TABLE plain (id text); CREATE SCHEMA hidden; CREATE TABLE hidden.c (LIKE strict)")

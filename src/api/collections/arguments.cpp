@@ -60,6 +60,7 @@ Error Arguments::invalid(std::string_view name, std::string_view expected) const
 
 Result<std::string> request_jsonb(std::string_view text) {
     TRY(check_request_text(text));
+    TRY(check_json_expansion(text));
     std::string bytes;
     Status parsed = parse_jsonb(text, bytes);
     if (parsed.ok()) return bytes;

@@ -64,6 +64,7 @@ class Importer {
 
     Status flush() {
         if (batch_.empty()) return {};
+        TRY(check_json_expansion(batch_));
         Sql sql = insert_into_;
         sql.add(
             " (id, doc) SELECT coalesce(line ->> 1, uuidv7()::text), (line -> 0) - '_id' FROM "

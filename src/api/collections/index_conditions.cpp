@@ -66,8 +66,8 @@ class IndexConditionBuilder {
         Sql sql;
         FieldBounds bounds;
     };
-    /// Limits the size of the statement. Omitting a condition does not change the result.
-    static constexpr std::size_t kMaxConditions = 200;
+    /// These limit the size of the statement. Omitting a condition does not change the result.
+    static constexpr std::size_t kMaxConditions = 200, kMaxFieldBytes = 256;
 
     static void add_comparison(const std::string& field, SqlText op, const std::string& key,
                                Sql& sql) {
@@ -86,7 +86,7 @@ class IndexConditionBuilder {
         if (array) field = filter.path.empty() ? *array : *array + "." + field;
         if (field == "_id" || indexed_.ordered.contains(field))
             add_ordered(filter, field, all);
-        else
+        else if (field.size() <= kMaxFieldBytes)
             add_inverted(filter, field, array != nullptr, all);
     }
 

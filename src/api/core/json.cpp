@@ -21,7 +21,7 @@ std::int64_t digits_of_exponent(std::string_view exponent) {
 }
 
 /// Fails if the tree would be too deep, or its numbers far longer than the text.
-Result<std::int64_t> estimate_json_tree_bytes(std::string_view text) {
+Result<std::int64_t> estimate_json_tree_bytes(std::string_view text, int max_depth) {
     std::int64_t depth = 0, values = 0, digits = 0;
     for (std::size_t at = 0; at < text.size(); ++at) {
         const char character = text[at];
@@ -29,9 +29,9 @@ Result<std::int64_t> estimate_json_tree_bytes(std::string_view text) {
             for (++at; at < text.size() && text[at] != '"'; ++at) at += text[at] == '\\';
         } else if (character == '[' || character == '{') {
             ++values;
-            if (++depth > kMaxRequestJsonDepth)
+            if (++depth > max_depth)
                 return error(SqlState::kStatementTooComplex,
-                             "JSON is nested more than {} levels deep", kMaxRequestJsonDepth)
+                             "JSON is nested more than {} levels deep", max_depth)
                     .at(static_cast<int>(at));
         } else if (character == ']' || character == '}') {
             --depth;
@@ -68,9 +68,14 @@ Status check_request_text(std::string_view text) {
                  "invalid byte sequence for encoding \"UTF8\": 0x00");
 }
 
+Status check_json_expansion(std::string_view text) {
+    TRY(estimate_json_tree_bytes(text, kMaxJsonLevels));
+    return {};
+}
+
 Result<Json> parse_request_json(std::string_view text) {
     TRY(check_request_text(text));
-    const std::int64_t bytes = TRY(estimate_json_tree_bytes(text));
+    const std::int64_t bytes = TRY(estimate_json_tree_bytes(text, kMaxRequestJsonDepth));
     Result<Json> parsed =
         bytes <= kSmallJsonTreeBytes ? parse_json(text) : parse_large_json(text, bytes);
     if (!parsed.ok()) return parsed.take_error().at(json_error_offset(text));

@@ -19,6 +19,9 @@ Status check_request_text(std::string_view text);
 /// Parses JSON from a client. Fails with 22021 for invalid UTF-8, 22P02 for invalid syntax, and 54001 above
 /// kMaxRequestJsonDepth. Members keep their order, and duplicate keys are kept.
 Result<Json> parse_request_json(std::string_view text);
+/// Checks JSON that is converted to jsonb without parse_request_json(). Fails with 22003 if exponents would make it
+/// far longer than `text`, and with 54001 above kMaxJsonLevels.
+Status check_json_expansion(std::string_view text);
 /// Returns the last member named `key`, or nullptr if there is none or `object` is not an object.
 const Json* find_member(const Json& object, std::string_view key);
 /// Appends `value` to `out` without white space, and with members in their stored order.

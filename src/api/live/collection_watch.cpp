@@ -1,6 +1,7 @@
 #include "api/live/collection_watch.h"
 
 #include "api/collections/operations.h"
+#include "api/core/json.h"
 
 namespace aerolith::api::live {
 namespace {
@@ -25,6 +26,7 @@ Result<std::unique_ptr<Watch>> CollectionWatch::open(Gateway& gateway,
     const collections::CollectionName name = TRY(collections::resolve_name(gateway, collection));
     WatchRequest request{name.schema, name.table, Sql(kWatchedDocument), {}, resume};
     if (!filter.empty()) {
+        TRY(check_json_expansion(filter));
         // Otherwise an invalid filter would be reported only at the first change.
         const SessionLease session = TRY(gateway.open_session(*identity));
         TRY(session->execute(

@@ -15,6 +15,7 @@ class DocumentFilterParser {
             return Error(SqlState::kInvalidParameterValue, "a filter must be a JSON object");
         const ScopedValue deeper(depth_, depth_ + 1);
         TRY(check_depth());
+        TRY(add_terms(1));
         DocumentFilter all;
         for (std::size_t at = 0; at < filter.size(); ++at) {
             const std::string_view key = filter.key(at);
@@ -27,6 +28,8 @@ class DocumentFilterParser {
 
   private:
     using Kind = DocumentFilter::Kind;
+    /// Limits the memory of the tree, in which each condition has its own copy of the path.
+    static constexpr std::size_t kMaxTerms = 100'000, kTermsPerRegex = 500;
 
     static Error needs(std::string_view op, std::string_view operand) {
         return error(SqlState::kInvalidParameterValue, "filter operator {} needs {}", op, operand);
@@ -67,6 +70,12 @@ class DocumentFilterParser {
                      kMaxDocumentQueryDepth);
     }
 
+    Status add_terms(std::size_t count) {
+        if ((terms_ += count) <= kMaxTerms) return {};
+        return Error(SqlState::kStatementTooComplex, "filter has too many conditions")
+            .hint("Use $in to compare a field with many values.");
+    }
+
     Result<DocumentFilter> logical(std::string_view op, JsonbView operand) {
         if (!is_logical(op)) return unknown(op);
         if (!operand.is_array() || operand.size() == 0) return needs(op, "a nonempty array");
@@ -80,6 +89,7 @@ class DocumentFilterParser {
         DocumentFilter target{.field = name};
         target.path = TRY(parse_field_path(name));
         if (has_operators(condition)) return operators(target, condition);
+        TRY(add_terms(target.path.size()));
         return comparison(std::move(target), Kind::kIn, condition);
     }
 
@@ -91,6 +101,7 @@ class DocumentFilterParser {
         for (std::size_t at = 0; at < object.size(); ++at) {
             const std::string_view op = object.key(at);
             if (op == "$options" && object.find("$regex")) continue;
+            TRY(add_terms(target.path.size() + (op == "$regex" ? kTermsPerRegex : 1)));
             all.children.push_back(TRY(op == "$regex" ? pattern(target, object)
                                                       : condition(target, op, object.member(at))));
         }
@@ -141,6 +152,7 @@ class DocumentFilterParser {
         DocumentFilter all{operand.size() == 0 ? Kind::kOr : Kind::kAnd};
         for (std::size_t at = 0; at < operand.size(); ++at) {
             const JsonbView item = operand.item(at);
+            TRY(add_terms(target.path.size() + 1));
             if (!has_operators(item))
                 all.children.push_back(comparison(target, Kind::kIn, item));
             else if (item.size() == 1 && item.key(0) == "$elemMatch")
@@ -215,7 +227,7 @@ class DocumentFilterParser {
         return node;
     }
 
-    std::size_t depth_ = 0;
+    std::size_t depth_ = 0, terms_ = 0;
 };
 
 }  // namespace

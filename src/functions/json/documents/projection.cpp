@@ -7,6 +7,11 @@ namespace aerolith {
 Result<DocumentProjection> DocumentProjection::parse(JsonbView projection) {
     if (!projection.is_object())
         return Error(SqlState::kInvalidParameterValue, "a projection must be a JSON object");
+    // Each step of a path becomes a node that is about 50 times as large.
+    constexpr std::size_t kMaxBytes = 256 << 10;
+    if (projection.bytes().size() > kMaxBytes)
+        return error(SqlState::kStatementTooComplex, "projection is larger than {} kB",
+                     kMaxBytes >> 10);
     DocumentProjection parsed;
     bool includes_id = true;
     for (std::size_t at = 0; at < projection.size(); ++at) {
