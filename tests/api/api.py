@@ -72,7 +72,9 @@ class WebSocket:
         lines = [f"GET {path} HTTP/1.1", *(f"{name}: {value}" for name, value in headers.items()), "", ""]
         self.socket.sendall("\r\n".join(lines).encode())
         self.input = self.socket.makefile("rb")
-        self.status = int(self.input.readline().split()[1])
+        if not (status_line := self.input.readline()):
+            raise ConnectionError("the server closed the connection during the handshake")
+        self.status = int(status_line.split()[1])
         self.headers = http.client.parse_headers(self.input)
         self.close_code = None
 
@@ -113,6 +115,11 @@ class ApiNode(Node):
         super().__init__("--api-port", self.api_port, "--api-schemas", schemas, *options, start=start)
         if start:
             self.sql(f"ALTER ROLE postgres PASSWORD '{PASSWORD}'")
+
+    def answers(self):
+        """Also checks the API port, which the server opens after the SQL port."""
+        with socket.socket() as probe:
+            return super().answers() and probe.connect_ex(("127.0.0.1", self.api_port)) == 0
 
     def client(self, user="postgres", password=PASSWORD, *, token=None):
         """Returns a client that sends a password or a bearer token. With user=None it is anonymous."""

@@ -192,8 +192,8 @@ def test_stalled_clients_time_out(_):
     node = ApiNode("--api-timeout=1")
     node.sql(SCHEMA)
     stalled = [send(node, text) for text in ["", "GET /", head("Content-Length: 9"), request("repeat('x', 9000000)")]]
-    link = websocket(node.client())
     with contextlib.suppress(ConnectionError):  # On a slow machine, the time to authenticate may be over.
+        link = websocket(node.client())
         link.send({"type": "connection_init"})
         link.send_frame(0x01, b" " * 200000)
     equal(read_all(stalled[0]), b"")

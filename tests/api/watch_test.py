@@ -2,7 +2,7 @@
 
 import json
 
-from api import ApiCluster, ApiNode, basic, equal, run_tests, wait_until
+from api import HANG_TIMEOUT, ApiCluster, ApiNode, basic, equal, run_tests, wait_until
 from watching import JWT_OPTIONS, Watch, create_collection, member_token, watch_path
 
 
@@ -222,4 +222,4 @@ def test_failover(_):
     staying.expect("insert a", "insert b", "insert c")
 
 
-run_tests(ApiNode(*JWT_OPTIONS))
+run_tests(ApiNode("--api-timeout", HANG_TIMEOUT, *JWT_OPTIONS))

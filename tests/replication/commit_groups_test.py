@@ -4,7 +4,7 @@ import threading
 
 import psycopg2
 
-from servers import WORK, Cluster, equal, is_failover_error, run, run_tests, wait_until
+from servers import HANG_TIMEOUT, WORK, Cluster, equal, is_failover_error, run, run_tests, wait_until
 
 
 def test_scans_merge_the_groups(cluster):
@@ -55,12 +55,13 @@ def test_an_update_locks_only_the_row_that_it_changes(cluster):
         connection.cursor().execute("""BEGIN; UPDATE account SET balance = 0 WHERE id = 1;
             UPDATE account SET balance = 0 WHERE id = 2 AND balance < 0; DELETE FROM account WHERE id = 21""")
         equal(cluster.sql("SELECT id FROM account WHERE id <= 2 FOR UPDATE SKIP LOCKED"), [(2,)])
-        cluster.sql("SET lock_timeout = '20s'; BEGIN; INSERT INTO account VALUES (21, 0); ROLLBACK")
+        cluster.sql(f"SET lock_timeout = '{HANG_TIMEOUT}s'; BEGIN; INSERT INTO account VALUES (21, 0); ROLLBACK")
         connection.cursor().execute("ROLLBACK")
 
 
 def test_a_transaction_without_writes_notices_lost_locks(cluster):
-    number = cluster.value("SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1")
+    last_leader = "SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1"
+    number = wait_until(lambda: cluster.value(last_leader), "a group leader")
     leader, gateway = cluster.nodes[number - 1], cluster.nodes[number % 3]
     holder = gateway.connect().cursor()
     holder.execute("BEGIN; SELECT FROM account FOR UPDATE")
@@ -73,6 +74,8 @@ def test_a_transaction_without_writes_notices_lost_locks(cluster):
     except psycopg2.Error as error:
         equal(error.pgcode, "40001")
     leader.start()
+    # The next test needs all nodes, and all rows unlocked.
+    leader.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
 
 
 def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(cluster):
@@ -91,7 +94,8 @@ def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(clust
     three.fails("40001", overwrite)
     equal(three.value("ROLLBACK PREPARED 'b'", free), 7)
     equal(two.value("COMMIT PREPARED 'a'", free), 1)
-    equal(one.sql(overwrite, "SELECT min(balance), count(*) FROM account"), [(95, 20)])
+    one.wait_for(overwrite, None)  # A group protects the reads until it has applied the outcome.
+    equal(one.sql("SELECT min(balance), count(*) FROM account"), [(95, 20)])
 
 
 def test_column_segments_show_the_commits_of_all_groups(cluster):
