@@ -94,7 +94,7 @@ def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(clust
     three.fails("40001", overwrite)
     equal(three.value("ROLLBACK PREPARED 'b'", free), 7)
     equal(two.value("COMMIT PREPARED 'a'", free), 1)
-    one.wait_for(overwrite, None)  # A group protects the reads until it has applied the outcome.
+    one.sql(overwrite)
     equal(one.sql("SELECT min(balance), count(*) FROM account"), [(95, 20)])
 
 

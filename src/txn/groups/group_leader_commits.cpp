@@ -15,6 +15,8 @@ static bool gives_way(const PendingCommit& commit, const PendingCommit& other) {
 
 PendingCommit* GroupLeader::find_conflict(const PendingCommit& commit) const {
     for (const auto& [id, other] : pending_) {
+        // The client of COMMIT PREPARED may already have been answered.
+        if (other->share.ends_prepared && holds_.conflict_with(commit)) return other.get();
         if ((commit.share.prepared_id && commit.share.prepared_id == other->share.prepared_id) ||
             other->writes_any(commit.keys) || other->overwrites_reads_of(commit) ||
             (commit.overwrites_reads_of(*other) && guards(GroupGuard::kHeldReads)))
