@@ -23,14 +23,14 @@ def test_requests(node):
     script = node.client(token=node.value("SELECT aerolith.create_api_token('clerk', 'nightly')"))
     for client in ann, ann, bob, script:
         client.get(f"{REST}/note?body=eq.hush").expect(200)
-    for client in ann, clerk:
-        client.post(f"{REST}/rpc/forge", {}).expect(200)
+    ann.post(f"{REST}/rpc/forge", {}).expect(403, "42501")
+    clerk.post(f"{REST}/rpc/forge", {}).expect(200)
     bob.post(f"{REST}/note", {"body": "hush"}).expect(201)
     bob.delete(f"{REST}/note?body=eq.hush").expect(403)
     equal(records(node, "note"), [
         "READ member jwt:ann", "READ member jwt:ann", "READ member jwt:bob", "READ clerk token:nightly",
-        "READ member jwt:ann", "READ clerk password:clerk", "WRITE member jwt:bob t", "DENIAL member jwt:bob"])
-    equal(node.value("SELECT accesses FROM aerolith.who_accessed WHERE identity = 'jwt:ann'"), 3)
+        "READ clerk password:clerk", "WRITE member jwt:bob t", "DENIAL member jwt:bob"])
+    equal(node.value("SELECT accesses FROM aerolith.who_accessed WHERE identity = 'jwt:ann'"), 2)
     equal(node.sql("SELECT a FROM aerolith.audit_log a WHERE a::text ~ 'hush'"), [])
 
 
