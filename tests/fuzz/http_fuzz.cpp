@@ -59,7 +59,7 @@ extern "C" int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size
           "POST / HTTP/1.1\r\nHost: a\r\nTransfer-Encoding: chunked\r\n\r\n"}) {
         const std::string request = prefix + input;
         const auto whole = read_request(request, request.size()),
-                   divided = read_request(request, 3);
+                   divided = read_request(request, 1 + size % 3);
         if (whole && divided && whole != divided) std::abort();
     }
     read_request("GET /" + input + " HTTP/1.0\r\n\r\n", 1);

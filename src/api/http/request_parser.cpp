@@ -64,6 +64,7 @@ class RequestParser::Beast final : public boost::beast::http::basic_parser<true>
     Request* request = nullptr;  // nullptr after the head, so that trailers are ignored
     std::string* body = nullptr;
     int version = 11;
+    bool needs_more = false;
 
   private:
     static constexpr std::size_t kMaxHeaders = 100;
@@ -140,12 +141,15 @@ Result<std::size_t> RequestParser::parse_head(std::string_view input, Request& r
 Result<std::size_t> RequestParser::parse_body(std::string_view input, std::string& body) {
     beast_->body = &body;
     std::string_view rest = input;
-    while (!rest.empty() && !is_done()) {
+    // Beast needs this much input to resume, and the rest of a valid body is never shorter.
+    constexpr std::size_t kMinResumedBytes = 5;
+    while (rest.size() >= (beast_->needs_more ? kMinResumedBytes : 1) && !is_done()) {
         Beast::Code failure;
         rest.remove_prefix(
             beast_->put(boost::asio::const_buffer(rest.data(), rest.size()), failure));
+        beast_->needs_more = failure == Beast::Failure::need_more;
         if (!failure) continue;
-        if (failure != Beast::Failure::need_more) return malformed_request(failure.message());
+        if (!beast_->needs_more) return malformed_request(failure.message());
         if (rest.size() > kMaxHeadBytes) return malformed_request("a chunk header is too large");
         break;
     }

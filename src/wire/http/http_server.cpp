@@ -76,7 +76,8 @@ class BeastServer final : public HttpServer {
         std::shared_ptr<const void> place;
         std::string client_address;
         boost::beast::flat_buffer buffer{16 << 10};
-        http::request<http::empty_body> request;
+        http::request_parser<http::empty_body> parser;
+        const http::request<http::empty_body>& request = parser.get();
         http::response<http::string_body> response;
     };
     using ExchangePtr = std::shared_ptr<Exchange>;
@@ -95,10 +96,11 @@ class BeastServer final : public HttpServer {
 
     void read(const ExchangePtr& exchange) {
         exchange->stream.expires_after(kHttpTimeout);
-        http::async_read(exchange->stream, exchange->buffer, exchange->request,
-                         [this, exchange](boost::system::error_code failure, std::size_t) {
-                             if (!failure) route(exchange);
-                         });
+        // No route takes a body, so none is parsed.
+        http::async_read_header(exchange->stream, exchange->buffer, exchange->parser,
+                                [this, exchange](boost::system::error_code failure, std::size_t) {
+                                    if (!failure) route(exchange);
+                                });
     }
 
     void route(const ExchangePtr& exchange) {
