@@ -63,10 +63,13 @@ std::int64_t NodeAudit::expire_failures() {
 
 Status NodeAudit::admit(const SessionOptions& asked, Status authenticated) {
     constexpr std::size_t kMaxNameBytes = 63;
-    const std::int64_t limit = node_.setting_files->integer("aerolith.max_failed_logins");
     // HTTP logins have no server port. Strangers send them through a local proxy or browser, and must not lock out SQL.
     const std::string key = fmt::format("{} {} {}", asked.client_address, asked.server_port,
                                         asked.user.substr(0, kMaxNameBytes));
+    // Every API request with a password comes here, and reading the settings is costly.
+    if (const std::lock_guard lock(mutex_); authenticated.ok() && by_user_.count(key) == 0)
+        return {};
+    const std::int64_t limit = node_.setting_files->integer("aerolith.max_failed_logins");
     bool reaches_limit = false;
     if (limit > 0) {
         const std::lock_guard lock(mutex_);
