@@ -199,6 +199,8 @@ Status append_json(const FormatSettings& settings, Oid type, Datum value, std::s
         print_tree(number_tree(std::move(text)), out);
     } else if (is_array_type(type_info(type))) {
         return append_array_json(settings, value.as<std::string_view>(), false, out);
+    } else if (std::string text; print_iso(type, value, settings, text)) {
+        (out += '"').append(text) += '"';
     } else {
         print_tree(TRY(tree_of_datum(settings, type, value)), out);
     }
