@@ -231,8 +231,7 @@ Status Authenticator::verify_basic(const std::string& password, const Catalog& c
         });
         if (checked.ok()) return {};
         wire_.log(Severity::kLog, checked.error().message());
-        return bad_credentials(
-            fmt::format("LDAP authentication failed for user \"{}\"", login.role));
+        return ldap_rejection(login.role, checked.error());
     }
     // A `trust` rule also needs the password, because browsers and proxies send requests on behalf of strangers.
     const RoleDescriptor* role = catalog.find_role(login.role);

@@ -41,9 +41,11 @@ bool audits_logins(const RoleDescriptor* role, const DatabaseDescriptor* databas
     });
 }
 
-/// Other rejections involve no guess, and some are routine: libpq tries with and without TLS.
+/// Other rejections involve no guess, and some are routine: libpq tries with and without TLS. An LDAP
+/// rejection with a detail is an outage; see ldap_rejection().
 bool is_wrong_password(const Error& failure) {
-    return failure.state() == SqlState::kInvalidPassword || failure.message().starts_with("LDAP");
+    return failure.state() == SqlState::kInvalidPassword ||
+           (failure.message().starts_with("LDAP") && failure.diagnostic().detail.empty());
 }
 
 }  // namespace

@@ -62,7 +62,7 @@ Status authenticate_ldap(Peer& peer, const WireShared& shared, const LdapOptions
     peer.channel().return_to_io_thread();
     if (checked.ok()) return {};
     shared.log(Severity::kLog, std::string(checked.error().message()));
-    return refused(fmt::format("LDAP authentication failed for user \"{}\"", user));
+    return ldap_rejection(user, checked.error());
 }
 
 Status authenticate_certificate(Peer& peer, const WireShared& shared, ClientCertificate wanted,

@@ -17,8 +17,7 @@ using Directory = std::unique_ptr<LDAP, Unbind>;
 
 Status checked(int code, std::string_view what) {
     if (code == LDAP_SUCCESS) return {};
-    return error(SqlState::kInvalidAuthorizationSpecification, "{}: {}", what,
-                 ldap_err2string(code));
+    return error(SqlState::kConnectionFailure, "{}: {}", what, ldap_err2string(code));
 }
 
 Result<Directory> connect_to(const LdapOptions& options) {
@@ -41,11 +40,10 @@ Result<Directory> connect_to(const LdapOptions& options) {
     return directory;
 }
 
-Status bind_as(LDAP* directory, const std::string& name, std::string password) {
+int bind_as(LDAP* directory, const std::string& name, std::string password) {
     berval credentials{password.size(), password.data()};
-    return checked(ldap_sasl_bind_s(directory, name.c_str(), LDAP_SASL_SIMPLE, &credentials,
-                                    nullptr, nullptr, nullptr),
-                   fmt::format("LDAP login failed for user \"{}\"", name));
+    return ldap_sasl_bind_s(directory, name.c_str(), LDAP_SASL_SIMPLE, &credentials, nullptr,
+                            nullptr, nullptr);
 }
 
 Result<std::string> find_user(LDAP* directory, const LdapOptions& options,
@@ -57,7 +55,9 @@ Result<std::string> find_user(LDAP* directory, const LdapOptions& options,
             "({}={})", options.search_attribute.empty() ? "uid" : options.search_attribute, kPlace);
     for (std::size_t at = 0; (at = filter.find(kPlace, at)) != filter.npos; at += user.size())
         filter.replace(at, kPlace.size(), user);
-    TRY(bind_as(directory, options.bind_dn, options.bind_password));
+    TRY(checked(
+        bind_as(directory, options.bind_dn, options.bind_password),
+        fmt::format("could not perform initial LDAP bind for ldapbinddn \"{}\"", options.bind_dn)));
     char no_attributes[] = LDAP_NO_ATTRS;
     char* attributes[] = {no_attributes, nullptr};
     LDAPMessage* found = nullptr;
@@ -135,7 +135,19 @@ Status check_ldap_password(const LdapOptions& options, const std::string& user,
     const std::string name = options.base_dn.empty()
                                  ? options.prefix + user + options.suffix
                                  : TRY(find_user(directory.get(), options, user));
-    return bind_as(directory.get(), name, password);
+    const int code = bind_as(directory.get(), name, password);
+    Status bound = checked(code, fmt::format("LDAP login failed for user \"{}\"", name));
+    if (bound.ok() || LDAP_API_ERROR(code) || code == LDAP_BUSY || code == LDAP_UNAVAILABLE)
+        return bound;
+    return Error(SqlState::kInvalidPassword, std::string(bound.error().message()));
+}
+
+Error ldap_rejection(std::string_view user, const Error& cause) {
+    Error rejection = error(SqlState::kInvalidAuthorizationSpecification,
+                            "LDAP authentication failed for user \"{}\"", user);
+    if (cause.state() == SqlState::kConnectionFailure)
+        rejection.diagnostic().detail = "The LDAP server could not check the password.";
+    return rejection;
 }
 
 }  // namespace aerolith

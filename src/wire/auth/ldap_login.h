@@ -23,5 +23,8 @@ struct LdapOptions {
 /// sent to the client. Blocks the calling thread; each connection attempt and operation times out after 10 seconds.
 Status check_ldap_password(const LdapOptions& options, const std::string& user,
                            const std::string& password);
+/// Returns the client's error for a failure of check_ldap_password(). It has a detail only if the LDAP server gave no
+/// verdict on the password; the throttling of logins does not count such a failure.
+Error ldap_rejection(std::string_view user, const Error& cause);
 
 }  // namespace aerolith
