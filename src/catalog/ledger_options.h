@@ -10,6 +10,9 @@ namespace aerolith {
 /// Identifies a table in the ledger. Unlike an OID, it stays the same in a copy of the database.
 using LedgerTableId = std::uint64_t;
 
+/// The option with the last day, in UTC, on which the table's database cannot be dropped.
+inline constexpr std::string_view kLedgerRetainUntil = "ledger_retain_until";
+
 /// The columns that FOR SYSTEM_TIME adds to those of the table.
 inline constexpr std::pair<std::string_view, Oid> kLedgerVersionColumns[] = {
     {"tableoid", type_oid::kOid},          {"ledger_position", type_oid::kInt8},

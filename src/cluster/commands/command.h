@@ -16,6 +16,7 @@
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/result.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
@@ -68,12 +69,14 @@ class ApplyContext {
     /// Returns nullptr if the node stores all rows.
     const Placement* placement() const { return placement_; }
 
-    /// Adds a row write to the batch. Skips rows of user tables that only other nodes store.
+    /// Adds a row write to the batch. Skips rows of user tables and ledgers that only other nodes store.
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit) {
         const std::uint32_t index =
             key.size() >= 4 ? load_big<std::uint32_t>(key.data()) : kFirstUserIndexId;
         if (index < kPreparedIndexId) catalog_keys_.emplace_back(key);
-        if (index >= kFirstUserIndexId && placement_ && !placement_->applies_to(key)) return {};
+        if ((index >= kFirstUserIndexId || index == kLedgerIndex) && placement_ &&
+            !placement_->applies_to(key))
+            return {};
         return batch_.write(effect, key, row, commit);
     }
     /// Commits a large transaction by ingesting its table files; see ApplyBatch::ingest().

@@ -13,6 +13,7 @@
 #include "ddl/objects/tablespace.h"
 #include "ddl/subscriptions/subscription_objects.h"
 #include "ddl/tables/expiry_options.h"
+#include "ddl/tables/ledger_retention.h"
 #include "ddl/tables/ledger_tables.h"
 #include "ddl/tables/storage_clauses.h"
 #include "jobs/job_table.h"
@@ -215,9 +216,11 @@ Result<std::string> execute_drop_database(const ast::Statement& syntax, Statemen
     const DatabasePtr kept = context.catalog().databases().at(database->oid);
     const Oid oid = kept->oid;
     TRY(check_no_subscriptions(*kept, context));
+    TRY(check_ledger_droppable(*kept, statement.force, context));
     if (statement.force) TRY(context.terminate_sessions_in(oid));
     TRY(await_no_sessions(*kept, context));
     TRY(check_no_subscriptions(*kept, context));  // one of those sessions may have created one
+    TRY(check_ledger_droppable(*kept, statement.force, context));
     CatalogStore inside(context.transaction(), oid);
     std::shared_ptr<Catalog> contents =
         TRY(inside.load(context.storage().transactions().visible()));

@@ -2,6 +2,8 @@
 
 #include "catalog/inheritance.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "ddl/tables/ledger_placement.h"
+#include "ddl/tables/ledger_retention.h"
 #include "ddl/tables/ledger_rows.h"
 #include "executor/rows/ledger_capture.h"
 #include "functions/text/text_functions.h"
@@ -22,9 +24,6 @@ Status check_ledger_definition(const RelationDescriptor& table, std::string_view
     if (const std::string_view own = table.option("ledger"); !own.empty() && own != mode)
         return error(SqlState::kWrongObjectType,
                      "table \"{}\" must have the same option \"ledger\" as its parent", table.name);
-    if (!table.placement.empty())
-        return not_supported("a ledger table with a placement")
-            .detail("Every node stores the history, so the rows would leave their placement.");
     for (const auto& [name, type] : kLedgerVersionColumns)
         if (table.find_column(name))
             return error(SqlState::kDuplicateColumn,
@@ -108,6 +107,8 @@ class LedgerDefinitions {
                 TRY(check_no_history(*table, *parent));
         if (statement_.kind == ast::StatementKind::kTruncate)
             return {};  // see record_ledger_truncate()
+        TRY(save_ledger_placement(*table, old->placement, context_));
+        TRY(save_ledger_retention(*table, old.get(), context_));
         TRY(record(LedgerKind::kDefine, *table));
         return record_rewritten_rows(old, statement_.first_command, table, context_);
     }
@@ -129,8 +130,12 @@ class LedgerDefinitions {
                 parent && ledger_table_id(*parent))
                 TRY(enable(table.oid, parent->option("ledger")));
         // The options of a foreign table belong to its wrapper.
-        const std::string_view mode = table.server ? "" : table.option("ledger");
-        return mode.empty() ? Status() : enable(table.oid, mode);
+        if (table.server) return {};
+        if (const std::string_view mode = table.option("ledger"); !mode.empty())
+            return enable(table.oid, mode);
+        if (table.option(kLedgerRetainUntil).empty()) return {};
+        return error(SqlState::kInvalidParameterValue, "option \"{}\" requires option \"ledger\"",
+                     kLedgerRetainUntil);
     }
 
     /// Makes a table and its descendants ledger tables, unless they already are.
@@ -159,6 +164,8 @@ class LedgerDefinitions {
         changed->options.push_back(fmt::format("ledger_id={}", random % INT64_MAX + 1));
         TRY(context_.store().put(*changed));
         TRY(context_.catalog_changed());
+        TRY(save_ledger_placement(*changed, "", context_));
+        TRY(save_ledger_retention(*changed, nullptr, context_));
         TRY(record(LedgerKind::kDefine, *changed));
         TRY(record_ledger_baseline(changed, context_));
         for (const RelationPtr& child : descendants_of(oid, context_.catalog()))

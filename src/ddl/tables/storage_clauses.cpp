@@ -33,6 +33,7 @@ struct Parameter {
         kAssigned,  // appears in dumps, but the server chooses a new value
         kExpiry,    // validated by change_expiry()
         kTimeZone,  // validated by change_incremental_options()
+        kDate,      // validated by save_ledger_retention()
         kOther
     };
     std::string_view name;
@@ -76,6 +77,7 @@ constexpr Parameter kTableParameters[] = {
     {"retention", Parameter::Kind::kRetention},
     {"ledger", Parameter::Kind::kLedger},
     {"ledger_id", Parameter::Kind::kAssigned},
+    {"ledger_retain_until", Parameter::Kind::kDate},
     {"incremental", Parameter::Kind::kBoolean, 0, 1, 0, true},
     {"timezone", Parameter::Kind::kTimeZone},
     {"ttl", Parameter::Kind::kExpiry},
@@ -174,6 +176,7 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
         case Parameter::Kind::kSharding:
         case Parameter::Kind::kExpiry:
         case Parameter::Kind::kTimeZone:
+        case Parameter::Kind::kDate:
             return true;
         case Parameter::Kind::kOther:
             return false;

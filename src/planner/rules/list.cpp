@@ -17,6 +17,7 @@ constexpr Rule kRules[] = {
     {"imply_conditions", imply_conditions},
     {"push_filters", push_filters, true},
     {"prune_partitions", prune_partitions},
+    {"index_audit_log", index_audit_log},
     {"unnest_aggregates", unnest_aggregates},
     {"group_distinct", group_distinct},
     {"move_outer_joins", move_outer_joins},

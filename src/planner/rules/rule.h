@@ -58,6 +58,7 @@ void filter_ctes(LogicalPtr& root, RuleContext& context);
 void imply_conditions(LogicalPtr& root, RuleContext& context);
 void push_filters(LogicalPtr& root, RuleContext& context);
 void prune_partitions(LogicalPtr& root, RuleContext& context);
+void index_audit_log(LogicalPtr& root, RuleContext& context);
 void unnest_aggregates(LogicalPtr& root, RuleContext& context);
 void group_distinct(LogicalPtr& root, RuleContext& context);
 void move_outer_joins(LogicalPtr& root, RuleContext& context);

@@ -47,7 +47,9 @@ Result<LedgerEntry> LedgerEntry::decode(std::string_view bytes) {
 }
 
 std::string LedgerEntry::leaf() const {
+    constexpr std::size_t kFixedBytes = 62;
     std::string bytes;
+    bytes.reserve(kFixedBytes + role.size());
     append_big(bytes, position);
     append_big(bytes, table);
     bytes += static_cast<char>(kind);

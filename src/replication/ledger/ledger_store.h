@@ -1,6 +1,6 @@
 #pragma once
 
-#include "replication/ledger/ledger_entry.h"
+#include "replication/ledger/ledger_layout.h"
 #include "replication/ledger/merkle_log.h"
 #include "storage/mvcc/ledger_keys.h"
 
@@ -27,30 +27,43 @@ class LedgerStore {
     Result<std::string> checkpoint();
     /// Returns a reader of the Merkle tree, which must not outlive this object.
     SubtreeReader subtrees();
+    /// Returns the stored bytes of the tile with a sealed position, which are valid until the next call of any method.
+    Result<std::string_view> tile(std::uint64_t position);
+    Result<LedgerSlot> slot(std::uint64_t position);
+    /// Returns the key of the block with a sealed position.
+    Result<std::string> block_key(std::uint64_t position);
     /// Returns a sealed entry, which is valid until the next call of any method.
     Result<LedgerEntry> entry(std::uint64_t position);
     /// Visits the committed entries of `tables`, or of all tables if it is empty. Those of one table are in order.
     Status scan(const std::set<LedgerTableId>& tables, const Visitor& each);
-
-    /// Moves all committed entries into the Merkle tree, in transactions of `session`. Writers do not wait for this.
-    static Status seal(TransactionManager& transactions, SessionSlot& session, Oid database,
-                       CancelToken& cancel);
+    /// Visits the committed entries that have not been sealed, in order.
+    Status scan_unsealed(const Visitor& each);
+    /// Consumes the next chunk of `unsealed`, and visits the entries that end in it, numbering them from `position` on.
+    Status scan_chunk(UnsealedTransaction& unsealed, std::uint64_t& position, const Visitor& each);
+    /// Visits the stored rows whose keys begin with `prefix`.
+    Status scan_rows(const std::string& prefix,
+                     const std::function<Status(std::string_view key, std::string_view row)>& each);
+    /// Removes the salts and values of sealed entries in the transaction. REQUIRES: `positions` is sorted.
+    Status erase_bodies(std::span<const std::uint64_t> positions);
 
   private:
     Result<std::string_view> read(const std::string& key, std::size_t min_bytes);
-    /// Visits the entries of the unsealed transaction with this head, numbering them from `position` on.
-    /// Sets `seed` before the first visit.
-    Status scan_transaction(std::string_view head_key, const ChangeHead& head,
-                            std::uint64_t& position, std::string& seed, const Visitor& each);
-    Status seal_entry(LedgerEntry entry, std::string seed, MerkleFrontier& tree);
-    /// Seals some transactions. Returns false if none that committed by `until` is left.
-    Result<bool> seal_batch(Timestamp until);
 
     Transaction& transaction_;
     Snapshot snapshot_;
     Oid database_;
     CancelToken& cancel_;
     RowBuffer row_;
+
+    struct CachedBlock {
+        std::string bytes;
+        std::string_view unread;
+        std::uint64_t last_read = UINT64_MAX;  // a position
+    };
+    std::uint64_t tile_index_ = UINT64_MAX;
+    std::string tile_;
+    std::map<std::uint8_t, CachedBlock> blocks_;  // of tile_, by LedgerSlot::block
+    std::size_t block_bytes_ = 0;
 };
 
 }  // namespace aerolith

@@ -7,7 +7,10 @@ namespace aerolith {
 namespace {
 
 Digest merkle_parent(const Digest& left, const Digest& right) {
-    return digest_of(std::string(1, '\1').append(bytes_of(left)).append(bytes_of(right)));
+    char bytes[1 + 2 * sizeof(Digest)] = {1};
+    bytes_of(left).copy(bytes + 1, sizeof left);
+    bytes_of(right).copy(bytes + 1 + sizeof left, sizeof right);
+    return digest_of({bytes, sizeof bytes});
 }
 
 struct LeafRange {

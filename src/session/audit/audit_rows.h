@@ -5,6 +5,7 @@
 namespace aerolith {
 
 /// Produces the rows of aerolith.audit_records(). Needs 8 bytes of memory for each committed change.
-Status list_audit_records(Backend& session, LedgerResult& result);
+/// The optional argument restricts them to those with that object_id.
+Status list_audit_records(std::span<const Value> arguments, Backend& session, LedgerResult& result);
 
 }  // namespace aerolith

@@ -2,8 +2,10 @@
 
 #include "backup/backup.h"
 #include "backup/point_catalog.h"
+#include "ddl/tables/ledger_placement.h"
 #include "jobs/job_table.h"
 #include "replication/ledger/ledger_checkpoint.h"
+#include "replication/ledger/ledger_sealer.h"
 #include "replication/ledger/ledger_store.h"
 #include "session/ledger/ledger_signing.h"
 #include "txn/node/disk_space_guard.h"
@@ -29,21 +31,52 @@ void LedgerCheckpointScheduler::warn(const std::string& message) const {
 }
 
 void LedgerCheckpointScheduler::step() {
+    if (!node_.has_joined || !node_.leads()) return;
+    // The next step retries a failure, and the next checkpoint reports a lasting one.
+    if (ClusterNode* cluster = node_.storage->cluster();
+        cluster && !cluster->rows().placement().is_everywhere())
+        (void)seal_placed_ledgers();
     const std::int64_t interval =
         node_.setting_files->integer("aerolith.ledger_checkpoint_interval") * 1'000'000'000;
     const std::int64_t now = system_clock().monotonic_nanos();
-    if (interval == 0 || now - last_round_ < interval || !node_.has_joined || !node_.leads())
-        return;
+    if (interval == 0 || now - last_round_ < interval) return;
     last_round_ = now;
     if (Status ran = run_round(); !ran.ok() && !stop_.is_cancelled())
         warn(fmt::format("could not take ledger checkpoints: {}", ran.error().message()));
 }
 
-Status LedgerCheckpointScheduler::run_round() {
-    // RESTORE CLUSTER puts the restored entries before those of the new cluster, which must still be unsealed.
-    if (!TRY(has_created_objects(*node_.storage))) return {};
+/// RESTORE CLUSTER puts the restored entries before those of the new cluster, which must still be unsealed.
+Result<bool> LedgerCheckpointScheduler::may_seal() const {
+    if (!TRY(has_created_objects(*node_.storage))) return false;
     for (const StoredJob& job : TRY(JobTable(node_.storage->transactions()).list()))
-        if (job.record.kind == RestoreTask::kJob && !job.record.has_ended()) return {};
+        if (job.record.kind == RestoreTask::kJob && !job.record.has_ended()) return false;
+    return true;
+}
+
+/// Every node stores the unsealed entries, so those with a placement must not wait for a checkpoint.
+Status LedgerCheckpointScheduler::seal_placed_ledgers() {
+    NodeStorage& storage = *node_.storage;
+    std::set<Oid> databases = databases_with_placed_history(storage);
+    const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
+    for (const auto& [oid, database] : shared->databases()) databases.insert(oid);
+    const auto seal = [&](Oid database) -> Status {
+        const auto slot = storage.transactions().attach_session(0, &stop_);
+        slot->set_database(database);
+        if (!TRY(place_ledger_history(database, storage, *slot))) return {};
+        const auto reader = storage.transactions().begin(*slot, {.read_only = true});
+        if (!TRY(LedgerStore(*reader, {reader->visible()}, database, stop_).has_unsealed()))
+            return {};
+        reader->rollback();
+        TRY(storage.disk_space().check_room(0));
+        return TRY(may_seal()) ? seal_ledger_entries(storage, *slot, database) : Status();
+    };
+    for (const Oid database : databases)
+        if (!seal(database).ok()) TRY(stop_.check());
+    return {};
+}
+
+Status LedgerCheckpointScheduler::run_round() {
+    if (!TRY(may_seal())) return {};
     const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
     std::erase_if(published_,
                   [&](const auto& each) { return !shared->databases().contains(each.first); });

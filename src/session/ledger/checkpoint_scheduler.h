@@ -18,6 +18,8 @@ class LedgerCheckpointScheduler {
 
   private:
     void step();
+    Result<bool> may_seal() const;
+    Status seal_placed_ledgers();
     Status run_round();
     Status update(Oid database);
     void warn(const std::string& message) const;

@@ -3,6 +3,7 @@
 #include "catalog/column_masks.h"
 #include "catalog/inheritance.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "replication/ledger/ledger_sealer.h"
 #include "txn/transaction_manager.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -45,8 +46,8 @@ std::unique_ptr<SessionSlot> ledger_side_session(Backend& session) {
 }
 
 Status seal_ledger(Backend& session) {
-    return LedgerStore::seal(session.storage().transactions(), *ledger_side_session(session),
-                             session.database(), session.cancel_token());
+    return seal_ledger_entries(session.storage(), *ledger_side_session(session),
+                               session.database());
 }
 
 Result<std::vector<RelationPtr>> ledger_family(Oid oid, bool only, const Catalog& catalog) {

@@ -15,7 +15,7 @@ LedgerStore newest_ledger(Backend& session);
 LedgerVersionProbe ledger_version_probe(Backend& session);
 /// Returns a slot for transactions that commit independently of the session's.
 std::unique_ptr<SessionSlot> ledger_side_session(Backend& session);
-/// Runs LedgerStore::seal() for the session's database.
+/// Runs seal_ledger_entries() for the session's database.
 Status seal_ledger(Backend& session);
 /// Returns the ledger table `oid`, followed by its descendants unless `only`. Fails with 42809 for any other OID.
 Result<std::vector<RelationPtr>> ledger_family(Oid oid, bool only, const Catalog& catalog);

@@ -121,16 +121,18 @@ Status check_erased_rows_unreferenced(const RelationDescriptor& table, Backend& 
 
 Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureKey& wanted,
                                           std::string_view reason, Backend& session) {
-    constexpr std::size_t kMaxListBytes = 64u << 10;
+    constexpr std::size_t kMaxPositions = 8192;
     const std::unique_ptr<ExecContext> exec = session.make_exec_context();
-    std::string positions;
-    const auto record = [&] {
+    LedgerStore ledger = newest_ledger(session);
+    std::vector<std::uint64_t> positions;
+    const auto record = [&]() -> Status {
+        TRY(ledger.erase_bodies(positions));
         std::string fields;
         append_ledger_field(1, reason, fields);
-        append_ledger_field(2, std::exchange(positions, {}), fields);
+        append_ledger_field(2, fmt::format("{}", fmt::join(positions, " ")), fields);
+        positions.clear();
         return record_in_ledger(LedgerKind::kErase, table, fields, *exec);
     };
-    LedgerStore ledger = newest_ledger(session);
     std::int64_t erased = 0;
     const auto erase = [&](const LedgerEntry& entry) -> Status {
         if (!(begins_version(entry.kind) || ends_version(entry.kind)) ||
@@ -139,12 +141,9 @@ Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureKey&
         if (entry.salt.empty())
             return Error(SqlState::kSerializationFailure,
                          "could not serialize access due to concurrent update");
-        const std::string key = ledger.key(LedgerRow::kEntry, table, entry.position);
-        TRY(exec->transaction.lock_row(key, RowLockMode::kUpdate));
-        TRY(exec->transaction.put(key, entry.leaf(), PutKind::kReplace));
-        positions.append(positions.empty() ? "" : " ").append(std::to_string(entry.position));
+        positions.push_back(entry.position);
         ++erased;
-        return positions.size() >= kMaxListBytes ? record() : Status();
+        return positions.size() >= kMaxPositions ? record() : Status();
     };
     const LatestRowsSnapshot locked(
         session);  // SERIALIZABLE must not see the sealing as a conflict

@@ -161,7 +161,7 @@ Result<std::unique_ptr<SetSource>> open_ledger_function(std::string_view name,
     const SessionEval::Away away = session.away();
     auto result = std::make_unique<LedgerResult>(session);
     TRY(name == "ledger_versions"  ? read_ledger_versions(arguments, session, *result)
-        : name == "ledger_audit"   ? list_audit_records(session, *result)
+        : name == "ledger_audit"   ? list_audit_records(arguments, session, *result)
         : name == "ledger_entries" ? list_ledger_entries(session, *result)
                                    : export_ledger(session, *result));
     TRY(result->finish());

@@ -2,8 +2,10 @@
 
 #include "backup/object_store.h"
 #include "replication/ledger/ledger_checkpoint.h"
+#include "replication/ledger/ledger_sealer.h"
 #include "runtime/blocking.h"
 #include "runtime/clock.h"
+#include "runtime/jobs.h"
 #include "session/ledger/ledger_access.h"
 #include "storage/encoding/fields.h"
 #include "txn/transaction_manager.h"
@@ -12,7 +14,7 @@ namespace aerolith {
 namespace {
 
 /// Bounds the work of one signing request. A longer stretch of the ledger gets intermediate checkpoints.
-constexpr std::uint64_t kMaxEntriesPerSignature = 4096;
+constexpr std::uint64_t kMaxEntriesPerSignature = 16384;
 constexpr std::size_t kMaxBytesPerSignature = 8u << 20;
 
 std::uint64_t ledger_clock() {
@@ -36,13 +38,26 @@ Result<std::uint64_t> next_checkpoint_size(std::uint64_t covered, std::uint64_t 
     const std::uint64_t end = std::min(sealed, covered + kMaxEntriesPerSignature);
     for (std::size_t bytes = 0; covered < end; ++covered) {
         if (bytes >= kMaxBytesPerSignature) return covered;
-        bytes += TRY(ledger.entry(covered)).fields.size();
+        bytes += TRY(ledger.slot(covered)).entry_bytes;
     }
     return end;
 }
 
+/// Hashes the entry if this node stores it. A checkpoint must not depend on the nodes of a table's placement.
+Result<Digest> own_leaf_hash(std::uint64_t position, LedgerStore& ledger, NodeStorage& storage) {
+    const Digest stored = TRY(ledger.slot(position)).hash;
+    if (ClusterNode* cluster = storage.cluster()) {
+        const std::string key = TRY(ledger.block_key(position));
+        if (!cluster->rows().placement().serves(key, storage.transactions().visible()))
+            return Digest(stored);
+    }
+    if (merkle_leaf_hash(TRY(ledger.entry(position)).leaf()) == stored) return Digest(stored);
+    return ledger_invalid(fmt::format("entry {} does not match the stored tree", position));
+}
+
 /// Checks that the stored entries lead from the previous checkpoint to `next`.
-Status check_against_entries(const LedgerCheckpoint& next, LedgerStore& ledger) {
+Status check_against_entries(const LedgerCheckpoint& next, LedgerStore& ledger,
+                             NodeStorage& storage) {
     MerkleFrontier tree;
     if (const std::string text = TRY(ledger.checkpoint()); !text.empty()) {
         const TreeHead previous = TRY(LedgerCheckpoint::parse(text)).tree;
@@ -53,7 +68,7 @@ Status check_against_entries(const LedgerCheckpoint& next, LedgerStore& ledger) 
     if (next.tree.size < tree.size() || next.tree.size - tree.size() > kMaxEntriesPerSignature)
         return ledger_invalid("the new checkpoint does not follow the previous one");
     while (tree.size() < next.tree.size)
-        tree.append(merkle_leaf_hash(TRY(ledger.entry(tree.size())).leaf()));
+        tree.append(TRY(own_leaf_hash(tree.size(), ledger, storage)));
     if (tree.root() != next.tree.root || next.ledger != TRY(ledger.subtrees()(0, 0)))
         return ledger_invalid("the stored entries do not match the new checkpoint");
     return {};
@@ -78,7 +93,7 @@ Result<std::string> check_and_sign_ledger(std::string_view request, Instance::Pa
     const auto session = transactions.attach_session(0);
     const auto transaction = transactions.begin(*session, {.read_only = true});
     LedgerStore ledger(*transaction, {transactions.visible()}, database, never);
-    TRY(check_against_entries(next, ledger));
+    TRY(check_against_entries(next, ledger, *node.storage));
     if (!node.storage->cluster()) TRY(ensure_ledger_key(ledger_key_directory(node)));
     return next.sign(ledger_key_directory(node));
 }
@@ -140,6 +155,39 @@ Result<std::string> collect_ledger_signatures(const LedgerCheckpoint& next,
         .detail(refusals);
 }
 
+struct SigningStep {
+    std::string checkpoint;
+    std::uint64_t covered, sealed;
+};
+
+/// Commits a checkpoint that covers as many further entries as one signing request may.
+Result<SigningStep> sign_next_checkpoint(const CheckpointTask& task) {
+    const std::string key = ledger_key(task.database, LedgerRow::kCheckpoint);
+    const auto transaction = task.node.storage->transactions().begin(task.slot);
+    TRY(transaction->begin_statement());
+    TRY(transaction->lock_row(key, RowLockMode::kUpdate));
+    const Snapshot locked = TRY(transaction->begin_statement());
+    LedgerStore ledger(*transaction, locked, task.database, task.slot.cancel());
+    const std::uint64_t sealed = TRY(ledger.sealed());
+    if (sealed == 0)
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "the ledger of this database is empty")
+            .hint("Create a ledger table and commit.");
+    const std::string previous = TRY(ledger.checkpoint());
+    const std::uint64_t covered =
+        previous.empty() ? 0 : TRY(LedgerCheckpoint::parse(previous)).tree.size;
+    LedgerCheckpoint next;
+    next.ledger = TRY(ledger.subtrees()(0, 0));
+    next.tree.size = TRY(next_checkpoint_size(covered, sealed, ledger));
+    next.tree.root = TRY(MerkleFrontier::read(0, next.tree.size, ledger.subtrees())).root();
+    next.time = ledger_clock();
+    next.quorum = ledger_quorum(task.node.storage->cluster());
+    std::string text = TRY(collect_ledger_signatures(next, task));
+    TRY(transaction->put(key, text, PutKind::kReplace));
+    TRY(transaction->commit());
+    return SigningStep{std::move(text), next.tree.size, sealed};
+}
+
 }  // namespace
 
 Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::Parts& node) {
@@ -153,34 +201,18 @@ Result<std::string> sign_ledger_checkpoint(std::string_view request, Instance::P
 }
 
 Result<std::string> take_ledger_checkpoint(const CheckpointTask& task) {
-    TRY(LedgerStore::seal(task.node.storage->transactions(), task.slot, task.database,
-                          task.slot.cancel()));
-    const std::string key = ledger_key(task.database, LedgerRow::kCheckpoint);
-    for (;;) {
-        const auto transaction = task.node.storage->transactions().begin(task.slot);
-        TRY(transaction->begin_statement());
-        TRY(transaction->lock_row(key, RowLockMode::kUpdate));
-        const Snapshot locked = TRY(transaction->begin_statement());
-        LedgerStore ledger(*transaction, locked, task.database, task.slot.cancel());
-        const std::uint64_t sealed = TRY(ledger.sealed());
-        if (sealed == 0)
-            return Error(SqlState::kObjectNotInPrerequisiteState,
-                         "the ledger of this database is empty")
-                .hint("Create a ledger table and commit.");
-        const std::string previous = TRY(ledger.checkpoint());
-        const std::uint64_t covered =
-            previous.empty() ? 0 : TRY(LedgerCheckpoint::parse(previous)).tree.size;
-        LedgerCheckpoint next;
-        next.ledger = TRY(ledger.subtrees()(0, 0));
-        next.tree.size = TRY(next_checkpoint_size(covered, sealed, ledger));
-        next.tree.root = TRY(MerkleFrontier::read(0, next.tree.size, ledger.subtrees())).root();
-        next.time = ledger_clock();
-        next.quorum = ledger_quorum(task.node.storage->cluster());
-        std::string text = TRY(collect_ledger_signatures(next, task));
-        TRY(transaction->put(key, text, PutKind::kReplace));
-        TRY(transaction->commit());
-        if (next.tree.size == sealed) return text;
-    }
+    TRY(seal_ledger_entries(*task.node.storage, task.slot, task.database));
+    SigningStep step = TRY(sign_next_checkpoint(task));
+    const std::uint64_t target = step.sealed;
+    if (step.covered == target) return std::move(step.checkpoint);
+    return run_as_job("ledger signing", fmt::format("database {}", task.database),
+                      [&](Job& job) -> Result<std::string> {
+                          for (;;) {
+                              job.progress(std::min(step.covered, target), target);
+                              if (step.covered >= target) return std::move(step.checkpoint);
+                              step = TRY(sign_next_checkpoint(task));
+                          }
+                      });
 }
 
 Result<std::string> take_ledger_checkpoint(Backend& session) {

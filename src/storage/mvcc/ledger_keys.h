@@ -15,12 +15,17 @@ inline constexpr std::string_view kLedgerIndexPrefix{"\0\0\0\x18", 4};
 /// The kinds of rows, each with the rest of its key and its value.
 enum class LedgerRow : char {
     kAuditSettings = 'a',  ///< in database 0: node (u64) -> its last recorded audit settings
-    kEntry = 'e',          ///< table ID (u64), position (u64) -> a sealed entry
-    kHead = 'h',           ///< commit timestamp (u64) -> the ChangeHead of an unsealed transaction
+    kBlock = 'b',          ///< table ID (u64), first position (u64) -> a block of sealed entries
+    kAuditCommit = 'c',    ///< ID of a committed change (u64), position (u64) -> nothing
+    kHead = 'h',           ///< commit timestamp (u64) -> an UnsealedTransaction
     kCheckpoint = 'k',     ///< -> the newest signed checkpoint
-    kNode = 'n',           ///< level (u8), index (u64) -> hash; at level 0 also the table ID
+    kPlacement = 'l',      ///< table ID (u64) -> the labels of the nodes that store its blocks
+    kNode = 'n',           ///< level (u8), index (u64) -> the hash of one or more complete tiles
+    kAuditObject = 'o',    ///< OID (u32), position of an audit record about it (u64) -> nothing
     kChunk = 'p',          ///< ChangeHead::id, number (u32) -> bytes of an unsealed transaction
+    kRetention = 'r',      ///< table ID (u64) -> its option ledger_retain_until, possibly empty
     kSize = 's',           ///< -> the number of sealed entries (u64)
+    kTile = 't',           ///< index (u64) -> the LedgerSlots of consecutive positions
 };
 inline constexpr std::size_t kLedgerKeyPrefixBytes = 9;
 
@@ -39,6 +44,12 @@ inline std::string ledger_chunk_key(std::uint32_t database, std::string_view id,
     std::string key = ledger_key(database, LedgerRow::kChunk).append(id);
     append_big(key, number);
     return key;
+}
+
+/// Returns whether `key` is among the blocks of a ledger, the only system rows that a placement can cover.
+inline bool is_ledger_block_key(std::string_view key) {
+    return key.size() > kLedgerKeyPrefixBytes && key.starts_with(kLedgerIndexPrefix) &&
+           key[kLedgerKeyPrefixBytes - 1] == static_cast<char>(LedgerRow::kBlock);
 }
 
 /// Returns whether `key` is that of a head to which applying the write must append the commit timestamp.

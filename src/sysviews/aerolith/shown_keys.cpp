@@ -1,7 +1,9 @@
 #include "sysviews/aerolith/shown_keys.h"
 
+#include "catalog/ledger_options.h"
 #include "executor/rows/table_format.h"
 #include "security/digest.h"
+#include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 
@@ -20,10 +22,15 @@ ShownKeys::ShownKeys(CatalogView& session)
     : catalog_(session.catalog()),
       authority_(catalog_, session.database()),
       role_(session.current_role()),
-      relations_(relations_by_prefix(catalog_)) {}
+      relations_(relations_by_prefix(catalog_)) {
+    for (const auto& [oid, table] : catalog_.relations())
+        if (const LedgerTableId id = ledger_table_id(*table))
+            relations_[ledger_key(session.database(), LedgerRow::kBlock, id)] = oid;
+}
 
 Oid ShownKeys::relation_of(const std::string& key) const {
-    const auto found = relations_.find(key.substr(0, sizeof(IndexId)));
+    const auto found =
+        relations_.find(is_ledger_block_key(key) ? key : key.substr(0, sizeof(IndexId)));
     return found == relations_.end() ? kInvalidOid : found->second;
 }
 

@@ -32,7 +32,7 @@ class ShownKeys {
     const Catalog& catalog_;
     const AccessChecker authority_;
     const Oid role_;
-    const std::map<std::string, Oid> relations_;
+    std::map<std::string, Oid> relations_;
 };
 
 }  // namespace aerolith

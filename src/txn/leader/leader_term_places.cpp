@@ -1,6 +1,7 @@
 // The leader's management of row placement: which nodes store which rows.
 #include "cluster/commands/list.h"
 #include "runtime/statement_cancel.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
 
@@ -60,7 +61,9 @@ Status LeaderTerm::check_order(const PlacementChange& order) const {
     append_big(first_user_key, kFirstUserIndexId);
     for (const PlacementChange::Span& span : order.spans) {
         const bool is_user_data =
-            order.kind != PlacementChange::Kind::kPlace || span.start >= first_user_key;
+            order.kind != PlacementChange::Kind::kPlace || span.start >= first_user_key ||
+            (is_ledger_block_key(span.start) &&
+             span.end.starts_with(span.start.substr(0, kLedgerKeyPrefixBytes)));
         if (span.start >= span.end || !is_user_data) return FieldReader::corrupt();
     }
     return {};
