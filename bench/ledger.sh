@@ -32,3 +32,4 @@ done
 timed 'sealing and signing all entries' 'SELECT aerolith.ledger_checkpoint()'
 sql ours -c "SELECT format('a proof among %s entries: %s bytes', split_part(proof, ' ', 4), length(proof))
              FROM aerolith.ledger_inclusion_proof(1) proof"
+timed 'a proof with a new checkpoint' 'SELECT aerolith.ledger_inclusion_proof(1)'

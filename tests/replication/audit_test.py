@@ -3,10 +3,11 @@
 import contextlib
 import io
 import itertools
+import socketserver
 import threading
 
 import psycopg2
-from servers import PG_BIN, WORK, Cluster, Node, equal, run, run_tests, wait_until
+from servers import PG_BIN, WORK, Cluster, Node, equal, free_port, run, run_tests, wait_until
 
 SCHEMA = """
 CREATE TABLE t (id int PRIMARY KEY, v text);  INSERT INTO t VALUES (0, 'a');
@@ -19,6 +20,7 @@ CREATE TRIGGER fire BEFORE INSERT ON other FOR EACH ROW EXECUTE FUNCTION fire();
 GRANT ALL ON t TO auditor;  GRANT ALL ON t, v, other TO clerk;  GRANT SELECT ON v TO guest
 """
 ROLES = "CREATE ROLE auditor; CREATE ROLE clerk LOGIN CREATEDB PASSWORD 'right'; CREATE ROLE guest LOGIN"
+LDAP_PORT = free_port()
 READ = "READ SELECT public.t"
 
 
@@ -121,6 +123,21 @@ def test_writes_and_their_outcome(node):
                      "WHERE relation = 'u'::regclass AND command = 'INSERT'"), [("clerk", 12, 8)])
 
 
+def test_index_by_object(node):
+    log = Audited(node, "indexed", "log = 'read, write'", "log_catalog = off")
+    seal = "SELECT aerolith.ledger_checkpoint()"
+    log.run(f"TABLE v | INSERT INTO other VALUES (1) | !INSERT INTO t VALUES (1) | BEGIN | DELETE FROM t | {seal} | "
+            "COMMIT | UPDATE t SET v = '' | TABLE other")
+    indexed = "SELECT * FROM aerolith.who_accessed WHERE relation = 't'::regclass ORDER BY command"
+    assert "aerolith_audit_records_of" in str(log.db.sql("EXPLAIN VERBOSE " + indexed))
+    expected = log.db.sql(indexed.replace("relation = 't'::regclass", "object_name = 'public.t'"))
+    equal([row[5:8] for row in expected], [("DELETE", 1, 1), ("INSERT", 2, 1), ("SELECT", 1, 0), ("UPDATE", 1, 1)])
+    equal(log.db.sql(indexed), expected)
+    equal(log.db.sql(seal, indexed), expected)
+    log.run("!SELECT * FROM aerolith.audit_records() WHERE object_id = 't'::regclass | "
+            "!SELECT aerolith_audit_records_of('t'::regclass)", "clerk")
+
+
 def test_columns_partitions_and_policies(node):
     log = Audited(node, "parts", "role = auditor", schema='''
         CREATE TABLE p (a int, "b\\""" int) PARTITION BY LIST (a);  CREATE TABLE p1 PARTITION OF p DEFAULT;
@@ -219,6 +236,26 @@ def test_logins_and_throttling(node):
     wait_until(lambda: attempt("right") is None)
 
 
+def test_ldap_outage_is_not_throttled(node):
+    class Directory(socketserver.BaseRequestHandler):
+        def handle(self):
+            """Answers a simple bind with `result` (RFC 4511), or hangs up."""
+            if self.request.recv(1000) and result is not None:
+                self.request.sendall(bytes.fromhex(f"300c 020101 6107 0a01{result:02x} 0400 0400"))
+
+    threading.Thread(target=socketserver.TCPServer(("127.0.0.1", LDAP_PORT), Directory).serve_forever, daemon=True).start()
+    node.sql("CREATE USER listed", "ALTER SYSTEM SET aerolith.failed_login_window = '1h'", "SELECT pg_reload_conf()")
+    node.wait_for("SHOW aerolith.failed_login_window", "1h")
+    for result, times, expected in ((None, 10, "could not check"), (52, 10, "could not check"), (0, 1, "admitted"),
+                                    (49, 10, "LDAP authentication failed"), (0, 1, "too many failed")):
+        for _ in range(times):
+            try:
+                node.connect(host="127.0.0.1", user="listed", password="x", sslmode="disable").close()
+                equal("admitted", expected)
+            except psycopg2.OperationalError as error:
+                assert expected in str(error), error
+
+
 def test_jobs(node):
     log = Audited(node, "expiring", "log = 'write'")
     log.run("CREATE TABLE e (at timestamptz) WITH (ttl_expiration_expression = 'at', ttl_job_cron = '@every 1 second') | INSERT INTO e VALUES ('epoch')")
@@ -264,7 +301,9 @@ def test_cluster(_):
 
 standalone = Node()
 standalone.stop()
-(standalone.data / "pg_hba.conf").write_text("local all all trust\nhost guarded all all scram-sha-256\nhost all all all trust\n")
+(standalone.data / "pg_hba.conf").write_text(
+    f'host all listed all ldap ldapserver=127.0.0.1 ldapport={LDAP_PORT} ldapprefix="cn="\n'
+    "local all all trust\nhost guarded all all scram-sha-256\nhost all all all trust\n")
 standalone.start()
 standalone.sql(ROLES)
 run_tests(standalone)

@@ -1,6 +1,7 @@
 """Proofs of ledger tables: tampering, restarts, copies and clusters. tests/sql/aerolith/ledger.slt covers the SQL."""
 
 import base64
+import contextlib
 import http.server
 import os
 import random
@@ -11,6 +12,7 @@ from pathlib import Path
 
 from cryptography.exceptions import InvalidSignature
 from cryptography.hazmat.primitives.serialization import load_pem_private_key
+from psycopg2.errors import ObjectNotInPrerequisiteState
 from servers import BINARY, PG_BIN, WORK, Cluster, Node, equal, free_port, run, run_tests, wait_until
 
 EXAMPLE = Path(__file__).resolve().parents[2] / "examples/ledger"
@@ -149,7 +151,7 @@ def test_backup_before_sealing(node, ca):
     db = node.create_database("unsealed")
     place = f"'file://{WORK}/unsealed'"
     since = db.value(TABLE, "INSERT INTO t VALUES (1, 'a'), (2, 'a')", f"BACKUP CLUSTER TO {place}", CHECKPOINT)
-    node.sql("DROP DATABASE unsealed", f"RESTORE DATABASE unsealed FROM {place}")
+    node.sql("DROP DATABASE unsealed WITH (FORCE)", f"RESTORE DATABASE unsealed FROM {place}")
     check(export(db), ca, since)
     entries = [verify.decode(line.split()[1]) for line in export(db).splitlines()[2:]]
     equal(len({entry[62 + entry[29]:][:16] for entry in entries}), 3)
@@ -159,7 +161,36 @@ def test_row_wider_than_a_signing_request(node, ca):
     db = node.create_database("wide")
     checkpoint = db.value(TABLE, "INSERT INTO t VALUES (1, repeat('x', 9000000)), (2, '')", CHECKPOINT)
     equal(verify.verify(checkpoint, ca.read_bytes())[1], 3)
-    node.sql("DROP DATABASE wide")
+    node.sql("DROP DATABASE wide WITH (FORCE)")
+
+
+def test_kill_while_sealing_a_large_transaction(node, ca):
+    db = node.create_database("interrupted")
+    since = db.value(TABLE, TABLE.replace(" t ", " u "), CHECKPOINT)
+    db.sql("DO $$BEGIN FOR i IN 1..300 LOOP INSERT INTO t VALUES (i, repeat('x', 60 * i)); "
+           "INSERT INTO u VALUES (i); END LOOP; END$$", "UPDATE u SET v = '' WHERE id = 1")
+    history = db.sql(HISTORY)
+    node.sql("CREATE DATABASE uninterrupted TEMPLATE interrupted")
+    expected = node.database("uninterrupted").value(CHECKPOINT)
+    pause = node.data / "failpoints/ledger.batch_sealed"
+    pause.parent.mkdir(exist_ok=True)
+    pause.touch()
+    with ThreadPoolExecutor() as pool:
+        pool.submit(db.sql, CHECKPOINT)
+        db.wait_for("SELECT max(done) BETWEEN 1 AND 599 FROM aerolith.jobs WHERE kind = 'ledger sealing' AND state = 'running'")
+        node.kill()
+    pause.unlink()
+    node.start()
+    equal(db.sql(HISTORY), history)
+    equal(db.value(CHECKPOINT).split()[:5], expected.split()[:5])
+    equal(db.value("BEGIN", "SELECT aerolith.ledger_erase('u', 'id', i::text, '') FROM generate_series(1, 3) i", "COMMIT",
+                   "SELECT count(*) FROM u FOR SYSTEM_TIME ALL"), 297)
+    check(export(db), ca, expected)
+    for position in 0, 255, 256, 511, 512, 603:
+        check(db.value(f"SELECT aerolith.ledger_inclusion_proof({position})"), ca, with_binary=False)
+    for earlier in since, expected:
+        check(db.value(f"SELECT aerolith.ledger_consistency_proof('{earlier}')"), ca, earlier, with_binary=False)
+    node.sql("DROP DATABASE interrupted WITH (FORCE)", "DROP DATABASE uninterrupted WITH (FORCE)")
 
 
 def test_erasure_and_publishing(node, ca):
@@ -207,7 +238,7 @@ def test_restart_and_copies(node, ca):
     history = db.sql(f"BACKUP CLUSTER TO {place}", "COMMIT PREPARED 'p'", f"BACKUP CLUSTER TO {place}", HISTORY)
     equal((len(history), history[-1][1]), (4501, "prepared"))
     equal(node.create_database("copied TEMPLATE original").database("copied").sql(HISTORY), history)
-    node.sql("DROP DATABASE original", f"RESTORE DATABASE original FROM {place}")
+    node.sql("DROP DATABASE original WITH (FORCE)", f"RESTORE DATABASE original FROM {place}")
     equal(db.sql(HISTORY), history)
     other = Node()
     other.sql(f"RESTORE CLUSTER FROM {place}")
@@ -230,12 +261,32 @@ def test_dropped_database_leaves_a_record(node, ca):
     first.sql(TABLE, CHECKPOINT, "SET pgaudit.log = write", "INSERT INTO t VALUES (1, 'a')")
     node.sql("CREATE DATABASE twin TEMPLATE first")
     final = node.database("twin").value(CHECKPOINT).split()
-    second.sql("DROP DATABASE first")
+    second.sql("DROP DATABASE first WITH (FORCE)")
     node.sql("DROP DATABASE second")
     equal(node.value("SELECT detail FROM aerolith.audit_log WHERE command = 'DROP LEDGER' AND object_name = 'first'"),
           "ledger {} size {} root {}".format(*final[2:5]))
     equal(node.sql("SELECT database, command, committed FROM aerolith.who_accessed"), [("first", "INSERT", 1)])
     check(export(node), ca)
+
+
+def test_protection_from_drop_database(node, _):
+    node.sql("CREATE USER keeper", "CREATE DATABASE kept OWNER keeper")
+    db, owner = node.database("kept"), "SET ROLE keeper"
+    retain, force = "ALTER TABLE t SET (ledger_retain_until = '{}')".format, "DROP DATABASE kept WITH (FORCE)"
+    db.sql(owner, TABLE)
+    db.fails("42501", owner, retain("9999-01-01"))
+    db.sql(retain("2001-01-01"), "BEGIN", retain("9999-01-01"))
+    node.fails("42501", owner, force)
+    node.fails("2BP01", "DROP DATABASE kept")
+    node.sql(force, "CREATE DATABASE kept")
+    db.fails("22023", "CREATE TABLE t ()", retain("9999-01-01"))
+    db.sql("ALTER TABLE t SET (ledger = append_only, ledger_retain_until = '9999-01-01')")
+    for date in "9999-02-30", "9999-1-001", "infinity":
+        db.fails("22023", retain(date))
+    db.fails("42809", retain("9998-12-31"))
+    db.fails("42809", "ALTER TABLE t RESET (ledger_retain_until)")
+    db.sql(retain("9999-01-02"), "DROP TABLE t")
+    assert "retained until 9999-01-02" in node.fails("55000", force)
 
 
 def test_concurrent_index_statements(node, _):
@@ -330,6 +381,45 @@ def test_cluster(*_):
     cluster.kill()
 
 
+def test_placement(*_):
+    cluster = Cluster(3)
+    first, second = cluster.nodes[:2]
+    ca, db = first.data / "cluster/ca.crt", first.create_database("placed")
+    holders = "SELECT node FROM aerolith.row_places WHERE start_key::text LIKE '_x00000018%' AND placement <> ''"
+    db.sql("ALTER NODE 2 SET (region = 'eu')", "ALTER NODE 3 SET (region = 'us')")
+
+    def create():
+        with contextlib.suppress(ObjectNotInPrerequisiteState):  # Node 2 is not accepting rows yet.
+            return db.value(TABLE.replace("(ledger", "(placement = 'region=eu', ledger"), "SELECT true")
+
+    def stores_a_version(node):
+        node.sql("VACUUM FULL")
+        with contextlib.suppress(FileNotFoundError):
+            return any(salt in file.read_bytes() for file in node.data.rglob("*.sst") for salt in salts)
+
+    wait_until(create)
+    db.wait_for(holders + " AND relation = 't'::regclass", [(2,)])
+    since = db.value("INSERT INTO t VALUES (1, 'a'), (2, 'b')", "UPDATE t SET v = 'c'", CHECKPOINT)
+    entries = [verify.decode(line.split()[1]) for line in export(db).splitlines()[-6:]]
+    salts = [entry[62 + entry[29]:][:16] for entry in entries]
+    wait_until(lambda: stores_a_version(second))
+    assert not stores_a_version(first)
+    equal(db.value("SELECT aerolith.ledger_erase('t', 'id', '2', '')"), 3)
+    history = db.sql(HISTORY)
+    equal([row[1] for row in history], ["a", "c"])
+    db.sql("ALTER TABLE t SET (placement = 'region=us')")
+    db.wait_for(holders, [(3,)])
+    equal(second.database("placed").sql(HISTORY), history)
+    place = f"'file://{WORK}/placed'"
+    db.sql("DROP TABLE t", f"BACKUP DATABASE placed TO {place}")
+    first.sql("DROP DATABASE placed WITH (FORCE)")
+    first.wait_for(holders, [])
+    first.sql(f"RESTORE DATABASE placed FROM {place}")
+    check(export(db), ca, since)
+    db.wait_for(holders, [(3,)])
+    cluster.kill()
+
+
 def test_example(*_):
     assert "history before the earlier checkpoint has changed" in run(EXAMPLE / "run.sh", BINARY, free_port())
 
@@ -338,5 +428,6 @@ bucket = http.server.ThreadingHTTPServer(("127.0.0.1", free_port()), Bucket)
 threading.Thread(target=bucket.serve_forever, daemon=True).start()
 os.environ.update(AWS_ACCESS_KEY_ID="id", AWS_SECRET_ACCESS_KEY="key", no_proxy="*",
                   AWS_ENDPOINT_URL=f"http://127.0.0.1:{bucket.server_port}")
-standalone = Node("--write-memory", "1MB")
+standalone = Node("--write-memory", "1MB", "--failpoints")
+configure(standalone, ledger_checkpoint_interval=0)
 run_tests(standalone, standalone.data / "ledger/ca.crt")

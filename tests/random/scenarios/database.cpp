@@ -70,8 +70,8 @@ void ScenarioDatabase::reset() {
     close_sessions();
     name_ = "scenario";
     spare_name_ = "restored";
-    administer("DROP DATABASE IF EXISTS " + spare_name_);
-    administer("DROP DATABASE IF EXISTS " + name_);
+    administer("DROP DATABASE IF EXISTS " + spare_name_ + " WITH (FORCE)");
+    administer("DROP DATABASE IF EXISTS " + name_ + " WITH (FORCE)");
     const Answer roles = admin_->execute(
         "SELECT rolname FROM pg_roles WHERE rolname !~ '^(pg_|postgres$|aerolith)'");
     expect(roles.ok(), roles.summary());
@@ -108,7 +108,7 @@ Answer ScenarioDatabase::dump_and_restore() {
     const std::string dump = files_.path() + "/dump.sql", log = files_.path() + "/log";
     Answer answer = run_client({"pg_dump", "--no-sync", "-f", dump, conninfo(name_)}, log);
     if (!answer.ok()) return answer;
-    administer("DROP DATABASE IF EXISTS " + spare_name_);
+    administer("DROP DATABASE IF EXISTS " + spare_name_ + " WITH (FORCE)");
     administer("CREATE DATABASE " + spare_name_);
     return run_client({"psql", "-Xq", "-o", "/dev/null", "-v", "ON_ERROR_STOP=1", "--echo-errors",
                        "-f", dump, conninfo(spare_name_)},
