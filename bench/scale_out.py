@@ -146,10 +146,11 @@ class Cluster:
                      for node in zip(work, *self.idle)))
 
 
-def create_tables(cluster, layout):
-    """Sharded tables are hashed, and have three replicas and one shard per node. Those with a key are colocated."""
+def create_tables(cluster, layout, groups):
+    """Sharded tables are hashed, and have three replicas and one shard per node. Those with a key are colocated.
+    With commit groups, all tables are hashed, because they are too small to be split by size."""
     def options(more=""):
-        return f"WITH (sharding = hash, shards = {len(cluster.nodes)}{more})" * (layout == "sharded")
+        return f"WITH (sharding = hash, shards = {len(cluster.nodes)}{more})" * (layout == "sharded" or groups > 0)
 
     leader = cluster.leader()
     cluster.sql(leader, f"CREATE SCHEMA {layout}_tables; SET search_path = {layout}_tables")
@@ -198,7 +199,7 @@ def measure(build, binary, size, options, loads, statements):
         cluster.connect()
         for layout in ["default"] if options.commit_groups else LAYOUTS:
             print(f"measuring {build}, {size} nodes, {layout} tables", file=sys.stderr)
-            create_tables(cluster, layout)
+            create_tables(cluster, layout, groups)
             if (layout == "default" and not groups) or cluster.settle(35 if options.short else 300):
                 cluster.measure_idle()
             else:  # Subtracting work that then ends would look like a speed-up.

@@ -155,6 +155,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         ->envname("AEROLITH_COMMIT_GROUPS")
         ->check(CLI::Range(0, 64))
         ->group("");
+    command.add_flag("--scatter-keys", scatters_keys)->envname("AEROLITH_SCATTER_KEYS")->group("");
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
     command.add_flag_callback("--simulate-next-release", simulate_next_release)->group("");
     command.add_flag("--no-history", options.no_history)->group("");

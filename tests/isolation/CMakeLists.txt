@@ -24,4 +24,4 @@ endforeach()
 set(group_specs deadlock lost_update nowait_skip_locked savepoint_locks serialization_failures write_skew)
 list(TRANSFORM group_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")
 aerolith_suite(cluster.isolation.groups isolation_runner --server cluster --binary ${server} ${group_specs}
-  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3)
+  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1)

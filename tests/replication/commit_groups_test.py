@@ -7,18 +7,54 @@ import psycopg2
 from servers import HANG_TIMEOUT, WORK, Cluster, equal, is_failover_error, run, run_tests, wait_until
 
 
-def test_scans_merge_the_groups(cluster):
+def test_scans_cross_the_groups(cluster):
     one, two, three = cluster.nodes
     one.sql("CREATE TABLE account AS SELECT n AS id, 100 AS balance FROM generate_series(1, 3000) n",
-            "ALTER TABLE account ADD PRIMARY KEY (id)")
+            "ALTER TABLE account ADD PRIMARY KEY (id)", "ALTER TABLE account SPLIT AT VALUES (2), (5), (10), (1000)")
     equal(two.sql("SELECT id FROM account ORDER BY id DESC"), [(n,) for n in range(3000, 0, -1)])
     two.sql("DELETE FROM account WHERE id > 20")
     equal(three.sql("SELECT id FROM account ORDER BY id"), [(n,) for n in range(1, 21)])
 
 
 def test_missing_features_are_refused(cluster):
-    for statement in ["ALTER TABLE account SPLIT AT VALUES (5)", "ALTER TABLE account SET (replicas = 1)"]:
+    for statement in ["ALTER TABLE account SET (replicas = 1)"]:
         assert "--commit-groups" in cluster.fails("0A000", statement)
+
+
+def groups_of(node, relation):
+    return [group for group, in node.sql(
+        f"SELECT consensus_group FROM aerolith.shards WHERE relation::text ~ '{relation}$' ORDER BY start_key")]
+
+
+def test_colocated_tables_and_indexes_share_groups(cluster):
+    node = cluster.nodes[1]
+    options = "PRIMARY KEY (tenant, id)) WITH (sharding = hash, hash_columns = 1"
+    node.sql(f"CREATE TABLE invoice (tenant int, id int, {options}, shards = 3)")
+    wait_until(lambda: sorted(groups_of(node, "invoice")) == [2, 3, 4], "a shard in each group")
+    node.sql(f"CREATE TABLE line (tenant int, id int, {options}, colocated_with = invoice)")
+    wait_until(lambda: groups_of(node, "line") == groups_of(node, "invoice"), "colocated shards")
+    node.sql("CREATE INDEX line_id ON line (id)", "INSERT INTO line SELECT n % 10, n FROM generate_series(1, 100) n")
+    wait_until(lambda: groups_of(node, "line_id") == groups_of(node, "line")[:1], "the index")
+    equal(cluster.value("SELECT count(*) FROM line"), 100)
+
+
+def test_a_move_keeps_history_and_locks(cluster):
+    one, two, three = cluster.nodes
+    one.sql("CREATE TABLE item (id int PRIMARY KEY, n int, filler text)",
+            "INSERT INTO item SELECT n, 1, repeat('x', 500) FROM generate_series(1, 2000) n")
+    reader = two.connect().cursor()
+    reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+    one.sql("UPDATE item SET n = 2", "BEGIN; UPDATE item SET n = 3 WHERE id = 1500", "PREPARE TRANSACTION 'item'")
+    three.sql("ALTER TABLE item SPLIT AT VALUES (2)")
+    moves = "SELECT count(*) > 0 FROM aerolith.jobs WHERE kind = 'shard move' AND state = 'running'"
+    three.wait_for(moves)
+    three.fails("55P03", "SELECT FROM item WHERE id = 1500 FOR UPDATE NOWAIT")
+    three.sql("COMMIT PREPARED 'item'")
+    three.wait_for(moves, False)
+    reader.execute("SELECT sum(n) FROM item")
+    equal(reader.fetchall(), [(2000,)])
+    reader.execute("COMMIT")
+    equal(two.value("SELECT sum(n) FROM item"), 4001)
 
 
 def test_a_deadlock_of_row_and_advisory_locks_has_one_victim(cluster):
@@ -100,7 +136,7 @@ def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(clust
 
 def test_column_segments_show_the_commits_of_all_groups(cluster):
     writer, reader, _ = cluster.nodes
-    writer.sql("CREATE TABLE sale (id int PRIMARY KEY, amount int) WITH (segments = on)",
+    writer.sql("CREATE TABLE sale (id int PRIMARY KEY, amount int) WITH (segments = on, sharding = hash, shards = 3)",
                "INSERT INTO sale SELECT n, 0 FROM generate_series(1, 2000) n")
     for round in range(1, 11):
         writer.sql("UPDATE sale SET amount = amount + 1 WHERE id <= 10")
@@ -117,7 +153,7 @@ def test_the_archive_restores_each_point_in_time(cluster):
     cluster.wait_for("SELECT count(DISTINCT name) FROM aerolith.node_metrics WHERE name IN ('backup_age', 'archive_age')", 2)
     for step in range(4):
         writer.sql(f"""INSERT INTO event (n) SELECT generate_series(1, 50); UPDATE event SET n = n + 1;
-                       DELETE FROM event WHERE id % 5 = {step}""")
+                       DELETE FROM event WHERE id % 5 = {step}""", f"ALTER TABLE event SPLIT AT VALUES ({50 * step + 20})")
         moment = writer.value("SELECT (now() + '2 ms')::text")
         writer.wait_for(f"SELECT now() - interval '2 ms' > '{moment}'")
         states[moment] = writer.sql("SELECT * FROM event ORDER BY id")

@@ -11,6 +11,7 @@
 
 #include "cluster/placement/placement.h"
 #include "cluster/shards/shard_map.h"
+#include "cluster/shards/span_set.h"
 #include "cluster/state/origin.h"
 #include "cluster/state/state_names.h"
 #include "common/assert.h"
@@ -51,6 +52,7 @@ enum class CommandKind : std::uint16_t {
     kPrepareParts = 26,
     kCreateCommitGroups = 27,
     kGroupCommit = 28,
+    kChangeOwnership = 29,
 };
 
 class PartIngester;
@@ -169,6 +171,10 @@ class ApplyContext {
     /// Queues NOTIFY messages for delivery once the batch is visible. `notifications` must point into the entry.
     void notify(std::string_view notifications) { notifications_.push_back(notifications); }
     const std::vector<std::string_view>& notifications() const { return notifications_; }
+    /// For the commands of commit groups, whose effect on the rows depends on the node's other replicas.
+    ApplyBatch& batch() { return batch_; }
+    /// Caches the result of keys_of_later_owners() for this batch.
+    std::optional<SpanSet>& skipped_keys() { return skipped_keys_; }
 
   private:
     const std::uint64_t group_;
@@ -190,6 +196,7 @@ class ApplyContext {
     std::vector<AppliedOrigin> origins_;
     std::vector<std::uint64_t> dropped_;
     std::vector<std::string_view> notifications_;
+    std::optional<SpanSet> skipped_keys_;
 };
 
 /// A type of log entry. The result of decode() may hold views into the entry.

@@ -2,14 +2,17 @@
 
 #include "cluster/commands/set_shard_map.h"
 #include "cluster/commands/write_transaction.h"
+#include "cluster/shards/group_ownership.h"
 #include "cluster/state/state_names.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
 
-// A shard without keys makes each node open a replica of the group.
+// A shard without keys makes each node open a replica of the group. It stays when the group gets keys.
 Status CreateCommitGroups::apply(ApplyContext& context) const {
+    if (TRY(context.read_state(state_names::kCommitGroups))) return {};  // proposed twice
     std::vector<Shard> shards = ShardMap::initial();
+    shards.back().group = kFirstCommitGroup;
     const std::string boundary = shards.back().start;
     for (std::uint64_t i = 1; i <= count; ++i)
         shards.insert(shards.end() - 1,
@@ -32,6 +35,12 @@ Result<GroupCommit> GroupCommit::decode(ByteReader& reader) {
     return command;
 }
 
+// A later owner has adopted the rows with the effects of these writes.
+static Result<SpanSet> find_skipped_keys(MvccStore& store, std::uint64_t group) {
+    if (!is_overtaken(TRY(read_handover_clocks(store)), group)) return SpanSet();
+    return keys_of_later_owners(store, group, TRY(GroupOwnership::read(store, group)));
+}
+
 Status GroupCommit::apply(ApplyContext& context) const {
     if (!erased_prefix.empty())
         context.erase_states(state_names::group_record(context.group(), erased_prefix));
@@ -42,7 +51,14 @@ Status GroupCommit::apply(ApplyContext& context) const {
         else
             context.put_state(name, record.value);
     }
-    return WriteTransaction{commit, {}, writes}.apply(context);
+    context.committed(commit);
+    if (writes.empty()) return {};
+    std::optional<SpanSet>& skipped = context.skipped_keys();
+    if (!skipped) skipped = TRY(find_skipped_keys(context.batch().store(), context.group()));
+    return for_each_write(
+        writes, [&](WriteEffect effect, std::string_view key, std::string_view row) {
+            return skipped->contains(key) ? Status() : context.write(effect, key, row, commit);
+        });
 }
 
 Result<std::uint32_t> stored_commit_groups(MvccStore& store) {

@@ -16,8 +16,8 @@ struct CreateCommitGroups {
     Status apply(ApplyContext& context) const;
 };
 
-/// One step of a commit in the log of a commit group: a vote, rows, or both. The leader makes all decisions, so applying
-/// the entry reads no state. Body: the fields in order.
+/// One step of a commit in the log of a commit group: a vote, rows, or both. The leader makes all decisions.
+/// Body: the fields in order.
 struct GroupCommit {
     static constexpr CommandKind kId = CommandKind::kGroupCommit;
     /// A value under state_names::group_record(). An empty value erases the record.

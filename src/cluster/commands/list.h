@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/commands/change_ownership.h"
 #include "cluster/commands/commit_staged.h"
 #include "cluster/commands/digests.h"
 #include "cluster/commands/drop_index.h"
@@ -32,7 +33,7 @@ using AllCommands =
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests,
                 PlaceRows, SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts,
-                CreateCommitGroups, GroupCommit>;
+                CreateCommitGroups, GroupCommit, ChangeOwnership>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cluster/shards/group_ownership.h"
 #include "cluster/shards/shard_merge.h"
 #include "common/assert.h"
 #include "common/bytes.h"
@@ -14,8 +15,8 @@ constexpr std::size_t kIndexBytes = 4;
 
 class ShardPlacer {
   public:
-    ShardPlacer(std::vector<Shard> shards, bool is_automatic)
-        : shards_(std::move(shards)), by_itself_(is_automatic) {
+    ShardPlacer(std::vector<Shard> shards, bool is_automatic, std::uint32_t commit_groups)
+        : shards_(std::move(shards)), by_itself_(is_automatic), commit_groups_(commit_groups) {
         for (const Shard& shard : shards_) {
             last_id_ = std::max(last_id_, shard.id.value);
             last_group_ = std::max(last_group_, shard.group);
@@ -70,10 +71,11 @@ class ShardPlacer {
         if (start.group == Group::kLike)
             group = shards_[shard_at(shards_, start.like)].group;
         else if (start.group == Group::kOwn || (start.group == Group::kNew && is_new))
-            group = free_group();
+            group = commit_groups_ > 0 ? emptiest_commit_group(at) : free_group();
         else
             return;
         for (std::size_t i = at; i < end; ++i) shards_[i].group = group;
+        if (commit_groups_ > 0) return;
         std::erase_if(shards_, [group](const Shard& shard) {
             return has_no_keys(shard) && shard.group == group;
         });
@@ -94,8 +96,23 @@ class ShardPlacer {
         return waiting == shards_.end() ? ++last_group_ : waiting->group;
     }
 
+    std::uint64_t emptiest_commit_group(std::size_t at) const {
+        const KeySpan index = KeySpan::of_prefix(shards_[at].start.substr(0, kIndexBytes));
+        std::vector<std::pair<std::size_t, std::size_t>> counts(commit_groups_);
+        for (const Shard& shard : shards_) {
+            if (shard.group == kSystemGroup || has_no_keys(shard) || &shard == &shards_[at])
+                continue;
+            auto& [in_index, overall] = counts[shard.group - kFirstCommitGroup];
+            in_index += shard.start < index.end && (shard.end.empty() || shard.end > index.start);
+            ++overall;
+        }
+        return kFirstCommitGroup +
+               static_cast<std::uint64_t>(std::ranges::min_element(counts) - counts.begin());
+    }
+
     std::vector<Shard> shards_;
     const bool by_itself_;
+    const std::uint32_t commit_groups_;
     std::uint64_t last_id_ = 0, last_group_ = 0;
 };
 
@@ -130,7 +147,13 @@ std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
 
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts, bool is_automatic) {
-    ShardPlacer placer(std::move(shards), is_automatic);
+    return place_shards_in_groups(0, std::move(shards), starts, is_automatic);
+}
+
+Result<std::vector<Shard>> place_shards_in_groups(std::uint32_t count, std::vector<Shard> shards,
+                                                  std::span<const ShardStart> starts,
+                                                  bool is_automatic) {
+    ShardPlacer placer(std::move(shards), is_automatic, count);
     for (const ShardStart& start : starts) TRY(placer.place(start));
     return placer.take();
 }

@@ -7,7 +7,7 @@ namespace aerolith {
 /// A request to start a shard at `key`, and how to choose the shard's Raft group.
 struct ShardStart {
     enum class Group : std::uint8_t {
-        kNew = 0,  ///< a dedicated Raft group; an existing shard keeps its group
+        kNew = 0,   ///< a dedicated Raft group; an existing shard keeps its group
         kOwn = 1,   ///< a dedicated group, even for an existing shard that shares one
         kLike = 2,  ///< the group of the shard that contains the key `like`
         kSame = 3,  ///< the group of the shard being split; only marks the end of a range
@@ -27,6 +27,11 @@ struct ShardStart {
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts,
                                         bool is_automatic = false);
+/// Like place_shards(), for a cluster with `count` commit groups. In place of a dedicated group, a shard gets the one
+/// with the fewest shards of its index, and then with the fewest shards overall. 0 means that there are no commit groups.
+Result<std::vector<Shard>> place_shards_in_groups(std::uint32_t count, std::vector<Shard> shards,
+                                                  std::span<const ShardStart> starts,
+                                                  bool is_automatic = false);
 /// Returns `shards` split at `boundaries`, with a dedicated Raft group for each new shard. Ignores boundaries that
 /// already exist. Fails like place_shards().
 Result<std::vector<Shard>> split_shards(std::vector<Shard> shards,

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "cluster/shards/group_ownership.h"
 #include "cluster/shards/shard_layout.h"
 #include "common/bytes.h"
 
@@ -99,6 +100,16 @@ std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index)
     if (at + 1 < shards.size() && shards[at].group == kSystemGroup &&
         shards[at + 1].group == kSystemGroup)
         merge_with_previous(shards, at + 1);
+    return shards;
+}
+
+std::vector<Shard> without_index_in_groups(std::vector<Shard> shards, std::uint32_t index) {
+    for (Shard& shard : shards)
+        if (shard.group == kFirstCommitGroup && !is_within_index(shard)) shard.group = kSystemGroup;
+    shards = without_index(std::move(shards), index);
+    for (Shard& shard : shards)
+        if (shard.group == kSystemGroup && shard.id != kSystemShard)
+            shard.group = kFirstCommitGroup;
     return shards;
 }
 

@@ -26,5 +26,7 @@ std::vector<std::size_t> choose_merges(std::vector<std::uint64_t> weights, std::
 /// Returns the map without the shards of a dropped index. The index's key range goes to the system group, or to a
 /// neighbouring shard that is not dedicated to one table.
 std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index);
+/// Like without_index(), for a cluster with commit groups. The first of them takes the place of the system group.
+std::vector<Shard> without_index_in_groups(std::vector<Shard> shards, std::uint32_t index);
 
 }  // namespace aerolith

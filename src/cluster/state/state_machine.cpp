@@ -17,7 +17,7 @@ namespace {
 /// These entries must end their batch, because the store is inspected as of exactly their index.
 bool ends_batch(const LogRecord& entry) {
     return entry.kind == LogRecordKind::kEntry &&
-           (takes_digests(entry.data) || places_rows(entry.data));
+           (takes_digests(entry.data) || places_rows(entry.data) || changes_ownership(entry.data));
 }
 
 bool is_checked(const LogRecord& entry) {

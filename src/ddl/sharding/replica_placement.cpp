@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "ddl/alter_table/table_alteration.h"
+#include "ddl/sharding/slot_ranges.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/incremental_options.h"
 #include "ddl/tables/storage_clauses.h"
@@ -76,8 +77,18 @@ Status choose_replica_placement(ast::List<ast::Option> options, RelationDescript
     return check_nodes(table, context);
 }
 
+Status place_indexes(const RelationDescriptor& table, StatementContext& context) {
+    if (configured_commit_groups == 0 || !context.storage().cluster() || !table.has_rows() ||
+        table.temporary)
+        return {};
+    SlotRanges ranges(context);
+    ranges.plan_indexes_with(table);
+    return ranges.place();
+}
+
 Status place_table_replicas(const RelationDescriptor& table, StatementContext& context,
                             bool changed) {
+    TRY(place_indexes(table, context));
     ClusterNode* cluster = context.storage().cluster();
     if (!cluster || !table.has_rows() || (!may_be_remote(table) && !changed)) return {};
     std::vector<KeySpan> spans;
@@ -92,6 +103,9 @@ Status place_table_replicas(const RelationDescriptor& table, StatementContext& c
 
 Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
                  StatementContext& context) {
+    if (configured_commit_groups > 0)
+        return Error(SqlState::kFeatureNotSupported,
+                     "moving a replica is not supported with --commit-groups");
     ClusterNode& cluster = *context.storage().cluster();
     TRY(cluster.membership().check_known(from));
     TRY(cluster.membership().check_known(to));

@@ -23,4 +23,7 @@ Status place_table_replicas(const RelationDescriptor& table, StatementContext& c
 Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
                  StatementContext& context);
 
+/// With commit groups, moves the indexes of the table to its group, so that a write commits in one group.
+Status place_indexes(const RelationDescriptor& table, StatementContext& context);
+
 }  // namespace aerolith

@@ -167,8 +167,13 @@ Status create_table_shards(const RelationDescriptor& table, const Catalog& catal
         ranges.plan_colocated_shards(table, other->storage);
     } else if (table.sharding.shards > 0) {
         ranges.plan_even_shards(table, table.sharding.shards);
+    } else if (scatters_keys && table.has_rows()) {
+        ranges.plan_scattered_shards(table);
     }
     TRY(ranges.place());
+    // Colocation may have given the other table a new group.
+    if (const RelationPtr other = catalog.relation(table.sharding.colocated_with))
+        TRY(place_indexes(*other, context));
     return place_table_replicas(table, context);
 }
 

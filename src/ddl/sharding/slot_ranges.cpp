@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "executor/rows/table_format.h"
+#include "storage/encoding/key_codec.h"
 #include "storage/encoding/key_slot.h"
 #include "txn/node/cluster_node.h"
 #include "txn/transaction_manager.h"
@@ -129,6 +130,33 @@ std::size_t SlotRanges::divide(const std::vector<RelationPtr>& tables, std::size
             starts_.push_back({Group::kLike, key_of(table->storage, slot), key_of(first, slot)});
     }
     return slots.size();
+}
+
+void SlotRanges::plan_indexes_with(const RelationDescriptor& table) {
+    for (const IndexId storage : table.storages()) {
+        const std::string prefix = index_prefix(storage);
+        const Shard& first = (*shards_)[shard_at(*shards_, prefix)];
+        if (first.group == group_of(table.storage) || first.end.starts_with(prefix)) continue;
+        fence(storage);
+        starts_.push_back({Group::kLike, key_of(storage, 0), key_of(table.storage, 0)});
+    }
+}
+
+void SlotRanges::plan_scattered_shards(const RelationDescriptor& table) {
+    const Oid type =
+        table.key_columns.empty() ? type_oid::kInt8 : table.column(table.key_columns[0]).type.oid;
+    if (table.temporary || table.sharding.is_hashed() ||
+        (type != type_oid::kInt4 && type != type_oid::kInt8))
+        return;
+    fence(table.storage);
+    for (const std::int32_t value : {2, 3}) {
+        KeyWriter key(keys_.emplace_back(index_prefix(table.storage)));
+        if (type == type_oid::kInt4)
+            key.int32(value);
+        else
+            key.int64(value);
+        starts_.push_back({Group::kNew, keys_.back(), {}});
+    }
 }
 
 Status SlotRanges::place() {

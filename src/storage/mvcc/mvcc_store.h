@@ -86,10 +86,17 @@ class ApplyBatch {
     /// Reads a metadata entry (Family::kState) from the store, ignoring the writes in this batch. Returns false if it
     /// does not exist.
     Result<bool> get_state(std::string_view name, std::string& value) const;
+    MvccStore& store() const { return store_; }
     /// Removes every version of every row whose key begins with `prefix`. The prefix must never be used again.
     void drop_prefix(std::string_view prefix);
     /// Removes this node's copy of all row versions in `span`. Used for rows that remain stored on other nodes.
     void drop_span(const KeySpan& span);
+    void drop_history(const KeySpan& span) {
+        batch_->erase_range(Family::kHistory, span.start, span.end);
+    }
+    /// Adds an entry of the `rows` or `history` family as another store has it.
+    /// REQUIRES: this batch has dropped the entries of the key, and no write() follows.
+    Status copy_version(Family family, std::string_view key, std::string_view stored);
     /// Writes the batch atomically, waits for the log with MvccStore::await_log(), and resets the batch for reuse.
     Status commit();
 

@@ -25,6 +25,23 @@ class CommitCoordinator {
         if (open_.empty()) return host_.commits.commit(owner_, std::move(request_));
 
         id_ = {host_.system.visible(), locks_.id()};
+        for (const Deadline deadline = host_.system.next_leader_deadline();; ++id_.attempt) {
+            Status outcome = attempt();
+            if (!std::exchange(has_moved_, false)) {
+                for (const auto& [group, request] : voted_)
+                    if (!keeping_locks_.contains(group)) locks_.hand_over(group);
+                return outcome;
+            }
+            TRY(groups_.routes().reroute(deadline, cancel_));
+            TRY(split_again());
+        }
+    }
+
+  private:
+    /// A share has to fit into one message and one log entry.
+    static constexpr std::size_t kMaxShareBytes = 16u << 20;
+
+    Status attempt() {
         std::vector<GroupId> participants;
         if (has_system_share_) participants.push_back(kSystemGroup);
         for (const auto& [group, request] : open_) participants.push_back(group);
@@ -43,10 +60,6 @@ class CommitCoordinator {
         return {};
     }
 
-  private:
-    /// A share has to fit into one message and one log entry.
-    static constexpr std::size_t kMaxShareBytes = 16u << 20;
-
     CommitShare& share_of(GroupId group) {
         std::optional<CommitShare>& share = open_[group].share;
         if (!share)
@@ -59,29 +72,48 @@ class CommitCoordinator {
         const std::string entry = std::move(request_.entry);
         const std::string_view writes = TRY(writes_of(entry));
         request_.entry = entry.substr(0, entry.size() - writes.size());
-        const auto add = [&](const EncodedWrite& write) -> Status {
-            const GroupId group = host_.layout.group_of(write.key);
-            std::string& out = group == kSystemGroup ? request_.entry : share_of(group).writes;
-            append_write(out, write);
-            if (out.size() > kMaxShareBytes)
-                return unsupported_with_commit_groups(
-                    "a transaction that writes more than 16 MB in one group");
-            return cancel_.check();
-        };
+        const auto add = [this](const EncodedWrite& write) { return add_write(write); };
         for (ByteReader reader(writes); !reader.at_end();) TRY(add(TRY(read_write(reader))));
         if (request_.large_writes) TRY(std::exchange(request_.large_writes, nullptr)(add));
         has_system_share_ = request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
+        add_locks_and_reads();
+        return {};
+    }
+
+    Status split_again() {
+        voted_.merge(open_);
+        accepted_.clear();
+        keeping_locks_.clear();
+        without_locks_.clear();
+        time_ = {};
+        for (const auto& [group, request] : std::exchange(voted_, {}))
+            for (ByteReader reader(request.share->writes); !reader.at_end();)
+                TRY(add_write(TRY(read_write(reader))));
+        add_locks_and_reads();
+        return {};
+    }
+
+    Status add_write(const EncodedWrite& write) {
+        const GroupId group = groups_.routes().group_of(write.key);
+        std::string& out = group == kSystemGroup ? request_.entry : share_of(group).writes;
+        append_write(out, write);
+        if (out.size() > kMaxShareBytes)
+            return unsupported_with_commit_groups(
+                "a transaction that writes more than 16 MB in one group");
+        return cancel_.check();
+    }
+
+    void add_locks_and_reads() {
         for (const GroupId group : locks_.locked_groups()) share_of(group);
         // The record of a prepared transaction does not name the groups that keep its locks.
         if (!request_.ends_prepared.empty())
             for (const GroupId group : host_.layout.groups()) share_of(group);
-        if (!request_.read_spans) return {};
+        if (!request_.read_spans) return;
         for (const KeySpan& span : request_.read_spans->spans()) {
             has_system_share_ = has_system_share_ || !GroupLayout::is_data(span.start);
-            for (const GroupId group : host_.layout.groups_of(span))
-                share_of(group).reads.push_back({span});
+            for (auto& [group, piece] : groups_.routes().pieces(span))
+                if (group != kSystemGroup) share_of(group).reads.push_back({std::move(piece)});
         }
-        return {};
     }
 
     // The system group's log is in timestamp order, so that group votes last, with an ordinary commit.
@@ -158,18 +190,19 @@ class CommitCoordinator {
                 without_locks_.push_back(group);
                 continue;
             }
-            locks_.hand_over(group);
-            open_.erase(group);
+            voted_.insert(open_.extract(group));
+            if (vote->kind == GroupVote::Kind::kMoved) keeping_locks_.insert(group);
             time_.raise(vote->time);
-            if (vote->is_refusal())
-                refusal = *vote;
-            else
+            if (!vote->is_refusal())
                 accepted_.push_back(group);
+            else if (!refusal || refusal->kind == GroupVote::Kind::kMoved)
+                refusal = *vote;
         }
         if (!refusal) return {};
         // The group may have forgotten that it once accepted.
         if (refusal->time.timestamp >= timestamp_after(id_.began, kCommitLifetime))
             return outcome_unknown();
+        has_moved_ = refusal->kind == GroupVote::Kind::kMoved && !failure_;
         resolve(std::nullopt);
         if (failure_) return std::move(*failure_);
         if (refusal->kind == GroupVote::Kind::kReadChanged) return no_serial_order();
@@ -188,7 +221,8 @@ class CommitCoordinator {
     }
 
     void resolve(std::optional<OracleTime> commit) {
-        for (const GroupId group : accepted_) groups_.client().send(group, {id_, commit});
+        for (const GroupId group : accepted_)
+            groups_.client().send(group, {id_, commit, has_moved_});
     }
 
     CommitGroups& groups_;
@@ -200,6 +234,9 @@ class CommitCoordinator {
     CommitId id_;
     bool has_system_share_ = false;
     std::map<GroupId, RequestGroupVote> open_;  // the groups that have not voted
+    std::map<GroupId, RequestGroupVote> voted_;
+    std::set<GroupId> keeping_locks_;  // the groups that have voted kMoved
+    bool has_moved_ = false;           // the attempt has failed only because of outdated routes
     std::vector<GroupId> accepted_, without_locks_;
     OracleTime time_;
     Timestamp expires_;

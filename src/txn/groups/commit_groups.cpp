@@ -15,7 +15,7 @@ static Result<std::string> serve_group_request(GroupLeader& leader, std::string_
 CommitGroups::CommitGroups(CommitGroupsHost host)
     : host_(std::move(host)),
       client_(host_.find, host_.network, *this, host_.system),
-      rows_(host_.layout, host_.find, host_.store, client_, host_.system),
+      rows_(host_.layout, host_.find, host_.store, client_, routes_, host_.system),
       next_number_(host_.runtime.random.next()) {
     host_.store.expect_unordered_commits();
 }
@@ -38,6 +38,12 @@ void CommitGroups::start() {
     every(200, [this] { (void)publish_resolved(); });
     every(200, [this] { recover_transactions(); });
     every(2000, [this] { (void)forget_outcomes(); });
+    // A former owner that is down cannot reject requests.
+    every(1000, [this] {
+        if (!routes_.matches(*host_.map.shards())) (void)routes_.refresh(stopping_);
+    });
+    services_.push_back(scheduler.start_service({"groups", {}, std::chrono::milliseconds(25)},
+                                                [this] { return move_shards(); }));
 }
 
 void CommitGroups::stop() {
@@ -46,6 +52,7 @@ void CommitGroups::stop() {
     auto services = std::exchange(services_, {});
     lock.unlock();
     services.clear();
+    movers_.clear();
     for (const auto& each : leaders()) each->end();
     lock.lock();
     leaders_.clear();
@@ -85,7 +92,7 @@ Status CommitGroups::follow_leadership(GroupId group) {
         if (!services_.empty()) services_.front()->wake();
     };
     const auto next = std::make_shared<GroupLeader>(
-        GroupLeader::Host{host_.store, host_.layout, host_.disabled, request_timestamps}, replica,
+        GroupLeader::Host{host_.store, host_.disabled, request_timestamps}, replica,
         leadership.term);
     TRY(next->recover(stopping_));
     const std::uint64_t replacements = host_.store.replacements();
@@ -137,6 +144,31 @@ bool CommitGroups::stamp_commits() {
         ++answer->first.timestamp.value;
     }
     return true;
+}
+
+bool CommitGroups::move_shards() {
+    std::erase_if(movers_, [](const auto& each) { return !each.second.is_current(); });
+    bool continues = false;
+    for (const auto& each : leaders()) {
+        if (!each->is_current()) continue;
+        const Result<bool> moved =
+            movers_.try_emplace(each->group(), host_, client_, each).first->second.step(stopping_);
+        continues = continues || (moved.ok() && *moved);
+    }
+    return continues;
+}
+
+Status CommitGroups::await_moves(std::span<const ShardStart> starts, CancelToken& cancel) {
+    // After a later commit, this node has the new shard map.
+    SystemLockOwner owner(host_.locks);
+    (void)commit_in_system_group(host_, owner, WriteTransactionBuilder({}), cancel);
+    const auto has_arrived = [&](const ShardStart& start) {
+        return routes_.group_of(start.key) == host_.map.shard_of(start.key).group;
+    };
+    const Deadline deadline = Deadline::after(4 * kGroupWaitSlice);
+    while (!std::ranges::all_of(starts, has_arrived))
+        if (!routes_.reroute(deadline, cancel).ok()) break;
+    return cancel.check();
 }
 
 GlobalTransactionId CommitGroups::begin_transaction() {
@@ -193,6 +225,10 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
             return serve_group_request<RequestGroupVote>(*own, reader.rest(), cancel);
         case GroupMessage::kListLocks:
             return serve_group_request<ListKeyLocks>(*own, reader.rest(), cancel);
+        case GroupMessage::kListOwned:
+            return serve_group_request<ListOwnedKeys>(*own, reader.rest(), cancel);
+        case GroupMessage::kAdopt:
+            return serve_group_request<AdoptKeys>(*own, reader.rest(), cancel);
         default:
             return FieldReader::corrupt();
     }

@@ -2,6 +2,7 @@
 
 #include "txn/groups/group_leader.h"
 #include "txn/groups/group_rows.h"
+#include "txn/groups/shard_mover.h"
 #include "txn/leader/gateway_commits.h"
 
 namespace aerolith {
@@ -19,6 +20,7 @@ struct CommitGroupsHost {
     SnapshotBatcher& snapshots;
     GatewayLocks& locks;
     GatewayCommits& commits;
+    const ShardMap& map;
 };
 
 /// A node's part in the commit groups (docs/internals/cross-group-commit.md): the groups that it leads, and the state
@@ -33,6 +35,10 @@ class CommitGroups final : public PeerHandler {
     const CommitGroupsHost& host() const { return host_; }
     GroupClient& client() { return client_; }
     GroupRows& rows() { return rows_; }
+    GroupRoutes& routes() { return routes_; }
+    /// Waits briefly until the shards that begin at `starts` are in their groups, so that a new table gets there before
+    /// its rows. Longer moves continue in the background.
+    Status await_moves(std::span<const ShardStart> starts, CancelToken& cancel);
     /// Returns nullptr unless this node leads the group.
     std::shared_ptr<GroupLeader> leader(GroupId group);
 
@@ -54,6 +60,8 @@ class CommitGroups final : public PeerHandler {
     Status publish_resolved();
     /// Gets timestamps for the marked commits of all groups with one request. Returns whether there were any.
     bool stamp_commits();
+    /// Returns whether to continue at once.
+    bool move_shards();
 
     // --- group_recovery.cpp
     void recover_transactions();
@@ -62,6 +70,7 @@ class CommitGroups final : public PeerHandler {
 
     const CommitGroupsHost host_;
     GroupClient client_;
+    GroupRoutes routes_{host_.layout, client_, host_.system};
     GroupRows rows_;
     CancelToken stopping_;
     std::map<RaftNode, Deadline>
@@ -74,6 +83,7 @@ class CommitGroups final : public PeerHandler {
     std::vector<std::unique_ptr<Service>> services_;  // the first runs stamp_commits()
     std::uint64_t tracked_store_ =
         UINT64_MAX;  // MvccStore::replacements(); used by follow_leadership()
+    std::map<GroupId, ShardMover> movers_;  // used by move_shards()
 };
 
 /// A transaction in the system group that belongs to no session. Its locks are released when it is destroyed.
@@ -90,6 +100,10 @@ class SystemLockOwner : public LockOwner {
   private:
     LockManager& locks_;
 };
+
+/// Commits the writes, and waits until this node has applied them.
+Status commit_in_system_group(const CommitGroupsHost& host, LockOwner& owner,
+                              WriteTransactionBuilder writes, CancelToken& cancel);
 
 /// Returns the key, in system index 30, of the row that is the system group's vote for the commit with this name.
 inline std::string system_vote_key(std::string_view name) {

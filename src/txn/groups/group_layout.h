@@ -9,10 +9,12 @@ namespace aerolith {
 
 /// The value of the test option --commit-groups; 0 if the system group commits all rows. Set once, at startup.
 inline std::uint32_t configured_commit_groups = 0;
+/// The test option --scatter-keys: new tables start with small neighbouring integer keys in different shards.
+inline bool scatters_keys = false;
 
 using GroupId = std::uint64_t;
 
-/// Assigns each key to the group that locks, logs and applies it. The assignment never changes.
+/// The commit groups of a cluster. GroupRoutes tells which of them owns a key.
 struct GroupLayout {
     std::uint32_t count = 0;
 
@@ -25,19 +27,6 @@ struct GroupLayout {
         std::vector<GroupId> all;
         for (GroupId i = 1; i <= count; ++i) all.push_back(kSystemGroup + i);
         return all;
-    }
-    /// Hashes the key (FNV-1a) without its index id, so that equal keys of different tables share a group.
-    GroupId group_of(std::string_view key) const {
-        if (!is_data(key)) return kSystemGroup;
-        std::uint32_t hash = 2166136261u;
-        for (std::size_t i = kFirstKey.size(); i < key.size(); ++i)
-            hash = (hash ^ static_cast<unsigned char>(key[i])) * 16777619u;
-        return kSystemGroup + 1 + hash % count;
-    }
-    /// Returns the commit groups that may own keys of `span`.
-    std::vector<GroupId> groups_of(const KeySpan& span) const {
-        if (span.end <= kFirstKey) return {};
-        return span.end == span.start + '\0' ? std::vector{group_of(span.start)} : groups();
     }
 };
 
@@ -56,6 +45,8 @@ enum class GroupGuard : std::uint8_t {
     kLoggedRefusal,
     kKeptVote,
     kTableLockFence,
+    kOwnerCheck,
+    kDrain,
 };
 
 }  // namespace aerolith

@@ -11,6 +11,7 @@ Status GroupLeader::recover(CancelToken& cancel) {
     TRY(first.await_or_fail(cancel, [this] { return is_current(); }));
     const Lock lock(mutex_);
     locks_.set_leader(first.index());
+    ownership_ = TRY(GroupOwnership::read(host_.store, group()));
     TRY(recover_holds());
     if (!guards(GroupGuard::kRestorePrepared)) return {};
     const std::string prefix = state_names::group_record(group(), kPrepareRecord);
@@ -56,13 +57,13 @@ Status GroupLeader::check_lease() const {
     return no_leader_error();
 }
 
-void GroupLeader::propose(const GroupCommit& entry, std::function<void()> applied) {
+void GroupLeader::propose_entry(std::string entry, std::function<void()> applied) {
     if (!is_current()) {
         ended_ = true;
         return;
     }
     replica_->propose(
-        encode_entry(entry), {.term = term_, .quiet = true},
+        std::move(entry), {.term = term_, .quiet = true},
         [self = shared_from_this(), applied = std::move(applied)](const Status& outcome) {
             // A failure can be reported on the proposing thread, which holds the mutex.
             if (!outcome.ok()) return self->ended_.store(true);
@@ -103,6 +104,9 @@ Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
     ReadGroupRows::Answer answer;
     Lock lock(mutex_);
     issued_ = std::max(issued_, read.seen);
+    const ReadGroupRows::Answer moved{{}, {}, true};
+    if (!request.only_index && !owns(read)) return moved;
+    const std::uint64_t releases = releases_, adoptions = adoptions_;
     std::vector<PendingCommitPtr> writers;
     for (const auto& [id, commit] : pending_) {
         if (!guards(GroupGuard::kReadWait) || (commit->phase == PendingCommit::Phase::kMarked &&
@@ -121,10 +125,15 @@ Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
     }
     answer.resolved = resolved_at(read.seen);
     lock.unlock();
-    if (request.only_index)
+    if (request.only_index) {
         replica_->announce_commits();
-    else
-        answer.rows = TRY(read_group_rows(host_.store, host_.layout, group(), read));
+    } else {
+        answer.rows = TRY(read_group_rows(host_.store, read));
+        lock.lock();
+        // The keys may also have left and returned.
+        if (!owns(read) || (releases != releases_ && adoptions != adoptions_)) return moved;
+        TRY(check_group_horizon(host_.store, ownership_, read));
+    }
     TRY(check_lease());
     return answer;
 }
@@ -146,7 +155,7 @@ void GroupLeader::forget_votes_before(std::string_view period) {
     const std::string oldest(votes->valid() ? votes->key().substr(prefix.size(), period.size())
                                             : period);
     if (oldest < period)
-        propose({{}, {}, {}, kVoteRecord + oldest}, [] {});
+        propose(GroupCommit{{}, {}, {}, kVoteRecord + oldest}, [] {});
     else
         forgotten_before_ = period;
 }

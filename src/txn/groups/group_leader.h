@@ -4,6 +4,7 @@
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/state_names.h"
 #include "txn/groups/prepared_holds.h"
+#include "txn/groups/span_versions.h"
 
 namespace aerolith {
 
@@ -13,7 +14,6 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
   public:
     struct Host {
         MvccStore& store;
-        GroupLayout layout;
         GroupGuard disabled;
         std::function<void()>
             request_timestamps;  ///< schedules take_unstamped() and stamp(); must not block
@@ -32,6 +32,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Result<LockKeys::Answer> serve(const LockKeys& request, CancelToken& cancel);
     Result<ReadGroupRows::Answer> serve(const ReadGroupRows& request, CancelToken& cancel);
     Result<ListKeyLocks::Answer> serve(const ListKeyLocks& request, CancelToken& cancel);
+    Result<SpanSet> serve(const ListOwnedKeys& request, CancelToken& cancel);
+    Result<bool> serve(const AdoptKeys& request, CancelToken& cancel);
     Result<GroupVote> serve(const RequestGroupVote& request, CancelToken& cancel) {
         return vote(request, Deadline::after(kGroupWaitSlice), cancel);
     }
@@ -57,6 +59,18 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Erases the oldest votes if they precede `period`; see CommitId::period_of().
     void forget_votes_before(std::string_view period);
 
+    // --- Handovers (group_leader_moves.cpp). Only the ShardMover calls these.
+    GroupOwnership ownership();
+    /// Returns the highest AdoptKeys::map_index. An older shard map would send the adopted keys back.
+    RaftIndex map_index();
+    /// Makes a leading part of `span` the outgoing keys, unless transactions keep using its first key. Returns the key
+    /// at which to continue. Fails with 57P03 while another handover is under way.
+    Result<std::string> release(const KeySpan& span, GroupId recipient, CancelToken& cancel);
+    /// Returns the request for the recipient. Fails with 57P03 if there are no outgoing keys.
+    Result<AdoptKeys> export_outgoing();
+    /// Erases the outgoing rows. REQUIRES: the recipient has adopted them.
+    Status forget_outgoing(CancelToken& cancel);
+
   private:
     using Lock = std::unique_lock<std::mutex>;
     // The first bytes of the names of the group's records
@@ -67,6 +81,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Status check_lease() const;
     void undo_grant(const LockKeys& request);
     Result<bool> reads_are_unchanged(const CommitShare& share);
+    Timestamp horizon_of(std::string_view key);
     /// Returns the name of the record with the timestamp of the last commit that locked `key` without writing it. Many
     /// keys share a record.
     static std::string lock_record(std::string_view key);
@@ -94,7 +109,30 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Logs the final vote, with the rows if it is kAccepted, and then releases the keys.
     void conclude(const PendingCommitPtr& commit, GroupVote vote, GroupCommit entry);
     /// `applied` runs with mutex_ held.
-    void propose(const GroupCommit& entry, std::function<void()> applied);
+    void propose(const Command auto& entry, std::function<void()> applied) {
+        propose_entry(encode_entry(entry), std::move(applied));
+    }
+    void propose_entry(std::string entry, std::function<void()> applied);
+    void log_outcome(const PendingCommitPtr& commit, GroupVote outcome);
+
+    bool owns(const RowReadRequest& read) const;
+    bool owns(const PendingCommit& commit) const;
+    /// Returns false if a key of the request has moved or is about to.
+    bool may_lock(const LockKeys& request) const;
+    /// Returns whether the commit has to wait until keys have moved.
+    bool awaits_move(const PendingCommit& commit) const;
+    bool has_draining_lock(GlobalTransactionId id) const;
+    struct KeysInUse {
+        std::optional<KeySpan> span;  ///< from the first to the last
+        bool may_end_soon = false;
+    };
+    KeysInUse keys_in_use(const KeySpan& within) const;
+    /// Waits, without the mutex, for at most kGroupWaitSlice. Returns whether the condition holds.
+    bool await_condition(Lock& lock, const std::function<bool()>& condition, CancelToken& cancel);
+    /// Waits until no ChangeOwnership is in flight. Fails with 57P03 if that takes long.
+    Status await_ownership(Lock& lock, CancelToken& cancel);
+    /// REQUIRES: no ChangeOwnership is in flight.
+    Status change_ownership(Lock& lock, const ChangeOwnership& entry, CancelToken& cancel);
 
     const Host host_;
     const std::shared_ptr<RaftReplica> replica_;
@@ -110,6 +148,12 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     OracleTime newest_;  // at or above every applied commit
     Timestamp issued_;   // the newest timestamp that a reader has reported
     std::string forgotten_before_;
+    GroupOwnership
+        ownership_;  // as applied, except that `owned` shrinks when a release is proposed
+    bool is_changing_ownership_ = false;
+    std::optional<KeySpan> draining_;  // keys that no further transactions may use
+    std::uint64_t releases_ = 0, adoptions_ = 0;
+    RaftIndex map_index_ = 0;
 };
 
 }  // namespace aerolith

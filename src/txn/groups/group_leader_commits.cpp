@@ -38,8 +38,14 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
     for (Lock lock(mutex_); is_current();) {
         const GroupVote undecided{Kind::kUndecided, newest_};
         if (const auto own = pending_.find(request.id.transaction); own != pending_.end()) {
-            if (own->second->phase == PendingCommit::Phase::kPrepared)
-                return GroupVote{Kind::kAccepted, own->second->time};
+            // A gateway makes another attempt only after a logged refusal.
+            if (request.id.attempt < own->second->id.attempt)
+                return GroupVote{Kind::kMoved, newest_};
+            if (own->second->phase == PendingCommit::Phase::kPrepared) {
+                if (request.id == own->second->id)
+                    return GroupVote{Kind::kAccepted, own->second->time};
+                log_outcome(own->second, {Kind::kMoved, newest_});
+            }
             if (!await(lock, *own->second, deadline, cancel)) return undecided;
         } else if (auto stored = TRY(read_record<GroupVote>(kVoteRecord + request.id.name()))) {
             return *stored;
@@ -48,6 +54,10 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
         } else if (!request.share) {
             if (!guards(GroupGuard::kLoggedRefusal)) return GroupVote{Kind::kRefused, newest_};
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
+        } else if (!owns(*commit)) {
+            refuse(std::exchange(commit, nullptr), Kind::kMoved);
+        } else if (awaits_move(*commit)) {
+            return undecided;
         } else if (PendingCommit* other = find_conflict(*commit)) {
             const bool yields = gives_way(*commit, *other);
             if (yields && patience.passed())
@@ -88,7 +98,11 @@ bool GroupLeader::admit(Lock& lock, const PendingCommitPtr& commit, const HeldKe
     return true;
 }
 
-// A new version in another group's key is a conflict too, so the keys are not filtered.
+Timestamp GroupLeader::horizon_of(std::string_view key) {
+    const Lock lock(mutex_);
+    return group_horizon(host_.store, ownership_, key);
+}
+
 Result<bool> GroupLeader::reads_are_unchanged(const CommitShare& share) {
     for (const KeySpan& span : share.reads) {
         const auto rows =
@@ -96,8 +110,7 @@ Result<bool> GroupLeader::reads_are_unchanged(const CommitShare& share) {
         for (rows->seek(span.start); rows->valid(); rows->next())
             if (TRY(read_version_head(rows->value())).timestamp > share.snapshot) return false;
         TRY(rows->status());
-        if (host_.store.horizon_of(span.start) > share.snapshot)
-            return false;  // tombstones may be gone
+        if (horizon_of(span.start) > share.snapshot) return false;  // tombstones may be gone
     }
     return true;
 }
@@ -164,7 +177,7 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
                                  share.ends_prepared ? std::string()
                                                      : encode_group_fields(PreparedHolds::Record{
                                                            commit->locks, share.reads})});
-    propose(entry, [this, commit, &share, changes_hold] {
+    propose(entry, [this, commit, &share, changes_hold, vote] {
         if (!changes_hold)
             holds_.set_committing(share, false);
         else if (share.ends_prepared)
@@ -172,7 +185,11 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
         else
             holds_.add(*share.prepared_id, {commit->locks, share.reads});
         pending_.erase(commit->id.transaction);
-        locks_.remove(commit->id.transaction);
+        if (vote.kind == GroupVote::Kind::kMoved &&
+            locks_.holders().contains(commit->id.transaction))
+            locks_.holder(commit->id.transaction).is_committing = false;
+        else
+            locks_.remove(commit->id.transaction);
         commit->wake();
     });
 }
@@ -188,13 +205,17 @@ PendingCommitPtr GroupLeader::prepared(GlobalTransactionId id) {
 void GroupLeader::resolve(const ResolveCommit& outcome) {
     const PendingCommitPtr commit = prepared(outcome.id.transaction);
     const Lock lock(mutex_);
-    if (!commit || commit->phase != PendingCommit::Phase::kPrepared) return;
+    if (!commit || commit->id != outcome.id || commit->phase != PendingCommit::Phase::kPrepared)
+        return;
+    using Kind = GroupVote::Kind;
+    if (outcome.commit) return log_outcome(commit, {Kind::kAccepted, *outcome.commit});
+    log_outcome(commit, {outcome.keeps_locks ? Kind::kMoved : Kind::kRefused, newest_});
+}
+
+void GroupLeader::log_outcome(const PendingCommitPtr& commit, GroupVote outcome) {
     GroupCommit entry;
     entry.records.push_back({kPrepareRecord + commit->id.name(), {}});
-    conclude(commit,
-             {outcome.commit ? GroupVote::Kind::kAccepted : GroupVote::Kind::kRefused,
-              outcome.commit.value_or(newest_)},
-             std::move(entry));
+    conclude(commit, outcome, std::move(entry));
 }
 
 }  // namespace aerolith

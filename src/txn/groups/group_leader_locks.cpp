@@ -5,8 +5,10 @@
 namespace aerolith {
 
 std::string GroupLeader::lock_record(std::string_view key) {
-    constexpr GroupLayout kBuckets{4093};
-    return kLockRecord + encode_group_fields(static_cast<std::uint16_t>(kBuckets.group_of(key)));
+    constexpr std::uint32_t kBuckets = 4093;
+    std::uint32_t hash = 2166136261u;  // FNV-1a
+    for (const char byte : key) hash = (hash ^ static_cast<unsigned char>(byte)) * 16777619u;
+    return kLockRecord + encode_group_fields(static_cast<std::uint16_t>(hash % kBuckets));
 }
 
 bool GroupLeader::has_pending_write(std::string_view key) const {
@@ -18,6 +20,7 @@ bool GroupLeader::has_pending_write(std::string_view key) const {
 // a transaction may have locked it to insert a row that references it.
 Result<bool> GroupLeader::may_relock(const KeyLock& lock) {
     if (!guards(GroupGuard::kRelockCheck)) return true;
+    if (ownership_.adopted_at > lock.granted) return false;  // lock records do not move
     const Timestamp last_locked =
         TRY(read_record<Timestamp>(lock_record(lock.key))).value_or(Timestamp());
     if (last_locked > lock.granted || has_pending_write(lock.key)) return false;
@@ -64,6 +67,11 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
             holder.process_id = request.process_id;
             holder.transaction_id = request.transaction_id;
             holder.has_waited = false;
+        }
+        if (!may_lock(request)) {
+            locks_.truncate(holder, request.held.count);
+            if (holder.locks.empty()) locks_.remove(request.transaction);
+            return LockKeys::Answer{State::kMoved};
         }
         if (TRY(try_lock(holder, request))) {
             answer.token = holder.token;

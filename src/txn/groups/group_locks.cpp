@@ -92,7 +92,7 @@ Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy) 
     if (holds(lock.key, lock.mode)) return LockOutcome::kAcquired;
     if (position() >= kMaxLocks)
         return unsupported_with_commit_groups("locking more than a million rows");
-    const GroupId group = groups_.host().layout.group_of(lock.key);
+    GroupId group = groups_.routes().group_of(lock.key);
     const Waiting waiting(wait_event_of(LockClass::kRow));
     LockWaitTimer::Scope timed(
         owner_, {LockManager::row_tag(lock.key), static_cast<std::uint8_t>(lock.mode)});
@@ -107,7 +107,7 @@ Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy) 
 Result<std::optional<std::string>> GroupLocks::acquire_and_read(const KeyLock& lock,
                                                                 Timestamp snapshot) {
     if (by_key_.contains(lock.key) || position() >= kMaxLocks) return std::optional<std::string>();
-    const GroupId group = groups_.host().layout.group_of(lock.key);
+    const GroupId group = groups_.routes().group_of(lock.key);
     LockKeys request = new_request(group);
     request.locks = {lock};
     request.read_at = snapshot;
@@ -121,13 +121,14 @@ Result<std::optional<std::string>> GroupLocks::acquire_and_read(const KeyLock& l
     return std::optional(std::move(answer->row));
 }
 
-Result<LockOutcome> GroupLocks::await_lock(GroupId group, const KeyLock& lock, bool queues) {
+Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, bool queues) {
     using State = LockKeys::Answer::State;
     const Deadline timeout = owner_.lock_deadline();
     Deadline check = Deadline::after(owner_.deadlock_timeout);
     // Without `queues`, only a committing holder is waited for, but its outcome can be in doubt for long.
     const Deadline in_doubt = Deadline::after(groups_.host().system.timeouts().release);
     bool may_be_victim = true;
+    std::optional<Deadline> unowned;  // until when the key may have no owner
     for (LockKeys request = new_request(group);;) {
         request.locks = {lock};
         request.queues = queues;
@@ -143,7 +144,13 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId group, const KeyLock& lock, b
         }
         TRY(cancel_.check());
         if (timeout.passed()) return lock_timeout_error();
-        if (answer.state == State::kLocksMissing) {
+        if (answer.state != State::kMoved) unowned.reset();
+        if (answer.state == State::kMoved) {
+            if (!unowned) unowned = groups_.host().system.next_leader_deadline();
+            TRY(groups_.routes().reroute(*unowned, cancel_));
+            group = groups_.routes().group_of(lock.key);
+            request = new_request(group);
+        } else if (answer.state == State::kLocksMissing) {
             TRY(relock(group));
             request = new_request(group);
         } else if (!queues && in_doubt.passed()) {
@@ -186,7 +193,7 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
     std::vector<GroupId> asked;  // for each lock; 0 if it is held
     for (const KeyLock& lock : locks) {
         const GroupId group = asked.emplace_back(
-            holds(lock.key, lock.mode) ? 0 : groups_.host().layout.group_of(lock.key));
+            holds(lock.key, lock.mode) ? 0 : groups_.routes().group_of(lock.key));
         if (group == 0) continue;
         if (!requests.contains(group)) requests[group] = new_request(group);
         requests[group].locks.push_back(lock);

@@ -46,7 +46,8 @@ class GroupLocks {
     };
     LockKeys new_request(GroupId group);
     Result<LockKeys::Answer> ask(GroupId group, const LockKeys& request);
-    Result<LockOutcome> await_lock(GroupId group, const KeyLock& lock, bool queues);
+    /// Changes `group` if the key has moved.
+    Result<LockOutcome> await_lock(GroupId& group, const KeyLock& lock, bool queues);
     void record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
                 std::size_t index);
     /// Makes the leaders release the locks, and withdraw the requests, that this object has no record of.

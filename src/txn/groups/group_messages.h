@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/commands/change_ownership.h"
 #include "txn/groups/group_layout.h"
 #include "txn/leader/oracle_time.h"
 #include "txn/locks/lock_modes.h"
@@ -16,6 +17,8 @@ enum class GroupMessage : std::uint8_t {
     kRunning = 5,   ///< from a leader to a gateway
     kResolve = 6,   ///< one-way
     kResolved = 7,  ///< one-way, from a leader to all nodes
+    kListOwned = 8,
+    kAdopt = 9,  ///< from a leader to another
 };
 
 /// The longest time that a request waits at a leader. The sender then repeats it, possibly at another leader.
@@ -34,8 +37,9 @@ struct GlobalTransactionId {
 struct CommitId {
     Timestamp began;
     GlobalTransactionId transaction;
+    std::uint32_t attempt = 0;  ///< how often a group has answered with GroupVote::Kind::kMoved
     auto operator<=>(const CommitId&) const = default;
-    void fields(auto& archive) { archive(began, transaction); }
+    void fields(auto& archive) { archive(began, transaction, attempt); }
 
     /// Returns a prefix of name() that the commits of about ten seconds share. Prefixes ascend with time.
     static std::string period_of(std::int64_t wall_micros) {
@@ -48,6 +52,7 @@ struct CommitId {
         std::string bytes = period_of(began.wall_micros());
         append_big(bytes, transaction.node);
         append_big(bytes, transaction.number);
+        if (attempt > 0) append_big(bytes, attempt);
         return bytes;
     }
 };
@@ -95,7 +100,7 @@ struct LockKeys {
     }
 
     struct Answer {
-        enum class State : std::uint8_t { kDone, kWaiting, kLocksMissing };
+        enum class State : std::uint8_t { kDone, kWaiting, kLocksMissing, kMoved };
         State state = State::kDone;
         bool has_waited = false;
         OracleTime time;  ///< at or above all commits of earlier holders
@@ -125,15 +130,14 @@ struct ReadGroupRows {
     struct Answer {
         std::optional<RowReadResponse> rows;  ///< nullopt while the read waits for a pending key
         ResolvedTimestamp resolved;
-        void fields(auto& archive) { archive(rows, resolved); }
+        bool has_moved = false;  ///< the group does not own all of the keys
+        void fields(auto& archive) { archive(rows, resolved, has_moved); }
     };
 };
 
 /// One participant's part of a transaction.
 struct CommitShare {
-    struct Span : KeySpan {
-        void fields(auto& archive) { archive(start, end); }
-    };
+    using Span = SpanField;
     std::vector<GroupId> participants;  ///< ascending
     std::string writes;                 ///< as in a WriteTransaction
     std::vector<Span> reads;            ///< of a serializable transaction
@@ -146,13 +150,23 @@ struct CommitShare {
     }
 };
 
-/// A group's decision about a commit. Only kAccepted, kRefused and kReadChanged are logged, and they are final.
+/// A group's decision about a commit. Only kAccepted and the refusals are logged, and they are final. kMoved means that
+/// a participant does not own its share. The transaction then keeps its locks for another attempt.
 struct GroupVote {
-    enum class Kind : std::uint8_t { kUndecided, kLocksMissing, kAccepted, kRefused, kReadChanged };
+    enum class Kind : std::uint8_t {
+        kUndecided,
+        kLocksMissing,
+        kAccepted,
+        kRefused,
+        kReadChanged,
+        kMoved
+    };
     Kind kind = Kind::kUndecided;
     /// For kAccepted, a lower bound of the commit timestamp. Otherwise the newest time that the leader knows.
     OracleTime time;
-    bool is_refusal() const { return kind == Kind::kRefused || kind == Kind::kReadChanged; }
+    bool is_refusal() const {
+        return kind == Kind::kRefused || kind == Kind::kReadChanged || kind == Kind::kMoved;
+    }
     void fields(auto& archive) { archive(kind, time); }
 };
 
@@ -172,7 +186,8 @@ struct ResolveCommit {
     static constexpr GroupMessage kKind = GroupMessage::kResolve;
     CommitId id;
     std::optional<OracleTime> commit;  ///< nullopt if the transaction is aborted
-    void fields(auto& archive) { archive(id, commit); }
+    bool keeps_locks = false;          ///< the transaction makes another attempt
+    void fields(auto& archive) { archive(id, commit, keeps_locks); }
 };
 
 struct ListKeyLocks {
@@ -195,6 +210,25 @@ struct ListRunningTransactions {
     static constexpr GroupMessage kKind = GroupMessage::kRunning;
     using Answer = std::set<std::uint64_t>;
     void fields(auto&) {}
+};
+
+struct ListOwnedKeys {
+    static constexpr GroupMessage kKind = GroupMessage::kListOwned;
+    using Answer = SpanSet;
+    void fields(auto&) {}
+};
+
+/// Hands over keys that the group `from` has released in its log.
+struct AdoptKeys {
+    static constexpr GroupMessage kKind = GroupMessage::kAdopt;
+    using Answer = bool;  ///< whether the adoption is logged
+    GroupId from = 0;
+    HandoverClock clock;
+    OracleTime time;    ///< at or above all commits that have written or locked the keys
+    Timestamp horizon;  ///< see GroupOwnership
+    SpanVersions rows;
+    RaftIndex map_index = 0;  ///< the sender's applied index in the system group
+    void fields(auto& archive) { archive(from, clock, time, horizon, rows, map_index); }
 };
 
 std::string encode_group_fields(const auto&... values) {

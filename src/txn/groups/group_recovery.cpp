@@ -3,8 +3,8 @@
 
 namespace aerolith {
 
-static Status commit_in_system_group(const CommitGroupsHost& host, LockOwner& owner,
-                                     WriteTransactionBuilder writes, CancelToken& cancel) {
+Status commit_in_system_group(const CommitGroupsHost& host, LockOwner& owner,
+                              WriteTransactionBuilder writes, CancelToken& cancel) {
     CommitRequest request;
     request.entry = writes.take();
     request.cancel = &cancel;
@@ -44,7 +44,8 @@ Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& co
     OracleTime time;
     for (const GroupVote& vote : votes) time.raise(vote.time);
     if (std::ranges::any_of(votes, &GroupVote::is_refusal))
-        leader.resolve({commit.id, std::nullopt});
+        leader.resolve({commit.id, std::nullopt,
+                        std::ranges::count(votes, GroupVote::Kind::kMoved, &GroupVote::kind) > 0});
     else if (std::ranges::count(votes, GroupVote::Kind::kAccepted, &GroupVote::kind) ==
              std::ssize(votes))
         leader.resolve({commit.id, time});

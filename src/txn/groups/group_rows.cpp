@@ -1,47 +1,43 @@
 #include "txn/groups/group_rows.h"
 
+#include "txn/groups/span_versions.h"
 #include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
-
-/// Merges one page of each group, up to the first key at which a page ends.
-static RowReadResponse merge_group_pages(std::map<GroupId, RowReadResponse> pages,
-                                         const RowReadRequest& scan) {
-    const auto precedes = [&](const std::string& a, const std::string& b) {
-        return scan.reverse ? a > b : a < b;
-    };
-    RowReadResponse merged;
-    for (auto& [group, page] : pages) {
-        if (page.more && (!std::exchange(merged.more, true) || precedes(page.row, merged.row)))
-            merged.row = page.row;
-        std::ranges::move(page.lines, std::back_inserter(merged.lines));
-    }
-    if (merged.more)
-        std::erase_if(merged.lines,
-                      [&](const RowReadEntry& line) { return precedes(merged.row, line.key); });
-    std::ranges::sort(merged.lines, precedes, &RowReadEntry::key);
-    if (merged.lines.size() > scan.count) {
-        merged.lines.resize(scan.count);
-        merged.more = true;
-        merged.row = merged.lines.back().key;
-    }
-    return merged;
-}
 
 Timestamp newest_version_read(const RowReadRequest& read) {
     return read.must_have_applied({UINT64_MAX});
 }
 
-Result<RowReadResponse> read_group_rows(MvccStore& store, GroupLayout layout, GroupId group,
-                                        const RowReadRequest& read) {
+bool reads_within(const RowReadRequest& read, const SpanSet& keys) {
+    if (!read.has_keys()) return keys.covers(read.span);
+    return std::ranges::all_of(read.keys,
+                               [&](const std::string& key) { return keys.contains(key); });
+}
+
+Result<RowReadResponse> read_group_rows(MvccStore& store, const RowReadRequest& read) {
     RowReadResponse answer = TRY(execute_row_read(store, read));
-    if (is_below_horizon(read, store)) return Error(SqlState::kSnapshotTooOld, "snapshot too old");
-    if (read.has_keys() || answer.lines.empty()) return answer;
-    if (read.kind == RowReadKind::kScan) answer.row = answer.lines.back().key;
-    if (group != 0)
-        std::erase_if(answer.lines,
-                      [&](const RowReadEntry& line) { return layout.group_of(line.key) != group; });
+    if (read.kind != RowReadKind::kDivide) return answer;
+    // The cuts can become shard boundaries, which must not lie between a row and its history.
+    const auto rows = store.engine().iterate(Family::kRows, read.span.start, read.span.end);
+    for (RowReadEntry& cut : answer.lines) {
+        if (cut.key == read.span.start) continue;
+        rows->seek(cut.key);
+        cut.key = rows->valid() ? rows->key() : std::string_view(read.span.end);
+    }
     return answer;
+}
+
+Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownership,
+                           const RowReadRequest& read) {
+    if (!reads_at_snapshot(read.kind)) return {};
+    const auto is_collected = [&](std::string_view key) {
+        return group_horizon(store, ownership, key) > read.at;
+    };
+    if (read.has_keys() ? std::ranges::any_of(read.keys, is_collected)
+                        : is_collected(read.span.start))
+        return Error(SqlState::kSnapshotTooOld, "snapshot too old");
+    return {};
 }
 
 bool GroupRows::is_applied(GroupId group, const ResolvedTimestamp& resolved) const {
@@ -75,35 +71,45 @@ bool GroupRows::can_read_here(GroupId group, Timestamp snapshot) {
     return covers(progress_[group].applied) || covers(progress_[group].newest);
 }
 
-bool GroupRows::has_all_groups() const {
-    return std::ranges::all_of(layout_.groups(), [&](GroupId group) {
-        const std::shared_ptr<RaftReplica> replica = find_(group);
-        return replica && !replica->is_spare();
-    });
+bool GroupRows::is_member(GroupId group) const {
+    const std::shared_ptr<RaftReplica> replica = find_(group);
+    return replica && !replica->is_spare();
 }
 
-bool GroupRows::is_complete_at(Timestamp snapshot) {
-    return std::ranges::all_of(layout_.groups(),
-                               [&](GroupId group) { return can_read_here(group, snapshot); });
-}
-
-bool GroupRows::catch_up(Timestamp snapshot, CancelToken& cancel) {
-    if (!has_all_groups()) return false;
-    std::map<GroupId, ReadGroupRows> requests;
-    for (const GroupId group : layout_.groups())
-        if (!can_read_here(group, snapshot))
-            requests[group] = {{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
-    const auto answers = client_.call_all(requests, cancel);
-    const Deadline deadline = Deadline::after(kGroupWaitSlice);
-    for (const auto& [group, answer] : answers) {
-        if (!answer.ok() || answer->resolved.timestamp < snapshot) return false;
-        for (; !is_applied(group, answer->resolved); system_.pause())
-            if (deadline.passed() || cancel.is_cancelled()) return false;
-        const std::lock_guard lock(mutex_);
-        ResolvedTimestamp& applied = progress_[group].applied;
-        if (applied.timestamp < answer->resolved.timestamp) applied = answer->resolved;
+// If the replica still owns the keys after it has applied a resolved timestamp, their next owner commits above that.
+std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowReadRequest& read) {
+    const std::uint64_t rewrites = store_.rewrites();
+    if (!can_read_here(group, newest_version_read(read))) return std::nullopt;
+    Result<HandoverClocks> clocks = read_handover_clocks(store_);
+    if (!clocks.ok() || is_overtaken(*clocks, group)) return std::nullopt;
+    const RaftIndex index = (*clocks)[group].index;
+    const std::lock_guard lock(mutex_);
+    // The store's caches follow an entry's write, and precede the applied index.
+    if (!is_applied(group, {{}, index})) return std::nullopt;
+    std::optional<GroupOwnership>& ownership = progress_[group].ownership;
+    if (!ownership || ownership->clock.index != index) {
+        Result<GroupOwnership> stored = GroupOwnership::read(store_, group);
+        if (!stored.ok()) return std::nullopt;
+        ownership = std::move(*stored);
     }
-    return true;
+    if (!reads_within(read, ownership->owned) ||
+        !check_group_horizon(store_, *ownership, read).ok())
+        return std::nullopt;
+    return index + rewrites;
+}
+
+void GroupRows::catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel) {
+    if (!is_member(group) || can_read_here(group, snapshot)) return;
+    const ReadGroupRows request{{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
+    const auto answer =
+        std::move(client_.call_all<ReadGroupRows>({{group, request}}, cancel).at(group));
+    if (!answer.ok() || answer->resolved.timestamp < snapshot) return;
+    for (const Deadline deadline = Deadline::after(kGroupWaitSlice);
+         !is_applied(group, answer->resolved); system_.pause())
+        if (deadline.passed() || cancel.is_cancelled()) return;
+    const std::lock_guard lock(mutex_);
+    ResolvedTimestamp& applied = progress_[group].applied;
+    if (applied.timestamp < answer->resolved.timestamp) applied = answer->resolved;
 }
 
 Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
@@ -113,8 +119,10 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
         if (request.read.kind == RowReadKind::kChanges)
             continue;  // only a leader's ChangeTracker is reliable
         request.read.seen = system_.visible();
-        if (can_read_here(group, newest_version_read(request.read)))
-            results[group] = TRY(read_group_rows(store_, layout_, group, request.read));
+        const std::optional<std::uint64_t> version = local_version(group, request.read);
+        if (!version) continue;
+        RowReadResponse rows = TRY(read_group_rows(store_, request.read));
+        if (local_version(group, request.read) == version) results[group] = std::move(rows);
     }
     for (const Deadline deadline = system_.next_leader_deadline();;) {
         std::erase_if(requests, [&](const auto& each) { return results.contains(each.first); });
@@ -127,39 +135,62 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
         for (auto& [group, answer] : answers) {
             note_resolved(group, answer.resolved);
             if (answer.rows) results[group] = std::move(*answer.rows);
+            if (answer.has_moved) requests.erase(group);
         }
     }
 }
 
+Result<RowReadResponse> GroupRows::read_piece(RowReadRequest& rest, CancelToken& cancel) {
+    for (const Deadline deadline = system_.next_leader_deadline();;) {
+        const auto [group, span] = routes_.first_piece(
+            rest.span, rest.reverse ? Direction::kReverse : Direction::kForward);
+        std::map<GroupId, ReadGroupRows> requests;
+        (requests[group].read = rest).span = span;
+        auto results = TRY(read_all(std::move(requests), cancel));
+        if (!results.empty()) {
+            if (rest.reverse)
+                rest.span.end = span.start;
+            else
+                rest.span.start = span.end;
+            return std::move(results.at(group));
+        }
+        TRY(routes_.reroute(deadline, cancel));
+    }
+}
+
+// An estimate waits neither for commits nor for an election.
+Result<RowReadResponse> GroupRows::estimate(RowReadRequest request, CancelToken& cancel) {
+    request.at = {};
+    if (const GroupId group = routes_.group_of(request.span.start); !is_member(group)) {
+        auto answer =
+            std::move(client_.call_all<ReadGroupRows>({{group, {request}}}, cancel).at(group));
+        if (answer.ok() && answer->rows) return std::move(*answer->rows);
+        return GroupClient::unavailable(group);
+    }
+    return read_group_rows(store_, request);
+}
+
 Result<RowReadResponse> GroupRows::read(const RowReadRequest& request, CancelToken& cancel) {
-    // Keys are hashed, so the local rows are a sample that suffices for estimates.
-    if (request.kind == RowReadKind::kDivide || request.kind == RowReadKind::kSize)
-        return execute_row_read(store_, request);
-    const std::vector<GroupId> groups = layout_.groups_of(request.span);
-    if (std::ranges::all_of(groups, [&](GroupId group) {
-            return can_read_here(group, newest_version_read(request));
-        }))
-        return read_group_rows(store_, layout_, 0, request);
-    std::map<GroupId, ReadGroupRows> requests;
-    for (const GroupId group : groups) requests[group] = {request};
-    auto results = TRY(read_all(std::move(requests), cancel));
-    if (request.kind == RowReadKind::kScan) return merge_group_pages(std::move(results), request);
-    RowReadResponse& first = results.begin()->second;
-    for (const auto& [group, result] : results) first.found = first.found && result.found;
-    return std::move(first);
+    if (request.kind == RowReadKind::kDivide || request.kind == RowReadKind::kSize) {
+        Result<RowReadResponse> answer = estimate(request, cancel);
+        return answer.ok() ? std::move(*answer) : RowReadResponse();
+    }
+    for (RowReadRequest rest = request;;) {
+        RowReadResponse answer = TRY(read_piece(rest, cancel));
+        if (rest.span.start >= rest.span.end) return answer;
+        answer.more = true;
+        if (request.kind == RowReadKind::kScan ? !answer.lines.empty() : !answer.found)
+            return answer;
+    }
 }
 
 Status GroupRows::read_changes(const RowReadRequest& request,
                                const std::function<Status(const RowReadResponse&)>& visit,
                                CancelToken& cancel) {
-    for (const GroupId group : layout_.groups()) {
-        for (ReadGroupRows rest{request};;) {
-            const auto pages = TRY(read_all({{group, rest}}, cancel));
-            const RowReadResponse& page = pages.at(group);
-            TRY(visit(page));
-            if (!page.more) break;
-            rest.read.span.start = page.row;
-        }
+    for (RowReadRequest rest = request; rest.span.start < rest.span.end;) {
+        const RowReadResponse page = TRY(read_piece(rest, cancel));
+        TRY(visit(page));
+        if (page.more) rest.span.start = page.row;
     }
     return {};
 }
@@ -169,7 +200,7 @@ Status GroupRows::read_keys(RowReadKind kind, std::vector<std::string> keys, Tim
     std::map<GroupId, ReadGroupRows> requests;
     for (std::string& key : keys) {
         if (!GroupLayout::is_data(key)) continue;
-        RowReadRequest& request = requests[layout_.group_of(key)].read;
+        RowReadRequest& request = requests[routes_.group_of(key)].read;
         request.kind = kind;
         request.at = at;
         request.keys.push_back(std::move(key));

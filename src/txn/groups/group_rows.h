@@ -1,6 +1,6 @@
 #pragma once
 
-#include "txn/groups/group_client.h"
+#include "txn/groups/group_routes.h"
 #include "txn/rows/read_remote_keys.h"
 
 namespace aerolith {
@@ -8,40 +8,47 @@ namespace aerolith {
 /// Returns the highest commit timestamp that can affect the result of `read`.
 Timestamp newest_version_read(const RowReadRequest& read);
 
-/// Executes the read on the local store. A scan returns only the rows of `group`, or all if that is 0, and sets
-/// RowReadResponse::row to the last key that it has visited. Fails with 72000 if the snapshot is too old.
-Result<RowReadResponse> read_group_rows(MvccStore& store, GroupLayout layout, GroupId group,
-                                        const RowReadRequest& read);
+/// Returns whether `read` concerns only the given keys.
+bool reads_within(const RowReadRequest& read, const SpanSet& keys);
+/// Executes the read on the local store. Call check_group_horizon() afterwards.
+Result<RowReadResponse> read_group_rows(MvccStore& store, const RowReadRequest& read);
+/// Fails with 72000 if the snapshot of `read` is too old.
+Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownership,
+                           const RowReadRequest& read);
 
 /// Reads the rows of commit groups: from the local store at or below a resolved timestamp that this node has applied,
 /// and otherwise from the leaders. Thread-safe.
 class GroupRows {
   public:
     GroupRows(GroupLayout layout, FindReplica find, MvccStore& store, GroupClient& client,
-              LeaderClient& system)
+              GroupRoutes& routes, LeaderClient& system)
         : layout_(layout),
           find_(std::move(find)),
           store_(store),
           client_(client),
+          routes_(routes),
           system_(system) {}
 
     /// Answers a request for one key, or of the kinds kScan, kUntouched, kDivide and kSize. A scan with
-    /// RowReadResponse::more continues after RowReadResponse::row. REQUIRES: the span has no system keys.
+    /// RowReadResponse::more continues after its last row. The estimates kDivide and kSize come from the
+    /// owner of the first key. REQUIRES: the span has no system keys.
     Result<RowReadResponse> read(const RowReadRequest& request, CancelToken& cancel);
-    /// Visits all pages that the groups return for a request of the kind kChanges, one group after another.
+    /// Answers kDivide or kSize. Unlike read(), fails with 57P03 if the owner does not answer at once.
+    Result<RowReadResponse> estimate(RowReadRequest request, CancelToken& cancel);
+    /// Visits all pages that the groups return for a request of the kind kChanges, in key order.
     Status read_changes(const RowReadRequest& request,
                         const std::function<Status(const RowReadResponse&)>& visit,
                         CancelToken& cancel);
-    /// Like read_remote_keys(). Skips system keys, and those that do not fit into one reply of their group.
+    /// Like read_remote_keys(). Skips system keys, and those that have moved or do not fit into one reply.
     Status read_keys(RowReadKind kind, std::vector<std::string> keys, Timestamp at,
                      const RemoteKeyVisitor& visit, CancelToken& cancel);
 
-    /// Returns whether this node is a member of every group.
-    bool has_all_groups() const;
-    /// Returns whether the local store has the commits of all groups up to `snapshot`.
-    bool is_complete_at(Timestamp snapshot);
-    /// Like is_complete_at(), but first gets a read index from each leader, and waits briefly until it is applied.
-    bool catch_up(Timestamp snapshot, CancelToken& cancel);
+    bool is_member(GroupId group) const;
+    /// Returns nullopt unless the local store can answer `read`, whose keys are routed to `group`. An answer is valid if
+    /// this returns the same number before and after reading it.
+    std::optional<std::uint64_t> local_version(GroupId group, const RowReadRequest& read);
+    /// On a member of the group, gets a read index for `snapshot` from the leader, and waits briefly until it is applied.
+    void catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel);
 
     void note_resolved(GroupId group, ResolvedTimestamp resolved);
     /// Returns a timestamp at or below which no group has, or will have, a pending commit.
@@ -51,9 +58,13 @@ class GroupRows {
     struct Progress {
         ResolvedTimestamp newest;
         ResolvedTimestamp applied;  ///< an earlier one, which a busy follower has reached
+        std::optional<GroupOwnership> ownership;  ///< of the local replica, as last read
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
     bool can_read_here(GroupId group, Timestamp snapshot);
+    /// Answers the request for the first part of its span that one group owns, and removes that part from the span.
+    Result<RowReadResponse> read_piece(RowReadRequest& rest, CancelToken& cancel);
+    /// The result omits the groups that do not own the keys.
     Result<std::map<GroupId, RowReadResponse>> read_all(std::map<GroupId, ReadGroupRows> requests,
                                                         CancelToken& cancel);
 
@@ -61,6 +72,7 @@ class GroupRows {
     const FindReplica find_;
     MvccStore& store_;
     GroupClient& client_;
+    GroupRoutes& routes_;
     LeaderClient& system_;
     std::mutex mutex_;
     std::map<GroupId, Progress> progress_;

@@ -28,6 +28,9 @@ class PreparedHolds {
     void set_committing(const CommitShare& share, bool is_committing);
     /// Returns whether `commit` is serializable and writes a key that a prepared transaction has read.
     bool conflict_with(const PendingCommit& commit) const;
+    void for_each_read(const auto& visit) const {
+        for (const auto& [id, hold] : holds_) std::ranges::for_each(hold.reads, visit);
+    }
 
   private:
     struct Hold {

@@ -63,7 +63,8 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                                                                   client_,
                                                                   snapshots_,
                                                                   locks_,
-                                                                  commits_});
+                                                                  commits_,
+                                                                  *options.map});
         locks_.set_groups(*groups_);
     }
     replica.set_origins(&origins_);
@@ -108,12 +109,12 @@ void ClusterTransactions::stop() {
 }
 
 Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, CancelToken& cancel) {
-    if (groups_) return unsupported_with_commit_groups("changing shards");
     Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(
             PlaceShardsRequest{client_.head(leader), {starts.begin(), starts.end()}});
     }));
-    return client_.await_reply(reply, cancel);
+    TRY(client_.await_reply(reply, cancel));
+    return groups_ ? groups_->await_moves(starts, cancel) : Status();
 }
 
 Status ClusterTransactions::place_rows(const PlacementChange& order, CancelToken& cancel) {

@@ -225,9 +225,10 @@ void LeaderTerm::maintain() {
     if (!parts_.parts || now < shards_looked_at_ + kLookAtShards) return;
     shards_looked_at_ = now;
     drop_dead_parts();
-    if (parts_.commit_groups > 0) return;
+    if (parts_.commit_groups > 0 && !has_commit_groups_) return;
     merge_dropped_shards();
     split_large_shards();
+    if (parts_.commit_groups > 0) return balance_commit_groups();
     rebalance_placement();
     if (!load_.advance(now)) return;
     split_busy_shard();

@@ -158,6 +158,8 @@ class LeaderTerm {
     /// Chooses the Raft group for the new half of a shard that is split because of its size.
     ShardStart::Group group_of_half(const KeySpan& rows) const;
     void split_large_shards();
+    /// Assigns at most one shard to another commit group; see balance_groups().
+    void balance_commit_groups();
     /// Changes the row placement and waits until the change has been applied on this node.
     Status change_places(const std::function<Status(PlacementPlan&)>& change);
     Status check_order(const PlacementChange& order) const;

@@ -103,12 +103,16 @@ Status LeaderTerm::change_map(const ChangeMap& change) {
     return propose_change(encode_entry(SetShardMap{ShardMap::encode(after)}));
 }
 
-std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken&) {
+std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken& cancel) {
     if (!parts_.parts)
         return failure(Error(SqlState::kObjectNotInPrerequisiteState,
                              "cannot split or merge shards in single-node mode"));
-    Status changed = change_map(
-        [&](const std::vector<Shard>& before) { return place_shards(before, request.starts); });
+    if (parts_.commit_groups > 0)
+        if (const Status created = create_commit_groups(cancel); !created.ok())
+            return failure(created.error());
+    Status changed = change_map([&](const std::vector<Shard>& before) {
+        return place_shards_in_groups(parts_.commit_groups, before, request.starts);
+    });
     if (ended_.load()) return stale();
     return changed.ok() ? done() : failure(changed.error());
 }
@@ -124,7 +128,7 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
         std::vector<ShardStart> starts{{group, middle, {}}};
         for (const std::string& key : alike)
             starts.push_back({ShardStart::Group::kLike, key, middle});
-        return place_shards(before, starts, true);
+        return place_shards_in_groups(parts_.commit_groups, before, starts, true);
     };
     return run_as_job("shard split", fmt::format("shard {}{}", shard.id.value, why),
                       [&](Job&) { return change_map(split); });
@@ -133,6 +137,7 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
 /// A commit within one group takes one consensus round, and all nodes receive the system group's log. A new group pays
 /// off only if it spares nodes that do not store the rows.
 ShardStart::Group LeaderTerm::group_of_half(const KeySpan& rows) const {
+    if (parts_.commit_groups > 0) return ShardStart::Group::kNew;
     if (!parts_.placement) return ShardStart::Group::kSame;
     const auto ranges = parts_.placement->ranges();
     const auto placed = range_from(*ranges, rows.start);
@@ -179,7 +184,8 @@ void LeaderTerm::merge_dropped_shards() {
             const auto index = load_big<std::uint32_t>(shard.start.data());
             if (dropped.contains(index)) with_shards.insert(index);
         }
-        for (std::uint32_t index : with_shards) shards = without_index(std::move(shards), index);
+        const auto remove = parts_.commit_groups > 0 ? without_index_in_groups : without_index;
+        for (std::uint32_t index : with_shards) shards = remove(std::move(shards), index);
         return shards;
     };
     const auto shards = parts_.map.shards();

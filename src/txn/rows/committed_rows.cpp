@@ -160,13 +160,24 @@ Result<bool> CommittedRows::keys_kept_since(std::string_view key, Timestamp at,
 
 KeySpan CommittedRows::first_piece(const KeySpan& span) const {
     if (!sources_) return span;
+    if (groups()) return groups()->routes().first_piece(span).span;
     return sources_->placement.first_piece(span, Direction::kForward, kNewest).span;
 }
 
 SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const KeySpan& span,
                                         Timestamp at) {
     if (!sources_) return store_.segments().first_piece(request, span, at);
-    if (groups() && !groups()->rows().catch_up(at, statement_cancel_token())) return {span};
+    if (is_in_group(span.start)) {
+        GroupRows& rows = groups()->rows();
+        const auto [group, owned] = groups()->routes().first_piece(span);
+        const RowReadRequest scan{RowReadKind::kScan, at, {}, owned};
+        rows.catch_up(group, at, statement_cancel_token());
+        const std::optional<std::uint64_t> version = rows.local_version(group, scan);
+        if (!version) return {owned};
+        SegmentPiece piece = store_.segments().first_piece(request, owned, at);
+        if (rows.local_version(group, scan) != version) piece.cursor.reset();
+        return piece;
+    }
     const Placement& placement = sources_->placement;
     Placement::Piece placed = placement.first_piece(span, Direction::kForward, at);
     if (!placed.here) return {std::move(placed.span)};
@@ -177,7 +188,7 @@ SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const Key
 
 void CommittedRows::missed_segments(const SegmentRequest& request, const KeySpan& span,
                                     std::size_t rows) {
-    if (groups() && !groups()->rows().has_all_groups()) return;
+    if (groups() && !groups()->rows().is_member(groups()->routes().group_of(span.start))) return;
     if (!sources_ || sources_->placement.serves(span, kNewest))
         store_.segments().missed(request, span, rows);
 }
@@ -323,7 +334,8 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
             const Placement::Piece piece = placement.first_piece(
                 rest_, forward_ ? Direction::kForward : Direction::kReverse, at_);
             if (piece.here)
-                TRY(read_here(piece.span, batch, max_rows));
+                TRY(read_here(piece.span, batch, max_rows,
+                              [&] { return placement.serves(piece.span, at_); }));
             else
                 TRY(read_there(piece.span, batch, max_rows));
         }
@@ -344,7 +356,9 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
             rest_.end = key;
     }
 
-    Status read_here(const KeySpan& piece, KeyValueBatch& batch, std::size_t max_rows) {
+    /// Returns no rows unless `is_still_here()` holds after reading them.
+    Status read_here(const KeySpan& piece, KeyValueBatch& batch, std::size_t max_rows,
+                     const auto& is_still_here) {
         const std::string& far_end = forward_ ? piece.end : piece.start;
         if (!here_ || here_end_ != far_end) {
             here_ = reader_.store_.scan(piece, at_,
@@ -352,7 +366,7 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
             here_end_ = far_end;
         }
         TRY(here_->next(batch, max_rows));
-        if (!reader_.sources_->placement.serves(piece, at_)) {
+        if (!is_still_here()) {
             here_.reset();
             batch.clear();
             batch.finish();
@@ -368,23 +382,30 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
     }
 
     Status read_with_groups(KeyValueBatch& batch, std::size_t max_rows) {
-        KeySpan piece = rest_;
-        if (piece.start < GroupLayout::kFirstKey && piece.end > GroupLayout::kFirstKey)
-            (forward_ ? piece.end : piece.start) = GroupLayout::kFirstKey;
+        const GroupRoutes::Piece routed = reader_.groups()->routes().first_piece(
+            rest_, forward_ ? Direction::kForward : Direction::kReverse);
+        const KeySpan& piece = routed.span;
+        if (routed.group == kSystemGroup)
+            return read_here(piece, batch, max_rows, [] { return true; });
         GroupRows& rows = reader_.groups()->rows();
+        if (std::exchange(group_, routed.group) != routed.group) {
+            pages_ = 0;
+            here_.reset();
+        }
         // A read index costs as much as a page, so only a scan that needs a second page requests one.
-        if (!GroupLayout::is_data(piece.start) ||
-            (++pages_ == 2 ? rows.catch_up(at_, cancel_) : rows.is_complete_at(at_)))
-            return read_here(piece, batch, max_rows);
-        here_.reset();
+        if (++pages_ == 2) rows.catch_up(group_, at_, cancel_);
         RowReadRequest question{RowReadKind::kScan, at_, {}, piece, !forward_};
+        if (!here_) version_ = rows.local_version(group_, question);
+        if (version_)
+            return read_here(piece, batch, max_rows,
+                             [&] { return rows.local_version(group_, question) == version_; });
         question.count = static_cast<std::uint32_t>(std::min<std::size_t>(max_rows, UINT32_MAX));
         const RowReadResponse page = TRY(reader_.ask(question, cancel_));
         batch.clear();
         for (const RowReadEntry& line : page.lines) batch.add(line.key, line.row);
         batch.finish();
         if (page.more)
-            pass(page.row);
+            pass(page.lines.back().key);
         else
             skip(piece);
         return {};
@@ -413,7 +434,9 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
     CancelToken& cancel_;
     std::unique_ptr<ScanCursor> here_;  // scans the local store up to here_end_
     std::string here_end_;
-    std::size_t pages_ = 0;
+    GroupId group_ = 0;
+    std::size_t pages_ = 0;                 // read from group_
+    std::optional<std::uint64_t> version_;  // GroupRows::local_version() before here_ was opened
 };
 
 std::unique_ptr<ScanCursor> CommittedRows::scan(KeySpan span, Timestamp at, Direction direction,

@@ -162,7 +162,7 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
     return FieldReader::corrupt();
 }
 
-static bool reads_at_snapshot(RowReadKind kind) {
+bool reads_at_snapshot(RowReadKind kind) {
     return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
            kind == RowReadKind::kScan || kind == RowReadKind::kStored ||
            kind == RowReadKind::kRows || kind == RowReadKind::kChanges ||

@@ -19,9 +19,8 @@ bool has_commit_groups() {
 
 std::string create_list_tables() {
     return "CREATE TABLE list_array (k int PRIMARY KEY, v bigint[] NOT NULL);"
-           "CREATE TABLE list_text (k int PRIMARY KEY, v text NOT NULL);" +
-           std::string(has_commit_groups() ? ""
-                                           : "ALTER TABLE list_array SPLIT AT VALUES (2), (4)");
+           "CREATE TABLE list_text (k int PRIMARY KEY, v text NOT NULL);"
+           "ALTER TABLE list_array SPLIT AT VALUES (2), (4)";
 }
 
 std::string read_list(history::Key key, bool for_update) {

@@ -8,15 +8,23 @@ namespace aerolith::sim {
 class CommitGroupsStory final : public TransactionStory {
   public:
     explicit CommitGroupsStory(std::uint64_t seed, GroupGuard disabled = GroupGuard::kNone);
+    ~CommitGroupsStory() override { crash_all(); }
 
   private:
     std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
     void propose() override;
     bool skips_fault() override;
+    void check_content() override;
+    /// Gives each list a shard, or later moves or merges one.
+    void change_shards();
+    /// Returns whether each group owns exactly the keys of its shards.
+    bool have_shards_arrived();
 
     const GroupGuard disabled_;
     const std::uint32_t groups_;
     const std::uint64_t calmness_;  // one in so many faults happens
+    const bool moves_;
+    bool is_split_ = false, is_changing_shards_ = false;
 };
 
 /// Returns whether each listed guard has, among `count` seeds, one that fails only without it.

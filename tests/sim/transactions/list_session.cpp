@@ -168,9 +168,24 @@ Result<std::pair<Snapshot, std::string>> ListSession::begin_statement(Transactio
     return std::pair(snapshot, ListWorld::key_of(key, state.generation));
 }
 
+Status ListSession::attempt_write_skew(Transaction& transaction, history::Transaction& record) {
+    constexpr std::int64_t kBeatNanos = 200'000'000;
+    const auto key = static_cast<history::Key>(2 + random_.below(2));
+    TRY(read(transaction, record, key));
+    TRY(append(transaction, record, key ^ 1));
+    Event never;
+    (void)wait(never, Deadline{(current_clock().monotonic_nanos() / kBeatNanos + 1) * kBeatNanos},
+               &slot_->cancel());
+    return {};
+}
+
 Status ListSession::work(Transaction& transaction, history::Transaction& record) {
+    if (world_.has_commit_groups && world_.is_serializable && random_.below(3) != 0)
+        return attempt_write_skew(transaction, record);
     for (auto left = 1 + random_.below(3); left > 0; --left) {
-        TRY(random_.below(2) ? read(transaction, record) : append(transaction, record));
+        const bool reads = random_.below(2) != 0;
+        const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));
+        TRY(reads ? read(transaction, record, key) : append(transaction, record, key));
         pause();
         // Some transactions outlast a whole rewrite of the table.
         if (world_.uses_all_requests && random_.below(20) == 0) sleep_up_to(600);
@@ -178,8 +193,7 @@ Status ListSession::work(Transaction& transaction, history::Transaction& record)
     return {};
 }
 
-Status ListSession::read(Transaction& transaction, history::Transaction& record) {
-    const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));
+Status ListSession::read(Transaction& transaction, history::Transaction& record, history::Key key) {
     const history::Instant called = world_.now();
     const auto [snapshot, where] = TRY(begin_statement(transaction, key, false));
     RowBuffer row;
@@ -203,8 +217,8 @@ Status ListSession::read(Transaction& transaction, history::Transaction& record)
 }
 
 /// As UPDATE does: finds the row in its snapshot, locks it, and looks again if it has changed.
-Status ListSession::append(Transaction& transaction, history::Transaction& record) {
-    const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));
+Status ListSession::append(Transaction& transaction, history::Transaction& record,
+                           history::Key key) {
     const history::Instant called = world_.now();
     const auto [snapshot, where] = TRY(begin_statement(transaction, key, true));
     pause();

@@ -55,8 +55,10 @@ class ListSession {
     /// Reports a failure if the session cannot lock a row of its own after the faults have ended.
     void check_recovered();
     Status work(Transaction& transaction, history::Transaction& record);
-    Status read(Transaction& transaction, history::Transaction& record);
-    Status append(Transaction& transaction, history::Transaction& record);
+    Status read(Transaction& transaction, history::Transaction& record, history::Key key);
+    Status append(Transaction& transaction, history::Transaction& record, history::Key key);
+    /// Reads one of two lists and appends to the other, and then waits to commit at the same time as other sessions.
+    Status attempt_write_skew(Transaction& transaction, history::Transaction& record);
     void pause();
     /// Returns the statement's snapshot and the key of the list in it. A write to a frozen table fails.
     Result<std::pair<Snapshot, std::string>> begin_statement(Transaction& transaction,

@@ -139,8 +139,10 @@ Status ListSession::scan_twice() {
     for (std::string& rows : seen) {
         const auto cursor = TRY(transaction->scan(snapshot, lists));
         KeyValueBatch batch;
-        TRY(cursor->next(batch, 1000));
-        for (std::size_t i = 0; i < batch.size(); ++i) rows += batch.value(i);
+        do {
+            TRY(cursor->next(batch, 1000));
+            for (std::size_t i = 0; i < batch.size(); ++i) rows += batch.value(i);
+        } while (!batch.empty());
         if (&rows == seen) sleep_up_to(150);
     }
     if (node_.alive() && seen[0] != seen[1])

@@ -1,6 +1,7 @@
 #include "sim/transactions/transaction_story.h"
 
 #include "cluster/history/checker.h"
+#include "cluster/shards/group_ownership.h"
 
 namespace aerolith::sim {
 
@@ -97,11 +98,14 @@ TransactionStory::Lists TransactionStory::read_lists(RaftNode id) {
 }
 
 void TransactionStory::check_inserted(RaftNode id) {
+    SpanSet led;
+    for (const GroupId group : GroupLayout{node(id).commit_groups}.groups()) {
+        if (leader(group) != &node(id)) continue;
+        const GroupOwnership ownership = GroupOwnership::read(node(id).store(), group).value();
+        for (const KeySpan& span : ownership.owned) led.add(span);
+    }
     for (const auto& [key, row] : world_.inserted) {
-        const GroupId group = node(id).commit_groups > 0
-                                  ? GroupLayout{node(id).commit_groups}.group_of(key)
-                                  : kSystemGroup;
-        if (group != kSystemGroup && leader(group) != &node(id)) continue;
+        if (node(id).commit_groups > 0 && !led.contains(key)) continue;
         RowBuffer stored;
         if (!node(id).store().latest(key, stored).value().found || stored.view() != row)
             return fail(fmt::format("node {} has lost the acknowledged insert of {}", id, row));

@@ -1,0 +1,67 @@
+#include "cluster/commands/change_ownership.h"
+
+#include "storage/encoding/fields.h"
+
+namespace aerolith {
+
+static std::string encode_ownership_fields(const auto& value) {
+    FieldWriter writer;
+    writer(value);
+    return writer.take();
+}
+
+void ChangeOwnership::encode(ByteWriter& writer) const {
+    writer.bytes().append(encode_ownership_fields(*this));
+}
+
+Result<ChangeOwnership> ChangeOwnership::decode(ByteReader& reader) {
+    FieldReader body(reader.rest());
+    ChangeOwnership command;
+    body(command);
+    if (!body.finish().ok()) return Error(SqlState::kDataCorrupted, "stored record is truncated");
+    return command;
+}
+
+/// Returns whether the store has exactly the given newest versions, as a member of the former owner usually does.
+static Result<bool> has_same_rows(MvccStore& store, const SpanVersions& wanted) {
+    const auto rows = store.engine().iterate(Family::kRows, wanted.span.start, wanted.span.end);
+    rows->seek(wanted.span.start);
+    for (const auto& [is_history, key, stored] : wanted.versions) {
+        if (is_history) continue;
+        if (!rows->valid() || rows->key() != key || rows->value() != stored) return false;
+        rows->next();
+    }
+    TRY(rows->status());
+    return !rows->valid();
+}
+
+Status ChangeOwnership::apply(ApplyContext& context) const {
+    const std::uint64_t group = context.group();
+    ApplyBatch& batch = context.batch();
+    SpanSet replaced, dropped;
+    replaced.add(adopted.span);
+    replaced.remove(TRY(keys_of_later_owners(batch.store(), group, next)));
+    dropped.add(erased);
+    dropped.remove(TRY(keys_held_by_others(batch.store(), group)));
+    dropped.remove(adopted.span);
+    for (const KeySpan& span : dropped) batch.drop_span(span);
+    // A second copy would count towards the size of the shard until it is compacted, and cause further splits.
+    const bool keeps_rows = !replaced.empty() && TRY(has_same_rows(batch.store(), adopted));
+    for (const KeySpan& span : replaced) {
+        if (keeps_rows)
+            batch.drop_history(span);
+        else
+            batch.drop_span(span);
+    }
+    for (const auto& [is_history, key, stored] : adopted.versions)
+        if (replaced.contains(key) && (is_history || !keeps_rows))
+            TRY(batch.copy_version(is_history ? Family::kHistory : Family::kRows, key, stored));
+    context.committed(next.adopted_at);
+    context.put_state(state_names::group_record(group, GroupOwnership::kRecord),
+                      encode_ownership_fields(next));
+    context.put_state(state_names::group_record(group, HandoverClock::kRecord),
+                      encode_ownership_fields(HandoverClock{next.clock.counts, context.index()}));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,38 @@
+#pragma once
+
+#include "cluster/commands/command.h"
+#include "cluster/shards/group_ownership.h"
+
+namespace aerolith {
+
+/// The stored row versions of a key range.
+struct SpanVersions {
+    struct Version {
+        bool is_history = false;
+        std::string key, stored;
+        void fields(auto& archive) { archive(is_history, key, stored); }
+    };
+    SpanField span;
+    std::vector<Version> versions;
+    void fields(auto& archive) { archive(span, versions); }
+};
+
+/// One step of a handover of keys in the log of a commit group. It ends its batch. Body: the fields in order.
+struct ChangeOwnership {
+    static constexpr CommandKind kId = CommandKind::kChangeOwnership;
+    GroupOwnership next;
+    SpanVersions adopted{};  ///< replaces the rows of its span
+    SpanField erased{};
+
+    void fields(auto& archive) { archive(next, next.clock, adopted, erased); }
+    void encode(ByteWriter& writer) const;
+    static Result<ChangeOwnership> decode(ByteReader& reader);
+    Status apply(ApplyContext& context) const;
+};
+
+inline bool changes_ownership(std::string_view entry) {
+    return entry.size() >= sizeof(CommandKind) &&
+           load_little<CommandKind>(entry.data()) == ChangeOwnership::kId;
+}
+
+}  // namespace aerolith

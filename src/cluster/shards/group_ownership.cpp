@@ -1,0 +1,97 @@
+#include "cluster/shards/group_ownership.h"
+
+#include "cluster/commands/group_commit.h"
+#include "storage/encoding/fields.h"
+
+namespace aerolith {
+
+static Result<std::string> read_ownership_record(MvccStore& store, std::uint64_t group,
+                                                 std::string_view name) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::group_record(group, name), value))) value.clear();
+    return value;
+}
+
+static Status decode_ownership_record(std::string_view bytes, auto& value) {
+    if (bytes.empty()) return {};
+    FieldReader reader(bytes);
+    reader(value);
+    if (reader.finish().ok()) return {};
+    return Error(SqlState::kDataCorrupted, "stored key ranges of a commit group are corrupt");
+}
+
+KeySpan data_keys() {
+    return rows_of(ShardMap::initial().back());
+}
+
+void HandoverClock::raise(std::uint64_t group, std::uint64_t count) {
+    if (counts.size() <= group) counts.resize(group + 1);
+    counts[group] = std::max(counts[group], count);
+}
+
+Result<GroupOwnership> GroupOwnership::decode(std::uint64_t group, std::string_view record,
+                                              std::string_view clock) {
+    GroupOwnership state;
+    if (record.empty() && clock.empty() && group == kFirstCommitGroup) state.owned.add(data_keys());
+    TRY(decode_ownership_record(record, state));
+    TRY(decode_ownership_record(clock, state.clock));
+    return state;
+}
+
+Result<GroupOwnership> GroupOwnership::read(MvccStore& store, std::uint64_t group) {
+    const std::string clock = TRY(read_ownership_record(store, group, HandoverClock::kRecord));
+    return decode(group, TRY(read_ownership_record(store, group, kRecord)), clock);
+}
+
+SpanSet GroupOwnership::held() const {
+    SpanSet keys = owned;
+    if (outgoing) keys.add(*outgoing);
+    return keys;
+}
+
+Result<HandoverClocks> read_handover_clocks(MvccStore& store) {
+    HandoverClocks clocks;
+    const std::uint64_t end = kFirstCommitGroup + TRY(stored_commit_groups(store));
+    for (std::uint64_t group = kFirstCommitGroup; group < end; ++group) {
+        const std::string record = TRY(read_ownership_record(store, group, HandoverClock::kRecord));
+        TRY(decode_ownership_record(record, clocks[group]));
+    }
+    return clocks;
+}
+
+bool is_overtaken(const HandoverClocks& clocks, std::uint64_t group) {
+    const auto own = clocks.find(group);
+    const std::uint64_t applied = own == clocks.end() ? 0 : own->second.of(group);
+    return std::ranges::any_of(clocks,
+                               [&](const auto& each) { return each.second.of(group) > applied; });
+}
+
+// A group has one handover under way at a time, and other groups learn of it only through its recipient. Outgoing keys
+// have therefore been adopted if another group's clock counts their handover.
+Result<SpanSet> keys_of_later_owners(MvccStore& store, std::uint64_t group,
+                                     const GroupOwnership& state) {
+    SpanSet keys;
+    const HandoverClocks clocks = TRY(read_handover_clocks(store));
+    for (const auto& [other, clock] : clocks) {
+        if (other == group || clock.of(group) < state.clock.of(group)) continue;
+        if (state.outgoing) keys.add(*state.outgoing);
+        if (clock.of(group) == state.clock.of(group)) continue;
+        const GroupOwnership later = TRY(GroupOwnership::read(store, other));
+        for (const KeySpan& span : later.owned) keys.add(span);
+        if (later.outgoing && state.clock.of(other) < clock.of(other)) keys.add(*later.outgoing);
+    }
+    return keys;
+}
+
+Result<SpanSet> keys_held_by_others(MvccStore& store, std::uint64_t group) {
+    SpanSet keys;
+    const HandoverClocks clocks = TRY(read_handover_clocks(store));
+    for (const auto& [other, clock] : clocks) {
+        if (other == group) continue;
+        const SpanSet held = TRY(GroupOwnership::read(store, other)).held();
+        for (const KeySpan& span : held) keys.add(span);
+    }
+    return keys;
+}
+
+}  // namespace aerolith

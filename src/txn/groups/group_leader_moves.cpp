@@ -1,0 +1,195 @@
+#include "txn/groups/group_leader.h"
+#include "txn/groups/group_rows.h"
+#include "txn/leader/leader_errors.h"
+
+namespace aerolith {
+
+/// The size of the row versions in a handover. They are unavailable while two groups log one entry each.
+constexpr std::size_t kHandoverBytes = 512u << 10;
+/// A row and its history have to fit into one message and one log entry.
+constexpr std::size_t kMaxHandoverBytes = 17u << 20;
+
+bool GroupLeader::owns(const RowReadRequest& read) const {
+    return reads_within(read, ownership_.owned) || !guards(GroupGuard::kOwnerCheck);
+}
+
+bool GroupLeader::owns(const PendingCommit& commit) const {
+    const SpanSet& owned = ownership_.owned;
+    return !guards(GroupGuard::kOwnerCheck) ||
+           (std::ranges::all_of(commit.keys,
+                                [&](std::string_view key) { return owned.contains(key); }) &&
+            std::ranges::all_of(commit.share.reads,
+                                [&](const KeySpan& span) { return owned.covers(span); }));
+}
+
+bool GroupLeader::has_draining_lock(GlobalTransactionId id) const {
+    const auto found = locks_.holders().find(id);
+    if (found == locks_.holders().end()) return false;
+    const auto drains = [&](const KeyLock& lock) { return draining_->contains(lock.key); };
+    const KeyLockTable::Holder& holder = found->second;
+    return (holder.awaited && drains(*holder.awaited)) || std::ranges::any_of(holder.locks, drains);
+}
+
+bool GroupLeader::may_lock(const LockKeys& request) const {
+    bool drains = false;
+    for (const KeyLock& lock : request.locks) {
+        if (!ownership_.owned.contains(lock.key) && guards(GroupGuard::kOwnerCheck)) return false;
+        drains =
+            drains || (draining_ && draining_->contains(lock.key) && lock.granted == Timestamp());
+    }
+    return !drains || has_draining_lock(request.transaction);
+}
+
+bool GroupLeader::awaits_move(const PendingCommit& commit) const {
+    if (!draining_ || commit.share.ends_prepared) return false;
+    const auto drains = [&](const KeySpan& span) {
+        return span.start < draining_->end && span.end > draining_->start;
+    };
+    return (commit.writes_in(*draining_) || std::ranges::any_of(commit.share.reads, drains)) &&
+           !has_draining_lock(commit.id.transaction);
+}
+
+GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
+    KeysInUse used;
+    if (!guards(GroupGuard::kDrain)) return used;
+    const auto add = [&](const KeySpan& span, bool may_end_soon) {
+        if (!used.span) used.span = span;
+        if (span.start < used.span->start) used.span->start = span.start;
+        if (span.end > used.span->end) used.span->end = span.end;
+        used.may_end_soon = used.may_end_soon || may_end_soon;
+    };
+    const auto add_key = [&](std::string_view key, bool may_end_soon) {
+        if (within.contains(key)) add(KeySpan::of_prefix(key), may_end_soon);
+    };
+    // A bound of a read can lie between a row and its history, so the range is not cut there.
+    const auto add_read = [&](const KeySpan& span, bool may_end_soon) {
+        if (span.start < within.end && span.end > within.start) add(within, may_end_soon);
+    };
+    for (const auto& [id, holder] : locks_.holders()) {
+        const bool is_young = holder.is_committing ||
+                              (id.node != PreparedHolds::kNoGateway && !holder.check_at.passed());
+        for (const KeyLock& each : holder.locks) add_key(each.key, is_young);
+    }
+    for (const auto& [id, commit] : pending_) {
+        for (const std::string_view key : commit->keys) add_key(key, true);
+        for (const KeySpan& span : commit->share.reads) add_read(span, true);
+    }
+    holds_.for_each_read([&](const KeySpan& span) { add_read(span, false); });
+    return used;
+}
+
+// Polling keeps the bookkeeping for moves out of locks and commits.
+bool GroupLeader::await_condition(Lock& lock, const std::function<bool()>& condition,
+                                  CancelToken& cancel) {
+    const Deadline deadline = Deadline::after(kGroupWaitSlice);
+    for (std::chrono::milliseconds pause{1}; !condition(); ++pause) {
+        if (deadline.passed() || cancel.is_cancelled() || ended_) return false;
+        lock.unlock();
+        Event never;
+        (void)wait(never, Deadline::after(pause), &cancel);
+        lock.lock();
+    }
+    return true;
+}
+
+Status GroupLeader::await_ownership(Lock& lock, CancelToken& cancel) {
+    if (await_condition(
+            lock, [&] { return !is_changing_ownership_; }, cancel))
+        return {};
+    return no_leader_error();
+}
+
+Status GroupLeader::change_ownership(Lock& lock, const ChangeOwnership& entry,
+                                     CancelToken& cancel) {
+    is_changing_ownership_ = true;
+    propose(entry, [this, next = entry.next] {
+        ownership_ = next;
+        is_changing_ownership_ = false;
+    });
+    return await_ownership(lock, cancel);
+}
+
+GroupOwnership GroupLeader::ownership() {
+    const Lock lock(mutex_);
+    return ownership_;
+}
+
+RaftIndex GroupLeader::map_index() {
+    const Lock lock(mutex_);
+    return map_index_;
+}
+
+Result<SpanSet> GroupLeader::serve(const ListOwnedKeys&, CancelToken&) {
+    TRY(check_lease());
+    return ownership().owned;
+}
+
+Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
+                                         CancelToken& cancel) {
+    KeySpan keys = TRY(measure_leading_rows(host_.store, span, kHandoverBytes)).span;
+    Lock lock(mutex_);
+    draining_ = keys;
+    (void)await_condition(
+        lock, [&] { return !is_changing_ownership_ && !keys_in_use(keys).may_end_soon; }, cancel);
+    draining_.reset();
+    // An earlier call may have given up waiting for its entry.
+    if (is_changing_ownership_ || ownership_.outgoing || !ownership_.owned.covers(keys))
+        return no_leader_error();
+    if (const std::optional<KeySpan> used = keys_in_use(keys).span) {
+        if (used->start == keys.start) return used->end;
+        keys.end = used->start;
+    }
+    // Commits have added versions meanwhile.
+    const MeasuredSpan part = TRY(measure_leading_rows(host_.store, keys, 2 * kHandoverBytes));
+    if (part.bytes > kMaxHandoverBytes) return part.span.end;
+    ownership_.owned.remove(part.span);
+    ++releases_;
+    ChangeOwnership entry{ownership_};
+    entry.next.outgoing = SpanField{part.span};
+    entry.next.recipient = recipient;
+    entry.next.clock.raise(group(), ownership_.clock.of(group()) + 1);
+    TRY(change_ownership(lock, entry, cancel));
+    return part.span.end;
+}
+
+// The rows can change only once the recipient has adopted them, and then it ignores the request.
+Result<AdoptKeys> GroupLeader::export_outgoing() {
+    const GroupOwnership state = ownership();
+    if (!state.outgoing) return no_leader_error();
+    SpanVersions rows = TRY(read_span_versions(host_.store, *state.outgoing));
+    TRY(check_lease());
+    const Lock lock(mutex_);
+    return AdoptKeys{group(), state.clock, newest_, std::max(state.horizon, host_.store.horizon()),
+                     std::move(rows)};
+}
+
+Result<bool> GroupLeader::serve(const AdoptKeys& request, CancelToken& cancel) {
+    Lock lock(mutex_);
+    TRY(await_ownership(lock, cancel));
+    if (ownership_.clock.of(request.from) >= request.clock.of(request.from)) return true;
+    ++adoptions_;
+    newest_.raise(request.time);
+    map_index_ = std::max(map_index_, request.map_index);
+    ChangeOwnership entry{ownership_, request.rows};
+    GroupOwnership& next = entry.next;
+    next.owned.add(request.rows.span);
+    next.adopted_at = std::max(next.adopted_at, request.time.timestamp);
+    next.horizon = std::max(next.horizon, request.horizon);
+    for (GroupId each = 0; each < request.clock.counts.size(); ++each)
+        next.clock.raise(each, request.clock.of(each));
+    // The keys may be returning before this group has heard of their adoption.
+    if (next.outgoing && request.clock.of(group()) == next.clock.of(group()))
+        entry.erased = *std::exchange(next.outgoing, std::nullopt);
+    return change_ownership(lock, entry, cancel).ok();
+}
+
+Status GroupLeader::forget_outgoing(CancelToken& cancel) {
+    Lock lock(mutex_);
+    TRY(await_ownership(lock, cancel));
+    if (!ownership_.outgoing) return {};
+    ChangeOwnership entry{ownership_};
+    entry.erased = *std::exchange(entry.next.outgoing, std::nullopt);
+    return change_ownership(lock, entry, cancel);
+}
+
+}  // namespace aerolith

@@ -1,0 +1,65 @@
+#include "txn/groups/group_routes.h"
+
+namespace aerolith {
+
+GroupId GroupRoutes::group_of(std::string_view key) const {
+    const std::lock_guard lock(mutex_);
+    return std::prev(starts_.upper_bound(key))->second;
+}
+
+GroupRoutes::Piece GroupRoutes::first_piece(const KeySpan& span, Direction direction) const {
+    const std::lock_guard lock(mutex_);
+    const auto next = direction == Direction::kForward || span.end <= span.start
+                          ? starts_.upper_bound(span.start)
+                          : starts_.lower_bound(span.end);
+    const auto& [start, group] = *std::prev(next);
+    return {group,
+            {std::max(start, span.start),
+             next == starts_.end() ? span.end : std::min(next->first, span.end)}};
+}
+
+std::vector<GroupRoutes::Piece> GroupRoutes::pieces(KeySpan span) const {
+    std::vector<Piece> all;
+    for (; span.start < span.end; span.start = all.back().span.end)
+        all.push_back(first_piece(span));
+    return all;
+}
+
+bool GroupRoutes::matches(const std::vector<Shard>& shards) const {
+    return std::ranges::all_of(shards, [&](const Shard& shard) {
+        const KeySpan keys = rows_of(shard);
+        const Piece piece = first_piece(keys);
+        return has_no_keys(shard) || (piece.group == shard.group && piece.span.end == keys.end);
+    });
+}
+
+void GroupRoutes::assign(const KeySpan& span, GroupId group) {
+    const auto first = starts_.lower_bound(span.start), last = starts_.upper_bound(span.end);
+    const GroupId before = std::prev(first)->second, after = std::prev(last)->second;
+    starts_.erase(first, last);
+    if (before != group) starts_[span.start] = group;
+    if (after != group) starts_[span.end] = after;
+}
+
+bool GroupRoutes::refresh(CancelToken& cancel) {
+    std::map<GroupId, ListOwnedKeys> requests;
+    for (const GroupId group : layout_.groups()) requests[group] = {};
+    const auto answers = client_.call_all(requests, cancel);
+    const std::lock_guard lock(mutex_);
+    const auto before = starts_;
+    for (const auto& [group, owned] : answers)
+        if (owned.ok())
+            for (const KeySpan& span : *owned) assign(span, group);
+    return starts_ != before;
+}
+
+Status GroupRoutes::reroute(Deadline deadline, CancelToken& cancel) {
+    if (deadline.passed() || system_.stopped())
+        return Error(SqlState::kCannotConnectNow,
+                     "rows that are moving between commit groups are unavailable")
+            .hint("A majority of the members of both groups must be running and connected.");
+    if (!refresh(cancel)) system_.pause();
+    return cancel.check();
+}
+
+}  // namespace aerolith

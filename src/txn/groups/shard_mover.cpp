@@ -1,0 +1,86 @@
+#include "txn/groups/shard_mover.h"
+
+#include "txn/cleanup/dropped_indexes.h"
+#include "txn/groups/commit_groups.h"
+
+namespace aerolith {
+
+Result<SpanSet> ShardMover::movable_keys() {
+    SpanSet keys = leader_->ownership().owned;
+    const auto dropped = TRY(read_dropped_indexes(host_.store));
+    for (const auto& [index, dropped_at] : dropped) {
+        std::string prefix;
+        append_big(prefix, index);
+        keys.remove(KeySpan::of_prefix(prefix));
+    }
+    return keys;
+}
+
+Result<bool> ShardMover::step(CancelToken& cancel) {
+    TRY(deliver(cancel));
+    if (!first_pass_.passed() || host_.find(kSystemGroup)->applied_index() < leader_->map_index())
+        return false;
+    if (auto newest = host_.map.shards(); newest != shards_) {
+        shards_ = std::move(newest);
+        position_.clear();
+        next_pass_ = {0};
+    }
+    if (!next_pass_.passed()) return false;
+    const SpanSet movable = TRY(movable_keys());
+    finish_jobs(movable);
+    for (const Shard& shard : *shards_) {
+        if (shard.group == leader_->group() || shard.group == kSystemGroup) continue;
+        if (const auto keys =
+                movable.first_within({std::max(shard.start, position_), rows_of(shard).end}))
+            return move(shard, *keys, cancel);
+    }
+    // Each attempt on keys that are in use delays other transactions.
+    position_.clear();
+    next_pass_ = Deadline::after(4 * kGroupWaitSlice);
+    return false;
+}
+
+Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, CancelToken& cancel) {
+    constexpr std::size_t kFewVersions = 8;
+    if (!jobs_.contains(shard.id))
+        jobs_.emplace(shard.id,
+                      jobs().begin("shard move", fmt::format("shard {} from group {}",
+                                                             shard.id.value, leader_->group())));
+    // Released keys are unavailable until the recipient answers.
+    if (!client_.call_all<ListOwnedKeys>({{shard.group, {}}}, cancel).at(shard.group).ok()) {
+        position_ = keys.end;
+        return false;
+    }
+    position_ = TRY(leader_->release(keys, shard.group, cancel));
+    const std::size_t versions = TRY(deliver(cancel));
+    jobs_.at(shard.id).advance(versions);
+    return versions <= kFewVersions && position_ == keys.end;
+}
+
+Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
+    const GroupOwnership state = leader_->ownership();
+    if (!state.outgoing) return std::size_t{0};
+    std::map<GroupId, AdoptKeys> requests;
+    AdoptKeys& request = requests[state.recipient];
+    request = TRY(leader_->export_outgoing());
+    request.map_index = host_.find(kSystemGroup)->applied_index();
+    const Result<bool> adopted = std::move(client_.call_all(requests, cancel).at(state.recipient));
+    if (!adopted.ok() || !*adopted) return GroupClient::unavailable(state.recipient);
+    TRY(leader_->forget_outgoing(cancel));
+    return request.rows.versions.size();
+}
+
+void ShardMover::finish_jobs(const SpanSet& movable) {
+    for (auto job = jobs_.begin(); job != jobs_.end();) {
+        const auto shard = std::ranges::find(*shards_, job->first, &Shard::id);
+        if (shard != shards_->end() && shard->group != leader_->group() &&
+            movable.first_within(rows_of(*shard))) {
+            ++job;
+            continue;
+        }
+        job->second.finish();
+        job = jobs_.erase(job);
+    }
+}
+
+}  // namespace aerolith

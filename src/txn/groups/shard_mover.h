@@ -1,0 +1,42 @@
+#pragma once
+
+#include "runtime/jobs.h"
+#include "txn/groups/group_client.h"
+#include "txn/groups/group_leader.h"
+
+namespace aerolith {
+
+struct CommitGroupsHost;
+
+/// Hands over the keys of one group that the shard map assigns to other groups, for as long as this node leads the
+/// group. It has no durable state of its own. Not thread-safe.
+class ShardMover {
+  public:
+    ShardMover(const CommitGroupsHost& host, GroupClient& client,
+               std::shared_ptr<GroupLeader> leader)
+        : host_(host), client_(client), leader_(std::move(leader)) {}
+
+    bool is_current() const { return leader_->is_current(); }
+    /// Makes at most one handover. Returns whether the next may follow without a pause.
+    Result<bool> step(CancelToken& cancel);
+
+  private:
+    /// Returns the keys that may move now, which excludes dropped indexes.
+    Result<SpanSet> movable_keys();
+    Result<bool> move(const Shard& shard, const KeySpan& keys, CancelToken& cancel);
+    /// Completes the handover of the outgoing keys, if there are any. Returns the number of their row versions.
+    Result<std::size_t> deliver(CancelToken& cancel);
+    void finish_jobs(const SpanSet& movable);
+
+    const CommitGroupsHost& host_;
+    GroupClient& client_;
+    const std::shared_ptr<GroupLeader> leader_;
+    std::shared_ptr<const std::vector<Shard>> shards_;
+    std::string position_;  // of the current pass over the keys
+    Deadline next_pass_{0};
+    // After a failover, transactions need time to acquire their locks again.
+    const Deadline first_pass_ = Deadline::after(kGroupWaitSlice);
+    std::map<ShardId, Job> jobs_;
+};
+
+}  // namespace aerolith

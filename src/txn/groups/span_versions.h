@@ -1,0 +1,21 @@
+#pragma once
+
+#include "cluster/commands/change_ownership.h"
+
+namespace aerolith {
+
+/// A leading part of a key range, and the size of its row versions.
+struct MeasuredSpan {
+    KeySpan span;
+    std::size_t bytes = 0;
+};
+/// Returns the keys of `span` up to the row with which their versions reach `bytes`.
+Result<MeasuredSpan> measure_leading_rows(MvccStore& store, const KeySpan& span, std::size_t bytes);
+/// Returns the rows and tombstones of `span`, and their history above the GC horizon.
+Result<SpanVersions> read_span_versions(MvccStore& store, const KeySpan& span);
+/// Returns the oldest snapshot at which `key` can be read. The node that a group has adopted rows from may have
+/// collected more garbage than this one.
+Timestamp group_horizon(const MvccStore& store, const GroupOwnership& ownership,
+                        std::string_view key);
+
+}  // namespace aerolith
