@@ -16,6 +16,8 @@ struct PhysicalJoin : PhysicalNode {
 
   protected:
     void derive_columns();
+    /// Returns the slot names of child `side`, in which the columns of tables have their table's alias as a prefix.
+    SlotNames qualified(std::size_t side, SlotNames names) const;
     /// Adds the join type and join filter to the EXPLAIN node `out`, and returns the names of the output slots. Every
     /// join's describe() calls it last.
     SlotNames describe_join(SlotNames left, const SlotNames& right, Explainer& explainer,

@@ -14,7 +14,9 @@ void PhysicalMergeJoin::derive() {
 SlotNames PhysicalMergeJoin::describe(Explainer& explainer, ExplainedNode& out) const {
     SlotNames left = explainer.add(child(0), out), right = explainer.add(child(1), out);
     name_node(out, "Merge Join");
-    add_conditions(out, "Merge Cond", {fmt::format("({} = {})", left[left_key], right[right_key])});
+    add_conditions(
+        out, "Merge Cond",
+        {fmt::format("({} = {})", qualified(0, left)[left_key], qualified(1, right)[right_key])});
     return describe_join(std::move(left), right, explainer, out);
 }
 
