@@ -328,6 +328,14 @@ Result<LatestVersion> Transaction::follow(const Snapshot& snapshot, std::string_
     return LatestVersion{committed.found ? kCommitted : kNone, committed.deleted, committed.commit};
 }
 
+Result<bool> Transaction::changed_twice_since(const Snapshot& snapshot, std::string_view key) {
+    RowBuffer row;
+    const LatestVersion last = TRY(latest(key, row));
+    if (last.source != LatestVersion::Source::kOwn) return false;
+    const auto earlier = TRY(write_set_->find(key, last.command, row));
+    return earlier && !earlier->deleted && earlier->command >= snapshot.visible_before;
+}
+
 Result<Snapshot> Transaction::snapshot_with(const LatestVersion& version) {
     const Timestamp moment = std::max(snapshot_.timestamp, version.commit);
     // A large commit is applied in several steps, so wait until it is complete.

@@ -187,6 +187,8 @@ class Transaction {
     /// Like latest(), but for the table row that had `key` in the snapshot. If another transaction has since deleted that
     /// row or changed its key, returns that deletion, even if another row has the key now.
     Result<LatestVersion> follow(const Snapshot& snapshot, std::string_view key, RowBuffer& out);
+    /// Returns true if two commands of this transaction have changed the row at `key` since the snapshot.
+    Result<bool> changed_twice_since(const Snapshot& snapshot, std::string_view key);
     /// Returns a snapshot that includes a version found by latest(), and all other writes of the same commit.
     Result<Snapshot> snapshot_with(const LatestVersion& version);
     /// Returns the timestamp of the newest commit that is visible on this node.

@@ -150,13 +150,7 @@ Status ModifyBase::check_not_self_modified(std::string_view key, CommandId seen_
         return {};
     const LatestVersion latest = TRY(context_.transaction.latest(key, latest_));
     if (latest.source != LatestVersion::Source::kOwn || latest.command < first_foreign) return {};
-    return error(SqlState::kTriggeredDataChangeViolation,
-                 "tuple to be {} was already modified by an operation triggered by the current "
-                 "command",
-                 modify_.kind == PlanKind::kMerge ? "updated or deleted" : change)
-        .hint(
-            "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to "
-            "other rows.");
+    return already_modified(modify_.kind == PlanKind::kMerge ? "updated or deleted" : change);
 }
 
 Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, const Chunk* after) {

@@ -54,7 +54,7 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
             PushTarget& target;
         } sink(*this, target);
         begin_statement();
-        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kChange, context_);
+        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kUpdate, context_);
         TRY(lock_point_row(node_.child(), RowLockMode::kNoKeyUpdate, context_));
         return run_between(Change::kUpdate, *child_, sink);
     }
@@ -200,7 +200,7 @@ class DeleteOperator final : public ReusableOperator, ModifyBase {
             PushTarget& target;
         } sink(*this, target);
         begin_statement();
-        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kChange, context_);
+        if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kDelete, context_);
         TRY(lock_point_row(node_.child(), RowLockMode::kUpdate, context_));
         return run_between(Change::kDelete, *child_, sink);
     }

@@ -25,6 +25,16 @@ Error merged_twice() {
         .hint("Ensure that not more than one source row matches any one target row.");
 }
 
+Error already_modified(std::string_view change) {
+    return error(SqlState::kTriggeredDataChangeViolation,
+                 "tuple to be {} was already modified by an operation triggered by the current "
+                 "command",
+                 change)
+        .hint(
+            "Consider using an AFTER trigger instead of a BEFORE trigger to propagate changes to "
+            "other rows.");
+}
+
 /// Locks a row, following it to its new key if the key was updated.
 Result<RowLocker::Fate> RowLocker::lock_one(std::string& key, RowLockStrength strength) {
     for (std::optional<Timestamp> arrival;; arrival = changed_to_.commit) {
@@ -77,6 +87,11 @@ Result<RowLocker::Fate> RowLocker::fate_of_changed(std::string_view key, bool st
     if (changed_to_.source == LatestVersion::Source::kOwn) {
         // This transaction has reinserted the key of a row that another one deleted.
         if (strict) return unless_written_by_cte(key, Fate::kSame);
+        // A WITH query changes a row at most once, so the second change is that of a function or trigger.
+        if ((purpose_ == For::kUpdate || purpose_ == For::kDelete) &&
+            has_modifying_cte(context_.statement) &&
+            TRY(context_.transaction.changed_twice_since(context_.snapshot, key)))
+            return already_modified(purpose_ == For::kDelete ? "deleted" : "updated");
         if (changed_to_.deleted || changed_to_.command >= context_.snapshot.visible_before)
             return unless_written_by_cte(key, Fate::kGone);
         return Fate::kChanged;

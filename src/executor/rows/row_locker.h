@@ -9,6 +9,9 @@ namespace aerolith {
 
 /// Returns the error (SQLSTATE 21000) for a MERGE in which several source rows modify one target row.
 Error merged_twice();
+/// Returns the error (SQLSTATE 27000) for a row that a function or trigger has changed before the statement could.
+/// `change` is a participle, such as "updated".
+Error already_modified(std::string_view change);
 
 /// Stored in a tombstone in place of the row's new key, if the row moved to another partition. No real key is this
 /// short. This is an on-disk value: never change it.
@@ -19,7 +22,7 @@ inline constexpr std::string_view kToOtherPartition = "p";
 /// isolation levels fail with SQLSTATE 40001.
 class RowLocker {
   public:
-    enum class For : std::uint8_t { kSelect, kChange, kMerge };
+    enum class For : std::uint8_t { kSelect, kUpdate, kMerge, kDelete };
     RowLocker(const PhysicalRowMark& mark, const std::vector<ExprPtr>& recheck, For purpose,
               ExecContext& context)
         : mark_(mark),
