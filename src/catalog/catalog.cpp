@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "catalog/aerolith_schema.h"
+#include "catalog/toast_tables.h"
 #include "catalog/virtual_table.h"
 #include "functions/registry.h"
 
@@ -90,15 +91,22 @@ Catalog::IndexLocation Catalog::find_index(Oid schema, std::string_view name) co
     return found == index_names_.end() ? IndexLocation{} : index(found->second);
 }
 
-Catalog::IndexLocation Catalog::index(Oid oid) const {
+RelationPtr Catalog::table_of_part(Oid oid) const {
     auto found = index_tables_.find(oid);
-    if (found == index_tables_.end()) return {};
-    IndexLocation place{relation(found->second), nullptr};
-    place.index = place.table->find_index(oid);
-    return place;
+    return found == index_tables_.end() ? nullptr : relation(found->second);
+}
+
+Catalog::IndexLocation Catalog::index(Oid oid) const {
+    RelationPtr table = table_of_part(oid);
+    const IndexDescriptor* found = table ? table->find_index(oid) : nullptr;
+    return found ? IndexLocation{std::move(table), found} : IndexLocation{};
 }
 
 Catalog::IndexLocation Catalog::listed_index(Oid oid) const {
+    if (const ToastRelation toast = find_toast(oid, *this); toast.is_index) {
+        const RelationPtr table = toast.table();
+        return {table, &table->indexes.front()};
+    }
     return (oid < kFirstUserOid ? VirtualTables::keys() : *this).index(oid);
 }
 
@@ -131,6 +139,9 @@ void Catalog::add(RelationPtr relation) {
         index_tables_.set(index.oid, oid);
         index_names_.set({relation->schema, index.name}, index.oid);
     }
+    if (relation->overflow != 0)
+        for (const Oid toast : {relation->overflow, relation->storage})
+            index_tables_.set(toast, oid);
     for (Oid parent : relation->parents) {
         const std::span<const Oid> others = children(parent);
         std::vector<Oid> all(others.begin(), others.end());
@@ -160,6 +171,8 @@ void Catalog::remove_relation(Oid oid) {
         index_tables_.erase(index.oid);
         index_names_.erase({old.schema, index.name});
     }
+    if (old.overflow != 0)
+        for (const Oid toast : {old.overflow, old.storage}) index_tables_.erase(toast);
     for (Oid parent : old.parents) {
         std::vector<Oid> others;
         std::ranges::remove_copy(children(parent), std::back_inserter(others), oid);

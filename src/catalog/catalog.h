@@ -55,9 +55,11 @@ class Catalog {
     };
     IndexLocation find_index(Oid schema, std::string_view name) const;
     IndexLocation index(Oid oid) const;
-    /// Returns the index with this OID and its table. Unlike index(), also finds the indexes of system tables, which
-    /// exist only to be listed in the system catalogs.
+    /// Returns the index with this OID and its table. Unlike index(), also finds the indexes of system tables and
+    /// TOAST tables, which exist only to be listed in the system catalogs. The result's `table` keeps the index alive.
     IndexLocation listed_index(Oid oid) const;
+    /// Returns the table that has the index, TOAST table or TOAST index with this OID.
+    RelationPtr table_of_part(Oid oid) const;
     /// Returns the statistics collected by ANALYZE, or null if there are none.
     TableStatisticsPtr statistics(Oid table) const;
     /// Returns the direct inheritance children or partitions of `table`, in OID order.
@@ -146,7 +148,7 @@ class Catalog {
     std::map<Oid, RolePtr> roles_;
     CopyOnWriteMap<Oid, RelationPtr> relations_;
     CopyOnWriteMap<std::pair<Oid, std::string>, Oid> relation_names_;
-    CopyOnWriteMap<Oid, Oid> index_tables_;
+    CopyOnWriteMap<Oid, Oid> index_tables_;  // also has the TOAST relations
     CopyOnWriteMap<std::pair<Oid, std::string>, Oid> index_names_;
     CopyOnWriteMap<Oid, Oid> row_types_;
     CopyOnWriteMap<Oid, std::vector<Oid>> children_;

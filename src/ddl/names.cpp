@@ -1,4 +1,5 @@
 #include "ddl/names.h"
+#include "catalog/toast_tables.h"
 #include "common/clip_text.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
@@ -51,7 +52,7 @@ Result<Oid> creation_schema(const ast::RelationName& name, StatementContext& con
             return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", name.schema)
                 .at(name.location);
         if (schema->oid == kPgCatalogSchema || schema->oid == kInformationSchema ||
-            schema->oid == kAerolithSchema) {
+            schema->oid == kAerolithSchema || schema->oid == kToastSchema) {
             return system_schema_denied(name.schema, name.name);
         }
         TRY(require_create(schema->oid, context));

@@ -7,6 +7,7 @@
 #include "catalog/foreign_tables.h"
 #include "catalog/native_code.h"
 #include "catalog/text_search.h"
+#include "catalog/toast_tables.h"
 #include "common/qualified_name.h"
 #include "ddl/access/authorize.h"
 #include "executor/triggers/trigger_batch.h"
@@ -256,6 +257,8 @@ Result<Oid> SessionEval::relation_oid(std::string_view text) {
     const Catalog& catalog = session_.catalog();
     auto in_schema = [&](Oid schema, const std::string& name) -> Oid {
         if (RelationPtr relation = catalog.find_relation(schema, name)) return relation->oid;
+        if (schema == kToastSchema)
+            if (const ToastRelation toast = find_toast(name, catalog)) return toast.oid();
         for (const Catalog* among : {&catalog, &VirtualTables::keys()})
             if (const IndexDescriptor* index = among->find_index(schema, name).index)
                 return index->oid;

@@ -1,6 +1,7 @@
 #include "ddl/access/authorize.h"
 
 #include "catalog/built_in_access.h"
+#include "catalog/toast_tables.h"
 #include "ddl/names.h"
 
 namespace aerolith {
@@ -55,6 +56,9 @@ Status require_owner(const DatabaseDescriptor& database, StatementContext& conte
 }
 
 Status require_create(Oid schema, StatementContext& context) {
+    if (schema == kToastSchema)
+        return Error(SqlState::kInsufficientPrivilege, "permission denied for schema pg_toast")
+            .detail("The schema is reserved for TOAST tables.");
     const SchemaDescriptor* found = context.catalog().schema(schema);
     TRY(require_existing_role(context));
     return found ? require_create_as(context.current_role(), *found, context) : Status();

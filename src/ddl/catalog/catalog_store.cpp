@@ -5,6 +5,7 @@
 #include "catalog/column_type.h"
 #include "catalog/published_types.h"
 #include "catalog/system_domains.h"
+#include "catalog/toast_tables.h"
 #include "catalog/trigger_types.h"
 #include "common/bytes.h"
 #include "ddl/catalog/retention_option.h"
@@ -210,6 +211,7 @@ Result<std::shared_ptr<Catalog>> CatalogStore::load(Timestamp now) {
     catalog->set_database(database_);
     catalog->set_read_at(now.value);
     for (const TypeDescriptor& domain : system_domains()) catalog->add(domain);
+    catalog->add(toast_schema());
     publish_types(*catalog, false);
     Snapshot snapshot{now, UINT32_MAX};
     transaction_.pin(snapshot);
@@ -297,8 +299,9 @@ Status CatalogStore::release_name(ObjectClass object_class, Oid parent, std::str
 /// Locks a descriptor row and fails with 40001 if it changed after `read_at_`. A transaction that did not wait for the
 /// object's lock may hold a stale descriptor. Statistics are exempt because they are computed from table rows, not from
 /// their previous version.
-Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view key) {
-    TRY(transaction_.lock_row(key, RowLockMode::kUpdate));
+Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view key,
+                                    RowLockMode mode) {
+    TRY(transaction_.lock_row(key, mode));
     if (object_class == ObjectClass::kStatistics) return {};
     RowBuffer row;
     const LatestVersion latest = TRY(transaction_.latest(key, row));
@@ -313,7 +316,7 @@ Status CatalogStore::lock_unchanged(ObjectClass object_class, std::string_view k
 Status CatalogStore::write(ObjectClass object_class, Oid oid, std::string_view bytes) {
     TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
-    TRY(lock_unchanged(object_class, key));
+    TRY(lock_unchanged(object_class, key, RowLockMode::kNoKeyUpdate));
     changes_.push_back(key);
     TRY(capture_catalog_change(database_, static_cast<char>(object_class), oid, bytes,
                                transaction_));
@@ -354,7 +357,7 @@ Status CatalogStore::put(Oid table, const TableStatistics& statistics) {
 Status CatalogStore::erase(ObjectClass object_class, Oid oid) {
     TRY(check_changeable(object_class, oid));
     std::string key = descriptor_key(object_class, oid);
-    TRY(lock_unchanged(object_class, key));
+    TRY(lock_unchanged(object_class, key, RowLockMode::kUpdate));
     changes_.push_back(key);
     TRY(capture_catalog_change(database_, static_cast<char>(object_class), oid, {}, transaction_));
     return transaction_.erase(key);

@@ -124,7 +124,7 @@ class CatalogStore {
     std::string name_key(ObjectClass object_class, Oid parent, std::string_view name) const;
     Status write(ObjectClass object_class, Oid oid, std::string_view bytes);
     Status retain_rows(const RelationDescriptor& table);
-    Status lock_unchanged(ObjectClass object_class, std::string_view key);
+    Status lock_unchanged(ObjectClass object_class, std::string_view key, RowLockMode mode);
     Status load_scope(const Snapshot& snapshot, Oid scope, Catalog& catalog);
 
     Transaction& transaction_;

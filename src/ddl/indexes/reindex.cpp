@@ -7,6 +7,7 @@
 #include "ddl/handlers.h"
 #include "ddl/indexes/drop_index.h"
 #include "ddl/indexes/index_build.h"
+#include "ddl/maintenance/toast_commands.h"
 #include "ddl/names.h"
 #include "ddl/objects/tablespace.h"
 #include "ddl/sharding/replica_placement.h"
@@ -32,6 +33,8 @@ class Reindexing {
         if (concurrently_ && context_.in_transaction_block())
             return Error(SqlState::kActiveSqlTransaction,
                          "REINDEX CONCURRENTLY cannot run inside a transaction block");
+        if (const ToastRelation toast = TRY(find_named_toast(statement_.relation, context_)))
+            return reindex_toast_relation(toast);
         using Kind = ast::ReindexKind;
         switch (statement_.target) {
             case Kind::kIndex:
@@ -62,6 +65,24 @@ class Reindexing {
                     .at(option.location);
         }
         return {};
+    }
+
+    Status reindex_toast_relation(const ToastRelation& toast) {
+        if (toast.is_index != (statement_.target == ast::ReindexKind::kIndex))
+            return error(SqlState::kWrongObjectType, "\"{}\" is not {}", toast.name(),
+                         toast.is_index ? "a table or materialized view" : "an index");
+        const std::string index = ToastRelation{toast.main, true}.name();
+        if (tablespace_)
+            return error(SqlState::kFeatureNotSupported, "cannot move system relation \"{}\"",
+                         index);
+        TRY(reindex_toast(toast, concurrently_, context_));
+        report_reindexed(index);
+        return {};
+    }
+
+    void report_reindexed(std::string_view index) {
+        if (verbose_)
+            context_.notice(Severity::kInfo, fmt::format("index \"{}\" was reindexed", index));
     }
 
     Status reindex_index() {
@@ -207,10 +228,7 @@ class Reindexing {
         else
             for (Oid index : stale) TRY(rebuild_index(oid, index, context_));
         if (tablespace_) TRY(move_indexes(oid, chosen));
-        for (Oid index : chosen)
-            if (verbose_)
-                context_.notice(Severity::kInfo, fmt::format("index \"{}\" was reindexed",
-                                                             table->find_index(index)->name));
+        for (Oid index : chosen) report_reindexed(table->find_index(index)->name);
         return {};
     }
 

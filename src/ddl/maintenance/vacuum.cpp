@@ -1,3 +1,5 @@
+#include "ddl/maintenance/vacuum.h"
+
 #include "catalog/authority.h"
 #include "catalog/index_methods.h"
 #include "catalog/inheritance.h"
@@ -10,6 +12,7 @@
 #include "ddl/handlers.h"
 #include "ddl/indexes/inverted_build.h"
 #include "ddl/maintenance/analyze.h"
+#include "ddl/maintenance/toast_commands.h"
 #include "ddl/names.h"
 #include "ddl/tables/storage_clauses.h"
 #include "executor/counts/transaction_counts.h"
@@ -130,23 +133,18 @@ std::string qualified_name(const RelationDescriptor& table, StatementContext& co
     return context.catalog().schema(table.schema)->name + "." + table.name;
 }
 
+void report_vacuuming(const RelationDescriptor& table, const VacuumOptions& options,
+                      StatementContext& context) {
+    if (options.verbose)
+        context.notice(Severity::kInfo, fmt::format("vacuuming \"{}.{}\"", context.database_name(),
+                                                    qualified_name(table, context)));
+}
+
 std::string names_of(const std::vector<RelationPtr>& tables) {
     if (tables.empty()) return "everything";
     std::string names;
     for (const RelationPtr& table : tables) names += (names.empty() ? "" : ", ") + table->name;
     return names;
-}
-
-/// Garbage-collects the keys with these prefixes, or the whole store if `prefixes` is empty.
-Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full,
-                       StatementContext& context) {
-    Status status;
-    run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
-        status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
-    });
-    TRY(std::move(status));
-    TRY(failpoint("vacuum.storage_collected", context.cancel_token()));
-    return context.eval().check_interrupts();
 }
 
 /// The rows first, then the indexes.
@@ -186,6 +184,19 @@ void skip_table(StatementContext& context, SqlState state, std::string message) 
     warning.state = state;
     warning.message = std::move(message);
     context.notice(std::move(warning));
+}
+
+void skip_unowned(std::string_view name, std::string_view command, StatementContext& context) {
+    skip_table(
+        context, SqlState::kWarning,
+        fmt::format("skipping \"{}\" --- only table or database owner can {} it", name, command));
+}
+
+void skip_non_table(std::string_view name, const ast::VacuumStatement& statement,
+                    StatementContext& context) {
+    context.notice(Severity::kWarning,
+                   fmt::format("skipping \"{}\" --- cannot {} non-tables or special system tables",
+                               name, statement.is_vacuum ? "vacuum" : "analyze"));
 }
 
 /// System tables are computed on demand, so they have no old row versions.
@@ -236,9 +247,7 @@ Result<RelationPtr> lock_permitted(const RelationPtr& table, const ast::VacuumSt
                                    const VacuumOptions& options, StatementContext& context) {
     const std::string_view word = statement.is_vacuum ? "vacuum" : "analyze";
     if (!may_vacuum(*table, context)) {
-        skip_table(context, SqlState::kWarning,
-                   fmt::format("skipping \"{}\" --- only table or database owner can {} it",
-                               table->name, word));
+        skip_unowned(table->name, word, context);
         return RelationPtr();
     }
     if (statement.relations.empty() && !options.analyze) return table;
@@ -280,10 +289,7 @@ Result<std::vector<RelationPtr>> update_table_statistics(const std::vector<Relat
         const RelationPtr table = TRY(lock_permitted(wanted, statement, options, context));
         if (!table) continue;
         done.push_back(table);
-        if (statement.is_vacuum && options.verbose)
-            context.notice(Severity::kInfo,
-                           fmt::format("vacuuming \"{}.{}\"", context.database_name(),
-                                       qualified_name(*table, context)));
+        if (statement.is_vacuum) report_vacuuming(*table, options, context);
         const bool counts_rows = !statement.relations.empty() && !table->partition_key &&
                                  (options.full || needs_recount(*table, context));
         if (statement.is_vacuum) context.counts().vacuumed(table->oid, counts_rows);
@@ -301,7 +307,43 @@ Result<std::vector<RelationPtr>> update_table_statistics(const std::vector<Relat
     return done;
 }
 
+/// Collects only the out-of-line values of a table, in a transaction of its own. They have no statistics.
+Status vacuum_toast(const ToastRelation& toast, const ast::VacuumStatement& statement,
+                    const VacuumOptions& options, StatementContext& context) {
+    if (toast.is_index || !statement.is_vacuum) {
+        skip_non_table(toast.name(), statement, context);
+        return {};
+    }
+    if (!may_vacuum(*toast.main, context)) {
+        skip_unowned(toast.name(), "vacuum", context);
+        return {};
+    }
+    const WaitPolicy policy = options.skip_locked ? WaitPolicy::kSkipLocked : WaitPolicy::kBlock;
+    if (const ToastRelation locked = TRY(lock_toast(
+            toast.main->oid, RelationLockMode::kShareUpdateExclusive, policy, context))) {
+        report_vacuuming(*locked.table(), options, context);
+        TRY(collect_garbage({locked.table()}, options, context));
+    } else {
+        skip_table(
+            context, options.skip_locked ? SqlState::kLockNotAvailable : SqlState::kUndefinedTable,
+            fmt::format("skipping vacuum of \"{}\" --- {}", toast.name(),
+                        options.skip_locked ? "lock not available" : "relation no longer exists"));
+    }
+    return context.next_transaction();
+}
+
 }  // namespace
+
+Status vacuum_prefixes(std::span<const std::string> prefixes, bool is_full,
+                       StatementContext& context) {
+    Status status;
+    run_blocking(&context.cancel_token(), [&](std::atomic<bool>& cancelled) {
+        status = context.storage().vacuum(true, prefixes, &cancelled, is_full);
+    });
+    TRY(std::move(status));
+    TRY(failpoint("vacuum.storage_collected", context.cancel_token()));
+    return context.eval().check_interrupts();
+}
 
 Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContext& context) {
     const auto& statement = syntax.as<ast::VacuumStatement>();
@@ -319,12 +361,13 @@ Result<std::string> execute_vacuum(const ast::Statement& syntax, StatementContex
                 return not_supported("ANALYZE of columns of a system table");
             continue;
         }
+        if (const ToastRelation toast = TRY(find_named_toast(named.relation, context))) {
+            TRY(vacuum_toast(toast, statement, options, context));
+            continue;
+        }
         RelationPtr table = TRY(find_relation(named.relation, context));
         if (!table->has_rows()) {
-            context.notice(
-                Severity::kWarning,
-                fmt::format("skipping \"{}\" --- cannot {} non-tables or special system tables",
-                            table->name, statement.is_vacuum ? "vacuum" : "analyze"));
+            skip_non_table(table->name, statement, context);
             continue;
         }
         for (const ast::Identifier& column : named.columns) {

@@ -2,6 +2,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
+#include "ddl/maintenance/toast_commands.h"
 #include "ddl/names.h"
 #include "ddl/objects/database.h"
 #include "ddl/objects/object_kind.h"
@@ -164,6 +165,7 @@ Status rename_schema(const ast::RenameStatement& statement, StatementContext& co
                      statement.object.name.base());
     TRY(require_owner(*schema, context));
     TRY(require_create_in_database(context));
+    if (schema->oid == kToastSchema) return not_supported("renaming the schema pg_toast");
     if (statement.new_name.starts_with("pg_"))
         return error(SqlState::kReservedName, "unacceptable schema name \"{}\"", statement.new_name)
             .detail("The prefix \"pg_\" is reserved for system schemas.");
@@ -222,6 +224,12 @@ Result<std::string> execute_rename(const ast::Statement& syntax, StatementContex
                        statement.object_type == ast::ObjectType::kForeignTable ||
                        statement.object_type == ast::ObjectType::kIndex;
     if (!of_relation && !is_relation) return not_supported("renaming this kind of object");
+    if (const ToastRelation toast = TRY(find_named_toast(statement.relation, context));
+        toast && (statement.object_type == ast::ObjectType::kTable ||
+                  statement.object_type == ast::ObjectType::kIndex)) {
+        TRY(rename_toast(toast, statement.new_name, context));
+        return alter_tag(statement.object_type);
+    }
     if (statement.object_type == ast::ObjectType::kIndex ||
         (is_relation && !TRY(find_relation(statement.relation, context, true)))) {
         Catalog::IndexLocation place = TRY(find_index(statement.relation, context, true));
@@ -275,6 +283,9 @@ Result<std::string> execute_alter_object_schema(const ast::Statement& syntax,
         return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist",
                      statement.new_schema);
     const Oid target = schema->oid;
+    if (target == kToastSchema)
+        return Error(SqlState::kFeatureNotSupported,
+                     "cannot move objects into or out of TOAST schema");
     TRY(require_create(target, context));
     const auto check_permanent = [&](Oid moved_schema) -> Status {
         if (!context.catalog().schema(moved_schema)->name.starts_with(kTemporarySchema)) return {};

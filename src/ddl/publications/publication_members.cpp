@@ -2,6 +2,7 @@
 
 #include "catalog/publications.h"
 #include "catalog/system_columns.h"
+#include "catalog/toast_tables.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
 #include "ddl/drop/drop_plan.h"
@@ -209,7 +210,7 @@ class PublicationChange {
 
     Status add_schema(Oid oid) {
         const std::string name = context_.catalog().schema(oid)->name;
-        if (oid == kPgCatalogSchema || oid == kAerolithSchema)
+        if (oid == kPgCatalogSchema || oid == kAerolithSchema || oid == kToastSchema)
             return not_publishable("schema", name,
                                    "This operation is not supported for system schemas.");
         if (name.starts_with(kTemporarySchema))

@@ -102,6 +102,7 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
 
     const ColumnDescriptor& described = format_.table().column(column.number);
     if (!belongs_out_of_line(described, value)) return std::optional<ValueReference>();
+    TRY(lock_storage());
     const bool is_document =
         value.size() >= kLargeDocumentBytes && base_type(described.type).oid == type_oid::kJsonb;
     ValueReference reference{is_document ? Form::kDocument : Form::kChunks,
@@ -120,6 +121,12 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
         TRY(write_chunks(value, reference));
     }
     return std::optional(std::move(reference));
+}
+
+Status OverflowWriter::lock_storage() {
+    TRY(context_.transaction.lock_relation(format_.table().overflow,
+                                           RelationLockMode::kRowExclusive));
+    return {};
 }
 
 Result<Compression> OverflowWriter::compression_of(const ColumnDescriptor& column) {
@@ -151,6 +158,7 @@ Status OverflowWriter::erase(const IndexedRow& row) {
 }
 
 Status OverflowWriter::erase_all(const OldValues& old) {
+    if (!old.references.empty()) TRY(lock_storage());
     for (const auto& [number, reference] : old.references) {
         if (reference.form == ValueReference::Form::kDocument) {
             TRY(replace_pieces(reference, old.snapshot, {}));

@@ -3,6 +3,7 @@
 #include "catalog/object_lookup.h"
 #include "catalog/system_row_types.h"
 #include "catalog/text_search.h"
+#include "catalog/toast_tables.h"
 #include "catalog/virtual_table.h"
 #include "functions/registry.h"
 #include "planner/bind/resolve.h"
@@ -18,6 +19,8 @@ bool CatalogNames::is_visible(Oid oid, std::string_view name) const {
         if (const VirtualTable* table = VirtualTables::find(descriptor->name, name))
             return table->oid == oid;
         if (RelationPtr found = catalog.find_relation(schema, name)) return found->oid == oid;
+        if (schema == kToastSchema)
+            if (const ToastRelation toast = find_toast(name, catalog)) return toast.oid() == oid;
         for (const Catalog* among : {&catalog, &VirtualTables::keys()})
             if (const IndexDescriptor* found = among->find_index(schema, name).index)
                 return found->oid == oid;
@@ -34,6 +37,8 @@ std::string CatalogNames::relation(Oid oid) const {
         if (is_visible(oid, name)) return quoted(name);
         return quoted(schema) + "." + quoted(name);
     }
+    if (const ToastRelation toast = find_toast(oid, catalog))
+        return (is_visible(oid, toast.name()) ? "" : "pg_toast.") + quoted(toast.name());
     if (Catalog::IndexLocation found = catalog.listed_index(oid); found.index) {
         if (is_visible(oid, found.index->name)) return quoted(found.index->name);
         return quoted(catalog.schema(found.table->schema)->name) + "." + quoted(found.index->name);

@@ -1,5 +1,6 @@
 // Verifies a B-tree index for the amcheck extension. Compares order-independent checksums of the stored entries and of
 // the entries that the rows should have, so that it needs neither a sort nor memory.
+#include "catalog/toast_tables.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "executor/rows/index_writer.h"
@@ -76,10 +77,16 @@ Status verify_ordered_index(const RelationPtr& table, const IndexDescriptor& ind
 
 Result<Value> bt_index_check(Backend& session, const std::vector<Value>& arguments) {
     const Oid oid = oid_at(arguments, 0);
-    RelationPtr table = session.catalog().index(oid).table;
+    RelationPtr table = session.catalog().table_of_part(oid);
     if (table) {
         TRY(session.transaction().lock_relation(table->oid, RelationLockMode::kAccessShare));
         table = TRY(session.catalog_state().newest_relation(table->oid));
+    }
+    if (table && ToastRelation{table, true}.oid() == oid) {
+        // Decoding the rows looks up every chunk that they refer to.
+        TRY(scan_rows(table, session,
+                      [](const Chunk&, const std::string_view*) { return Status(); }));
+        return Value::of<std::string_view>({type_oid::kVoid}, "");
     }
     if (!table || std::ranges::count(table->indexes, oid, &IndexDescriptor::oid) == 0)
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index",

@@ -15,10 +15,6 @@ Value no_answer() {
     return Value::null({type_oid::kBool});
 }
 
-const IndexDescriptor* find_index(CatalogView& session, const Value& oid) {
-    return session.catalog().listed_index(static_cast<Oid>(oid.as<std::int32_t>())).index;
-}
-
 /// Returns true if the index's declared access method does not have `property`.
 bool lacks(const IndexDescriptor& index, std::string_view property) {
     if (kind_of(index) == IndexKind::kInverted) return property != "bitmap_scan";
@@ -50,7 +46,7 @@ Value property_of_key(const IndexColumn& column, std::string_view property) {
 }
 
 Result<Value> column_property(CatalogView& session, const std::vector<Value>& arguments) {
-    const IndexDescriptor* index = find_index(session, arguments[0]);
+    const auto [table, index] = session.catalog().listed_index(oid_at(arguments, 0));
     const std::int32_t number = arguments[1].as<std::int32_t>();
     const auto property = arguments[2].as<std::string_view>();
     if (!index || number < 1) return no_answer();
@@ -64,7 +60,7 @@ Result<Value> column_property(CatalogView& session, const std::vector<Value>& ar
 }
 
 Result<Value> index_property(CatalogView& session, const std::vector<Value>& arguments) {
-    const IndexDescriptor* index = find_index(session, arguments[0]);
+    const auto [table, index] = session.catalog().listed_index(oid_at(arguments, 0));
     const auto property = arguments[1].as<std::string_view>();
     const bool is_known =
         index && is_among(property, {"clusterable", "index_scan", "bitmap_scan", "backward_scan"});

@@ -46,15 +46,23 @@ Result<Value> relation_size(CatalogView& session, const std::vector<Value>& argu
     }
     if (const IndexDescriptor* index = session.catalog().index(oid).index)
         return Value::int8(with_rows ? stored_bytes(session, index->storage) : 0);
+    // A TOAST index takes no space of its own, and tools add its size to that of the TOAST table.
+    if (const ToastRelation toast = find_toast(oid, session.catalog()))
+        return Value::int8(with_rows && !toast.is_index ? stored_bytes(session, oid) : 0);
     for (const auto& [number, type] : session.catalog().types())
         if (type->kind == 'c' && type->relation == oid) return Value::int8(0);
     const bool is_computed = VirtualTables::find(oid) || session.catalog().listed_index(oid).index;
     return is_computed ? Value::int8(0) : Value::null({type_oid::kInt8});
 }
 
-/// A relation has only the main fork.
+/// A relation has only the main fork. That of a table excludes its out-of-line values.
 Result<Value> relation_fork_size(CatalogView& session, const std::vector<Value>& arguments) {
-    Value size = TRY((relation_size<true, false>(session, arguments)));
+    const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
+    Value size;
+    if (table && table->overflow != 0)
+        size = Value::int8(stored_bytes(session, table->storage));
+    else
+        size = TRY((relation_size<true, false>(session, arguments)));
     const std::string_view fork =
         arguments.size() > 1 ? arguments[1].as<std::string_view>() : "main";
     if (size.is_null() || fork == "main") return size;
@@ -121,6 +129,9 @@ Result<Value> relation_filenode(CatalogView& session, const std::vector<Value>& 
         node = file_node(*relation);
     else if (const Catalog::IndexLocation place = session.catalog().index(oid); place.index)
         node = file_node(*place.index, *place.table);
+    else if (const ToastRelation toast = find_toast(oid, session.catalog());
+             toast && !toast.is_index)
+        node = oid;
     if (node == kInvalidOid) return Value::null({type_oid::kOid});
     return Value::of<std::int32_t>({type_oid::kOid}, static_cast<std::int32_t>(node));
 }
@@ -225,6 +236,7 @@ Result<Value> is_false(CatalogView&, const std::vector<Value>&) {
 }
 Result<Value> setting_flags(Backend& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<std::string_view, std::string_view> kFlags[] = {
+#include "catalog/toast_tables.h"
 #include "postgresql/setting_flags.def"
     };
     const SettingSpec* spec = session.settings().find(arguments[0].as<std::string_view>());

@@ -3,6 +3,7 @@
 #include "catalog/parameter_acl.h"
 #include "catalog/row_security.h"
 #include "catalog/tablespaces.h"
+#include "catalog/toast_tables.h"
 #include "common/name_list.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/catalog/large_object_store.h"
@@ -100,6 +101,7 @@ bool answer_for(CatalogView& session, const std::vector<Question>& questions, Oi
 /// Returns a relation of any kind, system tables included; null if there is none.
 RelationPtr relation_with_acl(CatalogView& session, Oid oid) {
     if (RelationPtr relation = session.catalog().relation(oid)) return relation;
+    if (const ToastRelation toast = find_toast(oid, session.catalog())) return toast.table();
     const VirtualTable* table = VirtualTables::find(oid);
     if (!table) return nullptr;
     return std::make_shared<const RelationDescriptor>(system_relation(*table, session.catalog()));

@@ -26,7 +26,7 @@ bool is_bare(std::string_view name) {
 Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
     Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
     if (oid >= kFirstUserOid && !session.catalog().relation(oid) &&
-        !session.catalog().index(oid).index)
+        !session.catalog().table_of_part(oid))
         for (const auto& [own, type] : session.catalog().types())
             if (type->relation == oid) return Value::boolean(is_bare(shown_type(session, {own})));
     std::string name = session.eval().relation_name(oid);
@@ -34,8 +34,9 @@ Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& a
     if (const VirtualTable* view = oid < kFirstUserOid ? VirtualTables::find(oid) : nullptr;
         view && view->schema == "aerolith")
         name = std::string(kListedViewPrefix) + view->name;
+    if (!is_bare(name)) return Value::boolean(false);
     Result<Oid> found = session.eval().relation_oid(name);
-    return Value::boolean(is_bare(name) && found.ok() && *found == oid);
+    return Value::boolean(found.ok() && *found == oid);
 }
 
 /// Built-in functions are in pg_catalog, which is always searched, except for those in the schema aerolith.

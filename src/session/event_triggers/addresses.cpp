@@ -2,6 +2,7 @@
 
 #include "catalog/built_in_access.h"
 #include "catalog/table_objects.h"
+#include "catalog/toast_tables.h"
 #include "ddl/names.h"
 #include "planner/deparse/catalog_names.h"
 #include "session/catalog_functions/comments.h"
@@ -147,6 +148,13 @@ class AddressList {
         }
         for (const auto& [oid, trigger] : catalog_.objects<EventTriggerDescriptor>())
             add_named(trigger->kCatalog, *trigger, "event trigger");
+        for (const RelationPtr& toast : toast_tables({}, catalog_)) {
+            const IndexDescriptor& index = toast->indexes.front();
+            all.push_back(in_schema(kRelationClass, *toast, "toast table"));
+            all.push_back(in_schema(kRelationClass,
+                                    {index.oid, kToastSchema, index.name, kInvalidOid, {}, {}},
+                                    "index"));
+        }
         for (const char* name : {"internal", "c", "sql", "plpgsql"})
             add_named(kLanguageClass, *find_language(name), "language");
         for (const TypeInfo* type : all_types()) {

@@ -3,6 +3,7 @@
 #include "catalog/index_names.h"
 #include "catalog/inheritance.h"
 #include "catalog/system_columns.h"
+#include "catalog/toast_tables.h"
 #include "catalog/tree_owners.h"
 #include "catalog/value_bytes.h"
 #include "parser/option_comment.h"
@@ -143,6 +144,11 @@ Status produce_pg_attribute(SystemViewContext& context, const ObjectFilter& filt
         for (const IndexDescriptor& index : relation->indexes)
             if (filter.accepts(index.oid, index.name))
                 TRY(emit_index_columns(row, *relation, index));
+    }
+    for (const RelationPtr& toast : toast_tables(filter, context.session.catalog())) {
+        for (const ColumnDescriptor& column : toast->columns)
+            TRY(emit_column(row, context.session, toast->oid, column));
+        TRY(emit_index_columns(row, *toast, toast->indexes.front()));
     }
     for (const auto& [oid, type] : context.session.catalog().types()) {
         if (!filter.accepts(type->relation, type->name)) continue;

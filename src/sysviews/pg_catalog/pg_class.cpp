@@ -4,6 +4,7 @@
 #include "catalog/partitions.h"
 #include "catalog/system_row_types.h"
 #include "catalog/tablespaces.h"
+#include "catalog/toast_tables.h"
 #include "catalog/tree_owners.h"
 #include "ddl/tables/stored_expressions.h"
 #include "functions/text/text_functions.h"
@@ -34,21 +35,21 @@ char persistence_of(const RelationDescriptor& relation) {
     return relation.temporary ? 't' : relation.unlogged ? 'u' : 'p';
 }
 
-/// The storage of large values is listed as a TOAST table only if it has options, which pg_dump and psql read there.
-Oid listed_toast_table(const RelationDescriptor& table) {
-    return options_with_prefix(table.options, kToastPrefix).empty() ? kInvalidOid : table.overflow;
-}
-
-Status emit_toast_table(RowBuilder& row, const RelationDescriptor& table,
-                        const ObjectFilter& filter) {
-    constexpr Oid kToastSchema = 99;
-    const Oid oid = listed_toast_table(table);
-    if (oid == kInvalidOid) return {};
-    const std::string name = fmt::format("pg_toast_{}", table.oid);
-    if (!filter.accepts(oid, name)) return {};
-    common_part(row, oid, name, kToastSchema, table.owner, 't').set("relam", kHeapMethod);
-    row.set("reloptions", array_text(options_with_prefix(table.options, kToastPrefix)));
-    return row.set("relpersistence", persistence_of(table)).emit();
+/// Emits a TOAST table and its index, which has no storage of its own.
+Status emit_toast_table(RowBuilder& row, const RelationDescriptor& toast, const Catalog& catalog) {
+    const auto emit_with_placement = [&] {
+        row.set("reltablespace", existing_tablespace(toast.tablespace, catalog));
+        return row.set("relpersistence", persistence_of(toast)).emit();
+    };
+    common_part(row, toast.oid, toast.name, toast.schema, toast.owner, 't');
+    row.set("relam", kHeapMethod).set("relnatts", toast.columns.size()).set("relhasindex", true);
+    if (!toast.options.empty()) row.set("reloptions", array_text(toast.options));
+    TRY(emit_with_placement());
+    const IndexDescriptor& index = toast.indexes.front();
+    common_part(row, index.oid, index.name, toast.schema, toast.owner, 'i');
+    row.set("relam", access_method(index.method)).set("relnatts", index.columns.size());
+    row.set("relfilenode", kInvalidOid);
+    return emit_with_placement();
 }
 
 /// `referenced` holds the tables that foreign keys refer to.
@@ -89,7 +90,7 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     if (relation.sequence) row.set("relpages", 1).set("reltuples", 1.0F);
     const std::vector<std::string> options =
         options_with_prefix(TRY(print_table_options(relation, portable_sql(session))), "");
-    row.set("reltoastrelid", listed_toast_table(relation));
+    row.set("reltoastrelid", relation.overflow);
     if (!options.empty() && !relation.server) row.set("reloptions", array_text(options));
     row.set("relhassubclass", !catalog.children(relation.oid).empty());
     if (relation.partition_key) row.set("relfilenode", kInvalidOid).set("relam", kInvalidOid);
@@ -160,7 +161,6 @@ Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter,
     for (const auto& [oid, relation] : catalog.relations()) {
         if (filter.accepts(oid, relation->name))
             TRY(emit_relation(row, context.session, *relation, referenced));
-        TRY(emit_toast_table(row, *relation, filter));
         for (const IndexDescriptor& index : relation->indexes) {
             if (!filter.accepts(index.oid, index.name)) continue;
             row.set("reltablespace", existing_tablespace(index.tablespace, catalog));
@@ -170,6 +170,8 @@ Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter,
             TRY(emit_index(row, *relation, index));
         }
     }
+    for (const RelationPtr& toast : toast_tables(filter, catalog))
+        TRY(emit_toast_table(row, *toast, catalog));
     for (const auto& [oid, type] : catalog.types()) {
         if (type->kind != 'c' || !filter.accepts(type->relation, type->name)) continue;
         common_part(row, type->relation, type->name, type->schema, type->owner, 'c');

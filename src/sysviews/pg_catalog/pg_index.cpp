@@ -1,3 +1,4 @@
+#include "catalog/toast_tables.h"
 #include "catalog/tree_owners.h"
 #include "session/system_view_context.h"
 #include "sysviews/filtered_sources.h"
@@ -58,6 +59,8 @@ Status produce_pg_index(SystemViewContext& context, const ObjectFilter& filter,
                 for (const IndexDescriptor& index : relation->indexes)
                     TRY(emit_index_row(row, *relation, index));
     }
+    for (const RelationPtr& toast : toast_tables(filter, context.session.catalog()))
+        TRY(emit_index_row(row, *toast, toast->indexes.front()));
     return {};
 }
 

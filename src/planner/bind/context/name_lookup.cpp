@@ -2,6 +2,7 @@
 
 #include "catalog/object_lookup.h"
 #include "catalog/system_row_types.h"
+#include "catalog/toast_tables.h"
 #include "catalog/virtual_table.h"
 #include "functions/text/collation_key.h"
 #include "parser/ast/expressions.h"
@@ -106,9 +107,18 @@ Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
                      name.schema, name.name)
             .at(name.location);
     }
+    const auto find_in = [&](Oid schema) -> Result<RelationPtr> {
+        if (schema != kToastSchema || !find_toast(name.name, catalog))
+            return catalog.find_relation(schema, name.name);
+        return error(SqlState::kFeatureNotSupported, "cannot access TOAST relation \"{}\" directly",
+                     name.name)
+            .detail("TOAST relations support only VACUUM, REINDEX and RENAME.")
+            .at(name.location);
+    };
     if (!name.schema.empty()) {
         const SchemaDescriptor* schema = TRY(find_schema(name.schema, name.location));
-        RelationPtr found = schema ? catalog.find_relation(schema->oid, name.name) : nullptr;
+        RelationPtr found;
+        if (schema) found = TRY(find_in(schema->oid));
         if (found || missing_ok) return found;
         return error(SqlState::kUndefinedTable, "relation \"{}.{}\" does not exist", name.schema,
                      name.name)
@@ -116,7 +126,7 @@ Result<RelationPtr> NameLookup::look_up_relation(const ast::RelationName& name,
     }
     // A system table hides the relations of its name that come later in the search path.
     for (Oid schema : look_up_system_table(name) ? std::span<const Oid>() : search_path())
-        if (RelationPtr found = catalog.find_relation(schema, name.name)) return found;
+        if (RelationPtr found = TRY(find_in(schema))) return found;
     if (missing_ok) return RelationPtr{};
     return error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name.name)
         .at(name.location);
