@@ -1,5 +1,6 @@
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
+#include "functions/misc/lock_catalog_row.h"
 
 namespace aerolith {
 namespace {
@@ -86,6 +87,10 @@ constexpr FunctionSpec kClusterFunctions[] = {
     on_null(in_turn(internal(15127, "aerolith.update_catalog(text, oid, anyelement) -> boolean",
                              catalog_kernel<"aerolith.update_catalog">,
                              "Implements UPDATE of a column of a system catalog."))),
+    on_null(in_turn(internal(kLockCatalogRowFunction,
+                             "aerolith.lock_catalog_row(text, oid, integer, integer) -> boolean",
+                             catalog_kernel<"aerolith.lock_catalog_row">,
+                             "Implements a locking clause for a row of a system catalog."))),
     volatile_(internal(15130, "aerolith.fail(text) -> bigint",
                        strict_catalog_kernel<"aerolith.fail">,
                        "For tests only: injects a failure of the given kind (assertion, exception, "

@@ -14,6 +14,7 @@ const CallByName& calls() {
         CallByName all;
         for (auto family : {definition_functions(),
                             routine_definition_functions(),
+                            catalog_lock_calls(),
                             catalog_update_calls(),
                             api_token_calls(),
                             cron_calls(),

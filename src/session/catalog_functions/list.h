@@ -47,6 +47,7 @@ Result<Value> call_catalog_function(Backend& session, std::string_view name,
 // The function families, each defined in its own file.
 std::span<const CatalogFunction> definition_functions();
 std::span<const CatalogFunction> routine_definition_functions();
+std::span<const CatalogFunction> catalog_lock_calls();
 std::span<const CatalogFunction> catalog_update_calls();
 std::span<const CatalogFunction> api_token_calls();
 std::span<const CatalogFunction> cron_calls();

@@ -1,6 +1,7 @@
 #include "planner/bind/query/locking.h"
 
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/query/catalog_locking.h"
 #include "planner/bind/query/recheck.h"
 #include "planner/bind/query/select_level.h"
 
@@ -138,10 +139,12 @@ Status bind_locking(BindContext& context, Scope& scope, LogicalPtr& plan) {
                            static_cast<std::size_t>(found - scope.tables.begin()), *lock));
         }
     }
-    if (lock->marks.empty()) return {};
-    lock->recheck = conditions_to_recheck(*plan);
-    lock->children.push_back(std::move(plan));
-    plan = std::move(lock);
+    if (!lock->marks.empty()) {
+        lock->recheck = conditions_to_recheck(*plan);
+        lock->children.push_back(std::move(plan));
+        plan = std::move(lock);
+    }
+    bind_catalog_locking(context, scope, plan);
     return {};
 }
 
