@@ -18,7 +18,8 @@ class MaskCollector {
         if (table_.policies.empty() && table_.parents.empty() &&
             catalog.children(table_.oid).empty())
             return {};
-        if (std::ranges::all_of(roles_, [&](Oid role) { return is_exempt(role, table_); }))
+        if (!roles_.empty() &&
+            std::ranges::all_of(roles_, [&](Oid role) { return is_exempt(role, table_); }))
             return {};
         add_masks_of(table_, false);
         for (const RelationPtr& ancestor : all_ancestors(table_, catalog))
@@ -38,7 +39,8 @@ class MaskCollector {
 
     /// Membership counts even without INHERIT, because a mask takes access away.
     bool applies(const PolicyDescriptor& policy, const RelationDescriptor& holder) const {
-        return policy.command == kMaskCommand && std::ranges::any_of(roles_, [&](Oid role) {
+        if (policy.command != kMaskCommand) return false;
+        return roles_.empty() || std::ranges::any_of(roles_, [&](Oid role) {
                    const auto has_member = [&](Oid group) {
                        return authority_.belongs_to(role, group);
                    };
@@ -81,7 +83,7 @@ class MaskCollector {
     }
 
     const RelationDescriptor& table_;
-    const std::span<const Oid> roles_;
+    const std::span<const Oid> roles_;  // empty: every role
     const AccessChecker& authority_;
     MaskedColumns masks_;
 };
@@ -108,6 +110,19 @@ MaskedColumns masked_columns(const RelationDescriptor& table, Oid role,
     return masked_columns(table, std::span(&role, 1), authority);
 }
 
+MaskedColumns masked_for_any_role(const RelationDescriptor& table, const Catalog& catalog) {
+    return MaskCollector(table, {}, AccessChecker(catalog, kInvalidOid)).collect();
+}
+
+bool defines_masks(const RelationDescriptor& table) {
+    return std::ranges::count(table.policies, kMaskCommand, &PolicyDescriptor::command) > 0;
+}
+
+bool defines_masks(const Catalog& catalog) {
+    return std::ranges::any_of(catalog.relations(),
+                               [](const auto& entry) { return defines_masks(*entry.second); });
+}
+
 bool has_masks(const RelationDescriptor& table, Oid role, const AccessChecker& authority) {
     return !masked_columns(table, role, authority).empty();
 }
@@ -116,15 +131,6 @@ std::int16_t first_masked(std::span<const std::int16_t> columns, const MaskedCol
     for (const std::int16_t column : columns)
         if (masks.contains(column)) return column;
     return 0;
-}
-
-std::vector<std::int16_t> columns_in_key(std::span<const IndexColumn> key) {
-    std::vector<std::int16_t> columns;
-    for (const IndexColumn& part : key) {
-        if (part.number != 0) columns.push_back(part.number);
-        std::ranges::copy(own_columns(part.expression), std::back_inserter(columns));
-    }
-    return columns;
 }
 
 Error mask_forbids(std::string_view action, const RelationDescriptor& table, std::int16_t column) {

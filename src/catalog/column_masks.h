@@ -31,14 +31,18 @@ MaskedColumns masked_columns(const RelationDescriptor& table, std::span<const Oi
 MaskedColumns masked_columns(const RelationDescriptor& table, Oid role,
                              const AccessChecker& authority);
 
+/// Like masked_columns(), whichever roles the masks apply to.
+MaskedColumns masked_for_any_role(const RelationDescriptor& table, const Catalog& catalog);
+
+/// Returns whether `table` itself, or any table of `catalog`, has a policy that is a mask.
+bool defines_masks(const RelationDescriptor& table);
+bool defines_masks(const Catalog& catalog);
+
 /// Returns whether any column of `table` is masked for `role`.
 bool has_masks(const RelationDescriptor& table, Oid role, const AccessChecker& authority);
 
 /// Returns the attnum of the first of `columns` that is masked, or 0.
 std::int16_t first_masked(std::span<const std::int16_t> columns, const MaskedColumns& masks);
-
-/// Returns the attnums of the columns that an index or partition key reads, including those in its expressions.
-std::vector<std::int16_t> columns_in_key(std::span<const IndexColumn> key);
 
 /// Returns the error 42501 for an `action`, such as "create a trigger on", that would reveal the masked `column`.
 Error mask_forbids(std::string_view action, const RelationDescriptor& table, std::int16_t column);

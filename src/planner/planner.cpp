@@ -1,6 +1,7 @@
 #include "planner/planner.h"
 
 #include "common/stack_depth.h"
+#include "planner/bind/masks/masked_writes.h"
 #include "planner/cost/estimate.h"
 #include "planner/physical/builder.h"
 #include "planner/physical/cursor_rewind.h"
@@ -31,6 +32,17 @@ double cursor_fraction(EvalContext& eval) {
     constexpr double kMinFraction = 1e-10;
     const Result<std::string> fraction = eval.setting("cursor_tuple_fraction", true);
     return fraction.ok() ? std::max(kMinFraction, std::atof(fraction->c_str())) : 1;
+}
+
+void note_changed_tables(std::span<const TableUse> tables, PhysicalPlan& plan) {
+    plan.changes_stored_rows = true;
+    for (const auto& [table, access] : tables) {
+        if (access != TableAccess::kWrite) continue;
+        if (defines_masks(*table) || !table->parents.empty())
+            plan.maskable_targets.push_back(table->oid);
+        if (!table->has_rows() || !table->rules.empty())
+            plan.rewriting_roles.push_back(table->owner);
+    }
 }
 
 }  // namespace
@@ -64,6 +76,7 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     built.has_risky_estimate |= built.depends_on_setting;
     for (const TableUse& use : tables)
         if (use.table->has_rows()) built.tables.push_back(use.table->oid);
+    if (!built.read_only && changes_stored_rows(*plan)) note_changed_tables(tables, built);
     if (!constants.ok()) built.constant_error = constants.take_error();
     return std::make_shared<const PhysicalPlan>(std::move(built));
 }

@@ -50,8 +50,6 @@ def test_masks(node, client):
     equal(teller.get(f"{cards}/documents/a", headers={"If-None-Match": stored_etag}).expect(200).json, {})
     teller.patch(f"{cards}/documents/a", {"n": 1}).expect(403, "42501")
     teller.put(f"{cards}/documents/a", {"pin": 3}).expect(200)
-    node.sql("CREATE POLICY id ON cards USING (aerolith.mask(id, 'x'))")
-    teller.post(f"{cards}/query", {"limit": 1}).expect(403, "42501")
     node.sql("DROP TABLE cards")
 
 

@@ -126,7 +126,7 @@ def test_pagination_over_repeated_keys():
              "INSERT INTO base VALUES (1, 1)", "INSERT INTO heir VALUES (1, 2)")
     query = "query ($after: String) { base(after: $after) { edges { cursor } nodes { n } } }"
     equal(field(query, after=field(query)["edges"][0]["cursor"])["nodes"], [{"n": 2}])
-    node.sql("CREATE TABLE masked (id int PRIMARY KEY, n int)", "INSERT INTO masked VALUES (1, 1), (2, 2)",
+    node.sql("CREATE TABLE masked (id int NOT NULL UNIQUE, n int)", "INSERT INTO masked VALUES (1, 1), (2, 2)",
              "CREATE POLICY hide ON masked USING (aerolith.mask(id, NULL::int))", "GRANT SELECT ON masked TO reader")
     query = "query ($after: String) { masked(after: $after) { edges { cursor } nodes { id n } } }"
     equal(field(query, reader, after=field(query, reader)["edges"][0]["cursor"])["nodes"], [{"id": None, "n": 2}])

@@ -82,7 +82,7 @@ def test_representations(node, rest):
 
 
 def test_masked_key(node, rest):
-    node.sql("CREATE TABLE badges (id int PRIMARY KEY)", "INSERT INTO badges VALUES (11), (12)",
+    node.sql("CREATE TABLE badges (id int NOT NULL UNIQUE)", "INSERT INTO badges VALUES (11), (12)",
              "CREATE POLICY hide ON badges USING (aerolith.mask(id, id / 10))", "GRANT ALL ON badges TO reader")
     equal(rest("GET badges").json, [{"id": 1}, {"id": 1}])
     equal(rest("GET badges?id=eq.11").json, [])

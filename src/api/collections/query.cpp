@@ -1,6 +1,5 @@
 #include "api/collections/cursor.h"
 #include "api/collections/query_sql.h"
-#include "catalog/column_masks.h"
 
 namespace aerolith::api::collections {
 
@@ -34,16 +33,6 @@ std::string cursor_after(const QuerySql& query, RowView row) {
     return (cursor += '.') += hex_digits(row[0].value_or(""));
 }
 
-/// Masked IDs can repeat, so a cursor would skip documents.
-Status require_unmasked_ids(SqlSession& session, const CollectionName& name) {
-    const RelationPtr table = TRY(find_collection(session, name));
-    const std::int16_t id = table->find_column("id")->number;
-    const AccessChecker authority(*session.catalog(), session.database());
-    if (!masked_columns(*table, session.role(), authority).contains(id)) return {};
-    return mask_forbids("page through", *table, id)
-        .hint("Raise the limit, or export the documents.");
-}
-
 }  // namespace
 
 Result<Page> query_documents(SqlSession& session, const CollectionName& name, const Query& query) {
@@ -60,7 +49,6 @@ Result<Page> query_documents(SqlSession& session, const CollectionName& name, co
             return {};
         }));
     if (rows == page.documents.size()) page.next.clear();
-    if (!page.next.empty()) TRY(require_unmasked_ids(session, name));
     return page;
 }
 

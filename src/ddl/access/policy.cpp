@@ -54,22 +54,6 @@ Status set_conditions(const ast::PolicyStatement& statement, const RelationDescr
     return {};
 }
 
-/// The placement of rows depends on the stored values of these keys.
-void warn_of_masked_key(const RelationDescriptor& table, std::int16_t column,
-                        StatementContext& context) {
-    const auto warn = [&](const std::vector<std::int16_t>& key, std::string_view kind,
-                          std::string_view visible) {
-        if (std::ranges::count(key, column) > 0)
-            context.notice(
-                Severity::kWarning,
-                fmt::format("masked column \"{}\" is in the {} key, so {} remains visible",
-                            table.column(column).name, kind, visible));
-    };
-    warn(table.key_columns, "primary", "the order of its values");
-    if (table.partition_key)
-        warn(columns_in_key(table.partition_key->columns), "partition", "each row's partition");
-}
-
 /// Makes `policy` a column mask if its USING expression is a call of aerolith.mask().
 Status recognize_mask(const ast::PolicyStatement& statement, const RelationDescriptor& table,
                       PolicyDescriptor& policy, StatementContext& context) {
@@ -89,7 +73,6 @@ Status recognize_mask(const ast::PolicyStatement& statement, const RelationDescr
                      "a mask cannot be limited to UPDATE or DELETE");
     policy.command = kMaskCommand;
     policy.permissive = false;
-    warn_of_masked_key(table, column_of_mask(*policy.visible), context);
     return {};
 }
 

@@ -4,6 +4,7 @@
 #include "catalog/object_parts.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
+#include "ddl/access/mask_invariants.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/dependency_lock.h"
@@ -402,7 +403,9 @@ Status DropPlan::check_dependents(bool cascade, std::string_view what) {
             item.relation && (item.object || item.column != 0 || !item.removal.empty());
         if (item.named || (is_part && seen_.contains({item.relation->oid, 0}))) continue;
         if (item.is_standalone() && creating_type(item.oid, context_.catalog())) continue;
-        lines.push_back(cascade ? "drop cascades to " + item.text
+        const char* effect =
+            is_kept_mask(item) ? "drop sets to NULL the mask of " : "drop cascades to ";
+        lines.push_back(cascade ? effect + item.text
                                 : fmt::format("{} depends on {}", item.text, item.on));
     }
     if (lines.empty()) return {};
@@ -459,7 +462,9 @@ Status DropPlan::execute_parts() {
     };
     for (const Item& item : items_) {
         if (item.relation && seen_.contains({item.relation->oid, 0})) continue;
-        if (item.object)
+        if (is_kept_mask(item))
+            TRY(reset_mask_to_null(item.relation->oid, item.oid, context_));
+        else if (item.object)
             TRY(item.relation ? erase_table_object(*item.object, context_)
                               : prepare_drop(item.oid, context_));
         if (item.removal.empty()) continue;

@@ -80,6 +80,8 @@ class DropPlan {
                      std::string on) const;
     void find_column_users(const RelationPtr& table, std::int16_t column,
                            std::vector<Item>& found) const;
+    /// Returns whether the item is a mask that loses only its expression, because the masked column may remain.
+    bool is_kept_mask(const Item& item) const;
     void add_extensions_of_members();
     Status erase_extensions();
     Status check_no_new_children();

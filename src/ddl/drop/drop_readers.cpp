@@ -1,4 +1,5 @@
 // The part of DropPlan that finds the stored expressions and queries that use an object.
+#include "catalog/column_masks.h"
 #include "catalog/tree_owners.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/tables/table_parts.h"
@@ -113,6 +114,19 @@ DropPlan::Item DropPlan::index_item(const RelationPtr& relation, const IndexDesc
             constraint ? fmt::format("ALTER TABLE {} DROP CONSTRAINT {} CASCADE",
                                      names.relation(relation->oid), quoted_name(constraint->name))
                        : "DROP INDEX " + names.relation(index.oid)};
+}
+
+bool DropPlan::is_kept_mask(const Item& item) const {
+    if (!item.object || !item.relation || item.named) return false;
+    const auto mask = std::ranges::find(item.relation->policies, item.oid, &PolicyDescriptor::oid);
+    if (mask == item.relation->policies.end() || mask->command != kMaskCommand) return false;
+    // Only the column of add_column() has been seen without becoming an item.
+    const std::int16_t column = column_of_mask(*mask->visible);
+    return !seen_.contains({item.relation->oid, column}) ||
+           std::ranges::any_of(items_, [&](const Item& other) {
+               return other.relation && other.relation->oid == item.relation->oid &&
+                      other.column == column;
+           });
 }
 
 void DropPlan::add_readers(ObjectUse used, const std::string& on) {

@@ -89,6 +89,8 @@ class InternalQueries {
     virtual bool is_deferred(const TriggerDescriptor& trigger) = 0;
     /// Records that `rows` were written or deleted, in a table with conflict_resolution = last_writer_wins.
     virtual Status stamp_writes(const RelationDescriptor& table, const Chunk& rows) = 0;
+    /// Returns the flag that keeps notices from the client. Set it with a ScopedValue.
+    virtual bool& notices_muted() = 0;
 
     /// The changes, as triggers see them, of the statement whose foreign key actions are running. The actions add their
     /// own changes.

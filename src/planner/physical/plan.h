@@ -84,6 +84,10 @@ struct PhysicalPlan {
     /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and
     /// before its result columns are described to the client.
     std::optional<Error> constant_error;
+    /// True if the plan can update or delete rows. Only then are the lists below filled; see Concealment.
+    bool changes_stored_rows = false;
+    std::vector<Oid> maskable_targets;  // the written tables that have a mask or a parent
+    std::vector<Oid> rewriting_roles;   // the owners of the written views, and of tables with rules
 };
 
 }  // namespace aerolith

@@ -1,3 +1,4 @@
+#include "functions/text/masking.h"
 #include "planner/logical/filtered_scan.h"
 #include "planner/logical/make.h"
 #include "planner/physical/path_search.h"
@@ -180,6 +181,14 @@ class AggregateUnnester {
     void take_subqueries(ExprPtr& expr, bool is_always_evaluated, const LogicalOp& input,
                          double rows, std::vector<Join>& joins) {
         if (rows < kMinOuterRows) return;
+        // A join would evaluate the subquery of a row policy outside the call that conceals its errors.
+        bool is_concealed = false;
+        walk(*expr, [&](const Expr& node) {
+            is_concealed |= node.kind == ExprKind::kFunction &&
+                            node.call().function->spec->oid == kMaskedValueFunction &&
+                            contains_kind(node, ExprKind::kSubquery);
+        });
+        if (is_concealed) return;
         rewrite(expr, [&](ExprPtr& node) {
             if (node->kind != ExprKind::kSubquery || reads_no_columns(*node)) return;
             ExprPtr value = as_groups(node->get<SubqueryCall>(), input, rows, joins);

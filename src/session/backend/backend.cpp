@@ -171,6 +171,7 @@ void Backend::notice(Diagnostic diagnostic) {
     if (!process_.client) return;
     log_.report(diagnostic, process_.use.text);
     if (!settings_.is_sent_to_client(diagnostic.severity)) return;
+    if (routines_->concealment().is_silent()) return;
     eval_.return_home();
     process_.client->notice(diagnostic);
 }

@@ -223,8 +223,16 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
     context.statement.trigger_state = trigger_state;
     CountTarget rows;
     rows.first_row = first_row;
-    EventQueue events = TRY(run.run_operators(rows));
-    TRY(internal_events_.append(std::move(events), context.temp, context.settings.work_mem_bytes));
+    const auto execute = [&]() -> Status {
+        EventQueue events = TRY(run.run_operators(rows));
+        return internal_events_.append(std::move(events), context.temp,
+                                       context.settings.work_mem_bytes);
+    };
+    Concealment& concealment = backend_.routines().concealment();
+    concealment.note_plan(*run.plan());
+    TRY(concealment.is_active() && !prepared->tables.empty()
+            ? concealment.with_trusted_path(*prepared->tables.front().table, execute)
+            : execute());
     return prepared->kind == ast::StatementKind::kSelect ? rows.rows
                                                          : context.statement.rows_affected;
 }
@@ -269,12 +277,24 @@ Result<TriggerOutcome> ConstraintQueries::fire(const TriggerCall& call) {
     if (!call.trigger->each_row && replay_state(backend_).is_apply_worker &&
         !backend_.routines().is_running() && call.operation != "TRUNCATE")
         return TriggerOutcome();
-    return backend_.routines().fire(call);
+    RoutineCalls& routines = backend_.routines();
+    if (!routines.concealment().is_active()) return routines.fire(call);
+    TriggerOutcome outcome;
+    TRY(routines.concealment().with_trusted_path(*call.table, [&]() -> Status {
+        outcome = TRY(routines.fire(call));
+        return {};
+    }));
+    return outcome;
 }
 
 Chunk ConstraintQueries::fire_batched(const TriggerCall& call, const Chunk* before,
                                       const Chunk& after) {
+    if (backend_.routines().concealment().is_active()) return {};  // fire() sets the search path
     return backend_.routines().fire_batched(call, before, after);
+}
+
+bool& ConstraintQueries::notices_muted() {
+    return backend_.routines().concealment().muted();
 }
 
 bool ConstraintQueries::has_deferred_events(Oid table) {
@@ -288,6 +308,7 @@ Status ConstraintQueries::defer(DeferredEvent event) {
     if (!check || check->kind != ConstraintEvent::Kind::kUnique ||
         !replay_state(backend_).is_apply_worker)
         TRY(check_unrestricted("fire deferred trigger", backend_));
+    backend_.routines().concealment().note_deferred();
     return deferred_.add(std::move(event));
 }
 
@@ -302,7 +323,8 @@ Status ConstraintQueries::settle_deferred(bool all) {
         const std::optional<DeferredEvent> event =
             with_present_definitions(queued, backend_.catalog());
         if (!event) return {};
-        TRY(process_deferred_event(*event, *this, backend_.format(), true));
+        TRY(backend_.routines().concealment().run_deferred(
+            [&] { return process_deferred_event(*event, *this, backend_.format(), true); }));
         return deferred_.add(take_events());
     }));
     if (backend_.transaction_state().savepoint_depth() == 0) TRY(deferred_.discard_settled());

@@ -46,6 +46,7 @@ class ConstraintQueries final : public InternalQueries {
     Chunk fire_batched(const TriggerCall& call, const Chunk* before, const Chunk& after) override;
     bool is_deferred(const TriggerDescriptor& trigger) override;
     Status stamp_writes(const RelationDescriptor& table, const Chunk& rows) override;
+    bool& notices_muted() override;
 
     /// Parses and plans server-generated SQL, and caches the result by text, `generated` and parameter types.
     Result<PreparedPtr> cached_statement(std::string_view sql, const std::vector<Value>& parameters,

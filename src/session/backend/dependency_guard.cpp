@@ -2,6 +2,7 @@
 
 #include "catalog/references.h"
 #include "catalog/shared_references.h"
+#include "ddl/access/mask_invariants.h"
 #include "ddl/catalog/shared_locks.h"
 #include "ddl/dependency_lock.h"
 #include "session/backend/backend.h"
@@ -151,6 +152,7 @@ Status DependencyGuard::hold_roles_and_tablespaces() {
 }
 
 Result<bool> DependencyGuard::hold() {
+    TRY(check_mask_invariants(changed_objects(), *before_, backend_));
     TRY(hold_roles_and_tablespaces());
     return TRY(hold_references()) && TRY(hold_changed());
 }

@@ -20,7 +20,8 @@ class DependencyGuard {
 
     /// Locks the objects that the statement has changed or newly refers to. Returns false if another transaction has
     /// changed a referenced object, or has given a changed object a new dependent; the caller must then undo the
-    /// statement. Fails with 42704 if a new reference is to an object that no longer exists.
+    /// statement. Fails with 42704 if a new reference is to an object that no longer exists, and if
+    /// check_mask_invariants() does.
     Result<bool> hold();
 
   private:

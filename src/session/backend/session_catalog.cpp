@@ -108,6 +108,18 @@ Result<CatalogPtr> SessionCatalog::at(Timestamp moment) {
     return past_catalog_;
 }
 
+bool SessionCatalog::is_distrusted(const SchemaDescriptor& schema) const {
+    if (distrusted_ == kInvalidOid) return false;
+    const AccessChecker authority(*catalog_, process_.database);
+    const auto grants_create = [&](const AclItem& item) {
+        return (item.granted & privilege::kCreate) &&
+               (item.grantee == kInvalidOid || authority.belongs_to(distrusted_, item.grantee));
+    };
+    return schema.name.starts_with(kTemporarySchema) ||
+           authority.belongs_to(distrusted_, schema.owner) ||
+           (schema.acl && std::ranges::any_of(*schema.acl, grants_create));
+}
+
 void SessionCatalog::resolve_search_path() {
     search_path_.clear();
     const std::string own = temporary_schema_name();
@@ -120,6 +132,7 @@ void SessionCatalog::resolve_search_path() {
         std::string wanted = name == "$user" && role ? role->name : name == "pg_temp" ? own : name;
         name.clear();
         const SchemaDescriptor* schema = catalog_->find_schema(wanted);
+        if (schema && is_distrusted(*schema)) return;
         // Skip schemas on which the role lacks USAGE.
         if (schema && (AccessChecker(*catalog_, process_.database).on(process_.role, *schema, own) &
                        privilege::kUsage)) {
@@ -148,7 +161,7 @@ void SessionCatalog::resolve_search_path() {
         ++implied_schemas_;
     }
     bool named = temporary && std::ranges::find(search_path_, temporary->oid) != search_path_.end();
-    if (temporary && !named) {
+    if (temporary && !named && !is_distrusted(*temporary)) {
         search_path_.insert(search_path_.begin(), temporary->oid);
         ++implied_schemas_;
     }

@@ -66,6 +66,10 @@ class SessionCatalog {
     std::size_t implied_schemas() const { return implied_schemas_; }
     /// Recomputes search_path(). Call it after the setting or the role has changed.
     void resolve_search_path();
+    /// Makes resolve_search_path() skip the temporary schema, and the schemas in which `role` can create objects.
+    /// kInvalidOid skips none. Returns the previous such role.
+    Oid distrust(Oid role) { return std::exchange(distrusted_, role); }
+    Oid distrusted() const { return distrusted_; }
     std::string temporary_schema_name() const;
     /// Returns true once the session has begun to use its temporary schema (take_temporary_schema()). Until then the
     /// schema is not searched, because one with that name may be left over from another session.
@@ -73,6 +77,7 @@ class SessionCatalog {
     void take_temporary_schema() { has_temporary_schema_ = true; }
 
   private:
+    bool is_distrusted(const SchemaDescriptor& schema) const;
     Status read();
     Status read_own_changes(bool only_new);
     /// Marks the indexes in the current catalog that are too new for the transaction's snapshot.
@@ -97,6 +102,7 @@ class SessionCatalog {
     std::vector<Oid> search_path_;
     std::size_t implied_schemas_ = 0;
     bool has_temporary_schema_ = false;
+    Oid distrusted_ = kInvalidOid;
 };
 
 }  // namespace aerolith

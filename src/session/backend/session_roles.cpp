@@ -13,7 +13,7 @@ void SessionRoles::borrow(Oid role) {
 }
 
 void SessionRoles::apply_roles() {
-    borrow(chosen_role_ != kInvalidOid ? chosen_role_ : session_role_);
+    borrow(outer_role());
     if (process_.client)
         process_.client->parameter_status("is_superuser", settings_.value("is_superuser"));
 }
@@ -81,7 +81,9 @@ bool SessionRoles::may_show(Oid relation, std::span<const std::int16_t> columns)
         });
     };
     // A table that the catalog lacks is being created by the current role.
-    return !table || (may_read(process_.role) && (viewer_ == kInvalidOid || may_read(viewer_)));
+    if (!table) return true;
+    return may_read(process_.role) && (viewer_ == kInvalidOid || may_read(viewer_)) &&
+           !has_masks(*table, outer_role(), authority);
 }
 
 }  // namespace aerolith

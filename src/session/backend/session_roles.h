@@ -17,6 +17,8 @@ class SessionRoles {
         : process_(process), settings_(settings), catalog_(catalog) {}
 
     Oid session_role() const { return session_role_; }
+    /// Returns the role that the client has chosen: CURRENT_USER outside SECURITY DEFINER functions.
+    Oid outer_role() const { return chosen_role_ != kInvalidOid ? chosen_role_ : session_role_; }
     /// Makes `role` the CURRENT_USER until the next call. Does not check privileges or notify the client, so it may be
     /// called on any thread.
     void borrow(Oid role);

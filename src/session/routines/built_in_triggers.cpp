@@ -1,5 +1,6 @@
 #include "session/routines/built_in_triggers.h"
 
+#include "catalog/trigger_types.h"
 #include "functions/full_text/analyzer.h"
 #include "types/oid/object_names.h"
 #include "types/type_info.h"
@@ -128,7 +129,7 @@ BuiltInTrigger find_built_in_trigger(Oid function) {
         {1291, suppress_redundant_update},
         {3752, update_tsvector<configuration_by_name>},
         {3753, update_tsvector<configuration_by_column>},
-        {15507, advance_document_version}};
+        {kDocumentVersionTrigger, advance_document_version}};
     for (auto [oid, trigger] : kBuiltIn)
         if (oid == function) return trigger;
     return nullptr;

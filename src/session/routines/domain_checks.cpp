@@ -13,8 +13,9 @@ namespace aerolith {
 Result<RoutineCalls::Domain*> RoutineCalls::domain(Oid oid) {
     Domain& known = domains_[oid];
     const Catalog& catalog = session_.catalog();
-    if (known.type && known.catalog == catalog.number()) return &known;
-    Domain prepared{catalog.number(), catalog.types().find(oid), {}};
+    if (known.type && known.catalog == catalog.number() && known.scope == concealment_.name_scope())
+        return &known;
+    Domain prepared{catalog.number(), catalog.types().find(oid), {}, concealment_.name_scope()};
     if (!prepared.type)
         return error(SqlState::kUndefinedObject, "type with OID {} does not exist", oid);
     const RelationDescriptor row = domain_row(*prepared.type);

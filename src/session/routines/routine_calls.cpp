@@ -117,22 +117,27 @@ Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine
                      "could not find function \"{}\" in this server version", function.body);
     const std::uint64_t catalog = sql_.catalog().number();
     auto type_of = [](const Value& argument) { return argument.type().oid; };
-    if (called_last_.get() == &routine && found_last_->second.catalog == catalog &&
+    const bool is_silent = concealment_.is_silent();
+    if (called_last_.get() == &routine && !is_silent && found_last_->second.catalog == catalog &&
         std::ranges::equal(std::get<ArgumentTypes>(found_last_->first), arguments, {}, {}, type_of))
         return found_last_->second.program;
     called_last_.reset();
     ArgumentTypes types;
     for (const Value& argument : arguments) types.push_back(type_of(argument));
-    auto& entry = *compiled_.try_emplace({function.oid, types, routine.collation}).first;
+    auto& entry = *compiled_.try_emplace({function.oid, types, routine.collation, is_silent}).first;
     Compiled& known = entry.second;
-    if (!known.program || known.catalog != catalog || !is_same(known.source, function)) {
+    Concealment::NameScope scope = concealment_.name_scope();
+    if (!known.program || known.catalog != catalog || known.scope != scope ||
+        !is_same(known.source, function)) {
         Caller caller(session_, function);  // its SET clauses may affect the compiler
         TRY(caller.enter());
         known.program = TRY(compile(function, {types.begin(), types.end()}, sql_, false));
         known.program->collation = routine.collation;
         known.source = function;
         known.catalog = catalog;
+        known.scope = std::move(scope);
     }
+    if (is_silent) return known.program;
     called_last_ = routine.weak_from_this().lock();
     found_last_ = &entry;
     return known.program;

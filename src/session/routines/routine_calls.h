@@ -12,6 +12,7 @@
 #include "executor/triggers/trigger_call.h"
 #include "plpgsql/program.h"
 #include "session/foreign/remote_links.h"
+#include "session/routines/concealment.h"
 #include "session/routines/session_sql.h"
 
 namespace aerolith {
@@ -63,6 +64,7 @@ class RoutineCalls {
     bool is_running() const { return depth_ > 0; }
     FunctionSql& sql() { return sql_; }
     RemoteLinks& remote_links() { return remote_links_; }
+    Concealment& concealment() { return concealment_; }
 
   private:
     using ProgramPtr = std::shared_ptr<plpgsql::Program>;
@@ -71,11 +73,13 @@ class RoutineCalls {
         // The Catalog::number() of the catalog in which the function's types were resolved.
         std::uint64_t catalog = 0;
         ProgramPtr program;
+        Concealment::NameScope scope = {};
     };
     struct Domain {
         std::uint64_t catalog = 0;
         TypePtr type;
         std::vector<std::pair<std::string, FunctionSql::Condition>> checks;
+        Concealment::NameScope scope = {};
     };
     class Caller;
     class DefinedRows;
@@ -102,7 +106,8 @@ class RoutineCalls {
 
     Backend& session_;
     SessionSql sql_;
-    std::map<std::tuple<Oid, ArgumentTypes, const Collation*>, Compiled> compiled_;
+    // The last part of the key is Concealment::is_silent().
+    std::map<std::tuple<Oid, ArgumentTypes, const Collation*, bool>, Compiled> compiled_;
     RoutinePtr called_last_;  // the routine called most recently
     // The entry of `called_last_` in `compiled_`.
     const decltype(compiled_)::value_type* found_last_ = nullptr;
@@ -112,6 +117,7 @@ class RoutineCalls {
         std::uint64_t catalog = 0;
         Oid role = kInvalidOid;
         FunctionSql::Condition when;
+        Concealment::NameScope scope = {};
     };
     std::map<Oid, Condition> conditions_;  // by trigger OID
     int trigger_depth_ = 0;
@@ -120,6 +126,7 @@ class RoutineCalls {
     int depth_ = 0;
     bool may_end_transaction_ = false;
     RemoteLinks remote_links_;
+    Concealment concealment_{session_};
 };
 
 }  // namespace aerolith

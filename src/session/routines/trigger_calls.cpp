@@ -80,9 +80,11 @@ Result<bool> RoutineCalls::holds(const TriggerCall& call) {
 Result<bool> RoutineCalls::evaluate_condition(const TriggerCall& call) {
     const std::uint64_t catalog = session_.catalog().number();
     Condition& known = conditions_[call.trigger->oid];
-    if (!known.when.expression || known.catalog != catalog || known.role != session_.current_role())
+    if (!known.when.expression || known.catalog != catalog ||
+        known.role != session_.current_role() || known.scope != concealment_.name_scope())
         known = {catalog, session_.current_role(),
-                 TRY(sql_.prepare_condition(*call.trigger->when, *call.table))};
+                 TRY(sql_.prepare_condition(*call.trigger->when, *call.table)),
+                 concealment_.name_scope()};
     std::vector<Value> rows;
     rows.reserve(2 * call.fields.size());
     for (const std::vector<Value>* row : {call.old_row, call.new_row})

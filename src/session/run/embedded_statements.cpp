@@ -5,6 +5,7 @@
 #include "parser/ast/copy.h"
 #include "parser/ast/create_table.h"
 #include "session/backend/backend.h"
+#include "session/routines/routine_calls.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
 #include "session/run/statement_run.h"
@@ -33,7 +34,9 @@ class NestedStatement {
   public:
     NestedStatement(const Prepared& statement, Backend& backend)
         : statement_(statement), backend_(backend) {
-        if (backend.settings().hot().counts_nested_statements)
+        // Dynamic SQL can quote a masked value.
+        if (backend.settings().hot().counts_nested_statements &&
+            !backend.routines().concealment().is_silent())
             begin_ = system_clock().monotonic_nanos();
     }
 

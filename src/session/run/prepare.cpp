@@ -159,7 +159,8 @@ void reserve_variable_numbers(const LogicalOp& plan, StatementShape& shape) {
 /// Records in pg_stat_statements that the planning which started at `begin` has succeeded.
 void count_planning(const Prepared& prepared, std::int64_t begin, Backend& backend) {
     if (!prepared.raw || prepared.text.empty() || prepared.denial ||
-        !prepared.known_values.empty() || !prepared.generated.tables.empty())
+        !prepared.known_values.empty() || !prepared.generated.tables.empty() ||
+        backend.routines().concealment().is_silent())
         return;
     // Neither the validation of a function's body nor a PL/pgSQL expression is counted as a statement.
     if (prepared.variables &&

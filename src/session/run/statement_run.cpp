@@ -8,6 +8,7 @@
 #include "runtime/fiber.h"
 #include "session/audit/audit_access.h"
 #include "session/backend/backend.h"
+#include "session/routines/routine_calls.h"
 #include "session/run/plan_instance.h"
 #include "session/run/prepare.h"
 #include "session/system_time.h"
@@ -245,8 +246,12 @@ void StatementRun::allow_workers() {
 Status StatementRun::run(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
                                                          instance_->context().snapshot);
-    TRY(instance_->run(target));
-    return process_statement_events(instance_->context());
+    const auto execute = [&]() -> Status {
+        TRY(instance_->run(target));
+        return process_statement_events(instance_->context());
+    };
+    if (!plan_->changes_stored_rows) return execute();
+    return backend_->routines().concealment().run_change(*plan_, execute);
 }
 
 Result<EventQueue> StatementRun::run_operators(PushTarget& target) {

@@ -122,6 +122,22 @@ Result<std::string> define(const ast::Statement& statement, UtilityHandler handl
     }
 }
 
+bool is_table_maintenance(ast::StatementKind kind) {
+    using enum ast::StatementKind;
+    return kind == kVacuum || kind == kReindex || kind == kCluster ||
+           kind == kRefreshMaterializedView;
+}
+
+Result<std::string> maintain_tables(const ast::Statement& statement, UtilityHandler handler,
+                                    Backend& backend) {
+    std::string tag;
+    TRY(backend.routines().concealment().run_maintenance([&]() -> Status {
+        tag = TRY(define(statement, handler, {}, backend));
+        return {};
+    }));
+    return tag;
+}
+
 /// Runs CREATE TABLE AS EXECUTE as a CREATE TABLE AS with the prepared query and its parameters.
 Result<std::string> define_from_prepared(ast::CreateTableAsStatement create, UtilityHandler handler,
                                          Backend& backend) {
@@ -171,6 +187,8 @@ Result<std::string> dispatch_utility(const RawStatement& raw, std::string_view t
         const auto* create = statement.try_as<ast::CreateTableAsStatement>();
         if (create && !create->materialized_view && create->query->is<ast::ExecuteStatement>())
             return define_from_prepared(*create, handler, backend);
+        if (is_table_maintenance(statement.kind))
+            return maintain_tables(statement, handler, backend);
         return define(statement, handler, backend.frame().parameters, backend);
     });
 }

@@ -7,6 +7,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/masks/mask_value.h"
 #include "planner/bind/masks/masked_writes.h"
+#include "planner/bind/masks/row_inputs.h"
 #include "planner/bind/masks/search_paths.h"
 #include "planner/logical/make.h"
 #include "runtime/stack_depth.h"
@@ -37,12 +38,12 @@ std::set<const Expr*> unmasked_expressions(const LogicalOp& op) {
 }
 
 /// Keeps masked values from affecting the estimates of a scan, or the order of its rows through an index.
-void hide_masked_access_paths(LogicalScan& scan, const MaskedColumns& masks) {
+void hide_masked_access_paths(LogicalScan& scan, const MaskedColumns& masks,
+                              const BindEnvironment& environment) {
     if (masks.empty()) return;
     const auto table = std::make_shared<RelationDescriptor>(*scan.table);
     for (IndexDescriptor& index : table->indexes)
-        index.too_new |= first_masked(columns_in_key(index.columns), masks) != 0 ||
-                         first_masked(own_columns(index.predicate), masks) != 0;
+        index.too_new |= first_masked(RowInputs(*table, environment).of(index), masks) != 0;
     scan.table = table;
     if (!scan.statistics) return;
     const auto statistics = std::make_shared<TableStatistics>();
@@ -53,10 +54,10 @@ void hide_masked_access_paths(LogicalScan& scan, const MaskedColumns& masks) {
     scan.statistics = statistics;
 }
 
-ExprPtr with_concealed_errors(ExprPtr value, std::string_view column) {
+ExprPtr with_concealed_errors(ExprPtr value, std::string_view subject) {
     if (reads_no_columns(*value)) return value;
     const Type type = value->type;
-    ExprPtr name = make_constant(Value::of<std::string_view>({type_oid::kText}, column));
+    ExprPtr name = make_constant(Value::of<std::string_view>({type_oid::kText}, subject));
     ExprPtr call =
         make_expr(ExprKind::kFunction, type, expr_list(std::move(value), std::move(name)));
     call->payload.emplace<FunctionCall>().function =
@@ -118,15 +119,27 @@ Status ColumnMasker::read_stored(ExprPtr& expr, const BoundTree& policy,
                                  const std::vector<ScanColumn>& row) const {
     if (rows_.empty()) return {};
     const ScanColumn* masked = nullptr;
-    LogicalFilter holder;
-    holder.conditions.push_back(std::move(expr));
-    for_each_column(holder, [&](ExprPtr& read) {
-        const auto column = std::ranges::find(row, read->column(), &ScanColumn::id);
-        if (column == row.end() || !contains(column->id)) return;
-        read->location = kStoredValueLocation;
-        masked = &*column;
-    });
-    expr = std::move(holder.conditions[0]);
+    // Each conjunct is concealed separately, so that those on other columns can still use an index.
+    const std::function<void(ExprPtr&)> expose = [&](ExprPtr& condition) {
+        if (condition->kind == ExprKind::kAnd) {
+            std::ranges::for_each(condition->children, expose);
+            return;
+        }
+        const ScanColumn* found = nullptr;
+        LogicalFilter holder;
+        holder.conditions.push_back(std::move(condition));
+        for_each_column(holder, [&](ExprPtr& read) {
+            const auto column = std::ranges::find(row, read->column(), &ScanColumn::id);
+            if (column == row.end() || !contains(column->id)) return;
+            read->location = kStoredValueLocation;
+            masked = found = &*column;
+        });
+        condition = std::move(holder.conditions[0]);
+        if (found)
+            condition = with_concealed_errors(
+                std::move(condition), "a row policy of table " + rows_.at(found->id)->table->name);
+    };
+    expose(expr);
     if (!masked) return {};
     return require_fixed_paths(policy.uses, *rows_.at(masked->id)->table, masked->number,
                                context_.environment.catalog);
@@ -145,7 +158,8 @@ Result<ExprPtr> ColumnMasker::bind_value(ColumnId id, Type type) {
     const StoredTree& mask = row.masks.at(column.number);
     if (!mask) return make_constant(Value::null(type));
     ExprPtr value = TRY(bind_mask_value(context_, *mask, *row.table, row.columns, type));
-    value = with_concealed_errors(std::move(value), row.table->name + "." + column.name);
+    value = with_concealed_errors(
+        std::move(value), fmt::format("the mask of column {}.{}", row.table->name, column.name));
     if (!nullable_.contains(id)) return value;
     return if_row_exists(std::move(value), type, row.columns);
 }
@@ -172,8 +186,9 @@ Status ColumnMasker::apply_to_tree(LogicalOp& op) {
         const AccessChecker authority(context_.environment.catalog,
                                       context_.environment.database_oid);
         const MaskedColumns masks = masked_columns(*scan.table, masked_readers_, authority);
-        TRY(check_row_identifier(*scan.table, masks));
-        hide_masked_access_paths(scan, masks);
+        // DDL rejects this, but two concurrent statements can each change one table of a hierarchy.
+        TRY(check_masked_placement(*scan.table, masks, context_.environment));
+        hide_masked_access_paths(scan, masks, context_.environment);
     }
     const std::set<const Expr*> unmasked = unmasked_expressions(op);
     Status status;
@@ -184,18 +199,6 @@ Status ColumnMasker::apply_to_tree(LogicalOp& op) {
         });
     });
     return status;
-}
-
-/// ctid is computed from the primary key.
-Status ColumnMasker::check_row_identifier(const RelationDescriptor& table,
-                                          const MaskedColumns& masks) const {
-    const std::int16_t key = first_masked(table.key_columns, masks);
-    if (key == 0) return {};
-    for (const RelationAccess& access : context_.uses.accesses())
-        for (const auto& [id, row] : rows_)
-            if (access.relation == row->table->oid && access.selected.contains(kCtidColumn))
-                return mask_forbids("read ctid of", table, key);
-    return {};
 }
 
 Status ColumnMasker::apply(LogicalOp& plan) {

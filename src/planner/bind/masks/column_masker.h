@@ -34,7 +34,7 @@ class ColumnMasker {
     /// that drops the rest of the row, must read such a column through an expression and give it a new id.
     bool contains(ColumnId id) const { return rows_.contains(id); }
     /// Makes the references to `row` in `expr`, the bound form of a `policy` of the row's table, read the stored values.
-    /// Fails with 42501 if the role could redirect a function that receives them.
+    /// Conceals their errors and notices. Fails with 42501 if the role could redirect a function that receives them.
     Status read_stored(ExprPtr& expr, const BoundTree& policy,
                        const std::vector<ScanColumn>& row) const;
 
@@ -49,7 +49,6 @@ class ColumnMasker {
         MaskedColumns masks;
     };
     void record(Row row);
-    Status check_row_identifier(const RelationDescriptor& table, const MaskedColumns& masks) const;
     Status apply_to_tree(LogicalOp& op);
     Status apply_to_node(ExprPtr& node);
     Result<ExprPtr> bind_value(ColumnId id, Type type);

@@ -3,6 +3,8 @@
 #include "catalog/inheritance.h"
 #include "catalog/row_security.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/masks/key_probes.h"
+#include "planner/bind/masks/row_inputs.h"
 #include "planner/bind/masks/search_paths.h"
 
 namespace aerolith {
@@ -20,69 +22,35 @@ NamedRowExpressions index_row_expressions(const RelationDescriptor& table) {
     return all;
 }
 
-/// Like index_row_expressions(), for all expressions that check, complete or place a written row.
-NamedRowExpressions written_row_expressions(const RelationDescriptor& table,
-                                            const Catalog& catalog) {
+/// Like index_row_expressions(), for all expressions that check or complete a written row.
+NamedRowExpressions written_row_expressions(const RelationDescriptor& table) {
     NamedRowExpressions all = index_row_expressions(table);
     for (const ConstraintDescriptor& constraint : table.constraints)
         if (!constraint.not_enforced) all.emplace(constraint.name, constraint.check);
     for (const ColumnDescriptor& column : table.columns)
         if (!column.dropped && column.generated) all.emplace(column.name, column.default_value);
-    for (const RelationPtr& parent : all_ancestors(table, catalog))
-        if (parent->partition_key)
-            for (const IndexColumn& key : parent->partition_key->columns)
-                all.emplace(parent->name, renumbered(key.expression, *parent, table));
     return all;
 }
 
-/// Maps the name of each expression that the table evaluates for a row to the columns that it reads. A mask has the name
-/// of its column.
-std::multimap<std::string_view, std::vector<std::int16_t>> inputs_of_row_expressions(
-    const BindContext& context, const RelationDescriptor& table, const MaskedColumns& masks) {
-    std::multimap<std::string_view, std::vector<std::int16_t>> all;
-    const AccessChecker authority(context.environment.catalog, context.environment.database_oid);
-    for (const auto& [name, tree] : written_row_expressions(table, authority.catalog()))
-        all.emplace(name, own_columns(tree));
-    for (const auto& [column, mask] : masks)
-        all.emplace(table.column(column).name, own_columns(mask));
-    if (const Oid role = context.uses.reader(); has_row_security(table, role, authority)) {
-        const auto add = [&](const PolicyDescriptor* policy) {
-            all.emplace(policy->name, own_columns(policy->visible));
-            all.emplace(policy->name, own_columns(policy->writable));
-        };
-        for (const char command : {'r', 'w', 'd'}) {
-            const Policies policies = policies_for(table, command, role, authority);
-            std::ranges::for_each(policies.permissive, add);
-            std::ranges::for_each(policies.restrictive, add);
-        }
-    }
-    for (auto& [name, inputs] : all) {
-        for (const std::int16_t input : std::exchange(inputs, {})) {
-            if (input <= 0) continue;
-            if (const ColumnDescriptor& column = table.column(input); column.generated)
-                std::ranges::copy(own_columns(column.default_value), std::back_inserter(inputs));
-            else
-                inputs.push_back(input);
-        }
+/// Like written_row_expressions(), with the expressions that decide what `role` sees of a row. A mask has the name of
+/// its column.
+NamedRowExpressions observable_row_expressions(const RelationDescriptor& table,
+                                               const MaskedColumns& masks, Oid role,
+                                               const AccessChecker& authority) {
+    NamedRowExpressions all = written_row_expressions(table);
+    all.emplace("ttl_expiration_expression", table.expiry);
+    for (const auto& [column, mask] : masks) all.emplace(table.column(column).name, mask);
+    if (!has_row_security(table, role, authority)) return all;
+    const auto add = [&](const PolicyDescriptor* policy) {
+        all.emplace(policy->name, policy->visible);
+        all.emplace(policy->name, policy->writable);
+    };
+    for (const char command : {'r', 'w', 'd'}) {
+        const Policies policies = policies_for(table, command, role, authority);
+        std::ranges::for_each(policies.permissive, add);
+        std::ranges::for_each(policies.restrictive, add);
     }
     return all;
-}
-
-/// With CHECK (bonus < salary), a few updates of `bonus` would find a masked salary by binary search.
-Status check_no_masked_comparison(const BindContext& context, const RelationDescriptor& table,
-                                  const std::set<std::string>& assigned) {
-    const MaskedColumns masks = context.masks.masks_of(table);
-    for (auto& [name, inputs] : inputs_of_row_expressions(context, table, masks)) {
-        const auto is_assigned = [&](std::int16_t input) {
-            return assigned.contains(table.column(input).name);
-        };
-        if (std::erase_if(inputs, is_assigned) == 0) continue;
-        if (const std::int16_t masked = first_masked(inputs, masks))
-            return mask_forbids("update", table, masked)
-                .detail(fmt::format(
-                    "The expression of \"{}\" combines the column with an assigned one.", name));
-    }
-    return {};
 }
 
 Status check_masked_assignments(const BindContext& context, const RelationDescriptor& table,
@@ -100,14 +68,14 @@ Status check_masked_assignments(const BindContext& context, const RelationDescri
                 .detail(
                     "The new value would be computed from the mask instead of the stored value.");
     }
-    TRY(check_no_masked_comparison(context, table, assigned));
+    const auto check = [&](const RelationDescriptor& each) {
+        return check_no_masked_comparison(each, context.masks.masks_of(each), assigned,
+                                          context.uses.reader(), context.environment);
+    };
+    TRY(check(table));
     for (const RelationPtr& child : descendants_of(table.oid, context.environment.catalog))
-        TRY(check_no_masked_comparison(context, *child, assigned));
+        TRY(check(*child));
     return {};
-}
-
-bool trigger_receives_rows(const TriggerDescriptor& trigger) {
-    return trigger.enabled != 'D' && (trigger.each_row || trigger.has_transition_table());
 }
 
 /// Returns the trigger events by which `change` processes existing rows.
@@ -125,43 +93,35 @@ unsigned events_on_stored_rows(const LogicalModify& change) {
     unsigned events = 0;
     if (updates) events |= TriggerDescriptor::kUpdate;
     if (deletes) events |= TriggerDescriptor::kDelete;
-    // A row that moves to another partition is deleted and inserted.
-    if (updates && change.table->partition_key)
-        events |= TriggerDescriptor::kDelete | TriggerDescriptor::kInsert;
     return events;
 }
 
-/// Checks the functions to which `events` pass the stored rows of `table`.
+/// Checks the functions to which the expressions of `table` pass masked values during `events`.
 Status check_stored_row_functions(const BindContext& context, const RelationDescriptor& table,
                                   unsigned events) {
     const MaskedColumns masks = context.masks.masks_of(table);
     if (masks.empty()) return {};
-    const Catalog& catalog = context.environment.catalog;
-    std::vector<ObjectUse> uses;
-    const auto add = [&](const StoredTree& tree) {
-        // The columns of a tree omit whole-row references, so every expression counts.
-        if (tree) uses.insert(uses.end(), tree->uses.begin(), tree->uses.end());
-    };
-    for (const TriggerDescriptor& trigger : table.triggers) {
-        if (!(trigger.events & events) || !trigger_receives_rows(trigger)) continue;
-        uses.push_back({trigger.function});
-        add(trigger.when);
+    for (const auto& [name, tree] : (events & TriggerDescriptor::kUpdate)
+                                        ? written_row_expressions(table)
+                                        : index_row_expressions(table)) {
+        const std::int16_t masked =
+            first_masked(RowInputs(table, context.environment).of(tree), masks);
+        if (masked == 0) continue;
+        std::vector<ObjectUse> uses = tree->uses;
+        uses.push_back({tree->target});  // the domain of a generated column
+        TRY(require_fixed_paths(std::move(uses), table, masked, context.environment.catalog));
     }
-    for (const auto& named : (events & TriggerDescriptor::kUpdate)
-                                 ? written_row_expressions(table, catalog)
-                                 : index_row_expressions(table))
-        add(named.second);
-    return require_fixed_paths(std::move(uses), table, masks.begin()->first, catalog);
+    return {};
 }
 
-/// DO UPDATE would show which row has a guessed value.
-Status check_masked_arbiters(const LogicalInsert& insert, const MaskedColumns& masks) {
+/// DO UPDATE would show which row has the value, even if that is only the default.
+Status check_masked_arbiters(const BindContext& context, const LogicalInsert& insert) {
     if (insert.conflict.action != ConflictClause::Action::kUpdate) return {};
+    const RelationDescriptor& table = *insert.table;
     for (const Oid arbiter : insert.conflict.arbiters) {
-        const IndexDescriptor& index = *insert.table->find_index(arbiter);
-        for (const auto& columns : {columns_in_key(index.columns), own_columns(index.predicate)})
-            if (const std::int16_t masked = first_masked(columns, masks))
-                return mask_forbids("update the conflicting row of", *insert.table, masked);
+        const auto columns = RowInputs(table, context.environment).of(*table.find_index(arbiter));
+        if (const std::int16_t masked = first_masked(columns, context.masks.masks_of(table)))
+            return mask_forbids("update the conflicting row of", table, masked);
     }
     return {};
 }
@@ -200,6 +160,34 @@ Status check_masked_reference(const RelationDescriptor& table, const ConstraintD
 
 }  // namespace
 
+bool changes_stored_rows(const LogicalOp& plan) {
+    return (is_modify(plan.kind) &&
+            events_on_stored_rows(static_cast<const LogicalModify&>(plan))) ||
+           std::ranges::any_of(plan.children,
+                               [](const LogicalPtr& child) { return changes_stored_rows(*child); });
+}
+
+Status check_no_masked_comparison(const RelationDescriptor& table, const MaskedColumns& masks,
+                                  const std::set<std::string>& assigned, Oid role,
+                                  const BindEnvironment& environment) {
+    if (masks.empty()) return {};
+    const AccessChecker authority(environment.catalog, environment.database_oid);
+    const auto is_generated = [&](std::int16_t input) { return table.column(input).generated; };
+    const auto is_assigned = [&](std::int16_t input) {
+        return assigned.contains(table.column(input).name);
+    };
+    for (const auto& [name, tree] : observable_row_expressions(table, masks, role, authority)) {
+        RowInputs::Columns inputs = RowInputs(table, environment).of(tree);
+        std::erase_if(inputs, is_generated);
+        if (std::erase_if(inputs, is_assigned) == 0) continue;
+        if (const std::int16_t masked = first_masked(inputs, masks))
+            return mask_forbids("update", table, masked)
+                .detail(fmt::format(
+                    "The expression of \"{}\" combines the column with an assigned one.", name));
+    }
+    return {};
+}
+
 Status check_masked_change(const BindContext& context, const LogicalModify& change,
                            const std::vector<ScanColumn>& old_row) {
     if (const unsigned events = events_on_stored_rows(change)) {
@@ -215,7 +203,7 @@ Status check_masked_change(const BindContext& context, const LogicalModify& chan
         return check(static_cast<const LogicalUpdate&>(change).assignments);
     if (change.kind == LogicalKind::kInsert) {
         const auto& insert = static_cast<const LogicalInsert&>(change);
-        TRY(check_masked_arbiters(insert, context.masks.masks_of(*change.table)));
+        TRY(check_masked_arbiters(context, insert));
         return check(insert.conflict.assignments);
     }
     if (change.kind == LogicalKind::kMerge)
@@ -246,7 +234,7 @@ Status check_masked_observers(const BindContext& context) {
         for (const ConstraintDescriptor& constraint : use.table->constraints)
             TRY(check_masked_reference(*use.table, constraint, authority));
     }
-    return {};
+    return check_masked_probes(context);
 }
 
 }  // namespace aerolith

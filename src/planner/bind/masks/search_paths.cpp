@@ -3,7 +3,6 @@
 #include <set>
 
 #include "catalog/routine.h"
-#include "catalog/trigger_types.h"
 
 namespace aerolith {
 namespace {
@@ -49,8 +48,7 @@ Status require_fixed_paths(std::vector<ObjectUse> uses, const RelationDescriptor
                            std::int16_t column, const Catalog& catalog) {
     std::erase_if(uses, [&](const ObjectUse& use) {
         const RoutinePtr routine = catalog.routines().find(use.object);
-        return routine && routine->descriptor.parameters.empty() &&
-               routine->descriptor.result != kTriggerType;
+        return routine && routine->descriptor.parameters.empty();
     });
     const RoutinePtr routine = find_redirectable_function(std::move(uses), catalog);
     if (!routine) return {};

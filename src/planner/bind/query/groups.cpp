@@ -145,10 +145,7 @@ Status replace_grouped(BindContext& context, ExprPtr& expr, SelectLevel& level) 
                                   set, static_cast<std::size_t>(group - level.groups.begin())) > 0;
                    });
         };
-        // A masked key is not unique, so it does not determine the other columns.
-        if (key_is_grouped(*table, [&](ColumnId key) {
-                return is_in_all_sets(key) && !context.masks.contains(key);
-            })) {
+        if (key_is_grouped(*table, is_in_all_sets)) {
             if (table->relation)
                 context.symbols.note_use({table->relation->primary_key()->constraint});
             for (const ScopeColumn& column : table->columns) {

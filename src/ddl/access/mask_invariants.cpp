@@ -1,0 +1,79 @@
+#include "ddl/access/mask_invariants.h"
+
+#include "functions/text/text_functions.h"
+#include "parser/ast/policy.h"
+#include "planner/bind/masks/row_inputs.h"
+#include "planner/bind/stored/define.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns whether `column` of `old` has lost its generation expression, or a column from which it inherited.
+bool lost_mask_source(const RelationDescriptor& old, const ColumnDescriptor& column,
+                      const Catalog& before, const Catalog& now) {
+    if (old.column(column.number).generated && !column.generated) return true;
+    return std::ranges::any_of(all_ancestors(old, before), [&](const RelationPtr& ancestor) {
+        const ColumnDescriptor* source = ancestor->find_column(column.name);
+        const RelationPtr present = now.relation(ancestor->oid);
+        return source && present && present->column(source->number).dropped;
+    });
+}
+
+Status check_table_masks(const RelationDescriptor& table, const Catalog& before,
+                         StatementContext& context) {
+    const MaskedColumns masks = masked_for_any_role(table, context.catalog());
+    TRY(check_masked_placement(table, masks, context.bind_environment()));
+    const RelationPtr old = before.relation(table.oid);
+    if (!old) return {};
+    for (const auto& [number, mask] : masked_for_any_role(*old, before)) {
+        const ColumnDescriptor& column = table.column(number);
+        if (column.dropped || masks.contains(number) ||
+            !lost_mask_source(*old, column, before, context.catalog()))
+            continue;
+        return error(SqlState::kDependentObjectsStillExist,
+                     "column \"{}\" of table \"{}\" would lose its mask", column.name, table.name)
+            .hint("Give the column a mask of its own first.");
+    }
+    return {};
+}
+
+}  // namespace
+
+Status check_mask_invariants(std::span<const Oid> changed, const Catalog& before,
+                             StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    std::map<Oid, RelationPtr> tables;
+    for (const Oid oid : changed) {
+        const RelationPtr table = catalog.relation(oid), old = before.relation(oid);
+        if (!table || !table->has_rows()) continue;
+        if (masked_for_any_role(*table, catalog).empty() &&
+            !(old && !masked_for_any_role(*old, before).empty()))
+            continue;
+        tables.emplace(oid, table);
+        for (const auto& relatives : {all_ancestors(*table, catalog), descendants_of(oid, catalog)})
+            for (const RelationPtr& relative : relatives) tables.emplace(relative->oid, relative);
+    }
+    for (const auto& [oid, table] : tables) TRY(check_table_masks(*table, before, context));
+    return {};
+}
+
+Status reset_mask_to_null(Oid table, Oid policy, StatementContext& context) {
+    TRY(context.transaction().lock_relation(table, RelationLockMode::kAccessExclusive));
+    TRY(context.refresh_catalog());
+    const RelationPtr present = context.catalog().relation(table);
+    if (!present) return {};
+    RelationDescriptor changed = *present;
+    const auto mask = std::ranges::find(changed.policies, policy, &PolicyDescriptor::oid);
+    if (mask == changed.policies.end()) return {};
+    const std::string sql =
+        fmt::format("ALTER POLICY p ON t USING (aerolith.mask({}, NULL))",
+                    quoted_name(changed.column(column_of_mask(*mask->visible)).name, true));
+    const std::vector<RawStatement> parsed = TRY(Parser().parse(sql));
+    mask->visible =
+        TRY(define_expression(*parsed[0].statement->as<ast::PolicyStatement>().visible,
+                              BoundTree::Kind::kPolicy, present.get(), context.bind_environment()));
+    TRY(context.store().put(changed));
+    return context.catalog_changed();
+}
+
+}  // namespace aerolith

@@ -1,0 +1,209 @@
+#include "planner/bind/masks/key_probes.h"
+
+#include "catalog/partitions.h"
+#include "catalog/trigger_types.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/masks/masked_writes.h"
+#include "planner/bind/masks/row_inputs.h"
+#include "types/user_defined/user_defined_type.h"
+
+namespace aerolith {
+namespace {
+
+/// A change to a table and its descendants.
+struct ProbingWrite {
+    enum Kind : std::uint8_t { kInsert, kUpdate, kDelete };
+    Oid table;
+    Kind kind;
+    std::set<std::string> given = {};  // the names of the columns that it supplies
+
+    auto operator<=>(const ProbingWrite&) const = default;
+};
+
+template <class Numbers>
+std::set<std::string> column_name_set(const RelationDescriptor& table, const Numbers& numbers) {
+    std::set<std::string> names;
+    for (const std::int16_t number : numbers) names.insert(table.column(number).name);
+    return names;
+}
+
+class ProbeChecker {
+  public:
+    ProbeChecker(const BindEnvironment& environment, std::vector<Oid> roles)
+        : environment_(environment), roles_(std::move(roles)) {}
+
+    Status check(std::vector<ProbingWrite> writes) {
+        pending_ = std::move(writes);
+        for (std::set<ProbingWrite> seen; !pending_.empty();) {
+            write_ = std::move(pending_.back());
+            pending_.pop_back();
+            if (!seen.insert(write_).second) continue;
+            family_ = descendants_of(write_.table, catalog_);
+            family_.insert(family_.begin(), catalog_.relation(write_.table));
+            for (const RelationPtr& table : family_) TRY(check_table(*table));
+            if (write_.kind == ProbingWrite::kInsert) continue;
+            for (const auto& [oid, table] : catalog_.relations())
+                for (const ConstraintDescriptor& key : table->constraints)
+                    if (loses_referenced_key(key)) TRY(check_action(*table, key));
+        }
+        return {};
+    }
+
+  private:
+    MaskedColumns masks_of(const RelationDescriptor& table) const {
+        return masked_columns(table, roles_, AccessChecker(catalog_, environment_.database_oid));
+    }
+
+    bool supplies_any(const RelationDescriptor& table, const RowInputs::Columns& columns) const {
+        return std::ranges::any_of(RowInputs(table, environment_).of(columns), [&](auto number) {
+            return write_.given.contains(table.column(number).name);
+        });
+    }
+
+    /// Fails if one of the `columns` that `observer` compares is masked.
+    Status forbid(const RelationDescriptor& table, const RowInputs::Columns& columns,
+                  std::string_view observer) const {
+        const std::int16_t masked = first_masked(columns, masks_of(table));
+        if (masked == 0) return {};
+        return mask_forbids("test the values of", table, masked)
+            .detail(fmt::format("The outcome of \"{}\" depends on the stored values.", observer))
+            .hint("Make the change in a SECURITY DEFINER function of the table's owner.");
+    }
+
+    /// A new row conflicts with no other if its key has a NULL.
+    bool inserts_null_key(const RelationDescriptor& table, const IndexDescriptor& index) const {
+        return write_.kind == ProbingWrite::kInsert && !index.nulls_not_distinct &&
+               std::ranges::any_of(index.columns, [&](const IndexColumn& part) {
+                   if (part.number == 0) return false;
+                   const std::string& name = table.column(part.number).name;
+                   const ColumnDescriptor* column = family_.front()->find_column(name);
+                   return column && !write_.given.contains(name) && !column->default_value &&
+                          base_type(column->type).oid == column->type.oid;
+               });
+    }
+
+    static bool rejects_conflicts(const RelationDescriptor& table, const IndexDescriptor& index) {
+        return index.unique || table.constraint_of(index);
+    }
+
+    Status check_table(const RelationDescriptor& table) const {
+        if (write_.kind == ProbingWrite::kDelete) return {};
+        const bool updates = write_.kind == ProbingWrite::kUpdate;
+        for (const ConstraintDescriptor& key : table.constraints) {
+            if (key.kind != 'f' || key.not_enforced || !supplies_any(table, key.columns)) continue;
+            TRY(forbid(*catalog_.relation(key.referenced_table), key.referenced_columns, key.name));
+            if (updates && key.columns.size() > 1) TRY(forbid(table, key.columns, key.name));
+        }
+        if (masks_of(table).empty()) return {};
+        const RowInputs inputs(table, environment_);
+        for (const IndexDescriptor& index : table.indexes) {
+            if (!rejects_conflicts(table, index) || inserts_null_key(table, index)) continue;
+            if (const auto columns = inputs.of(index); supplies_any(table, columns))
+                TRY(forbid(table, columns, index.name));
+        }
+        if (!updates) return {};
+        if (table.partition_key && supplies_any(table, inputs.of(table.partition_key->columns)))
+            for (const RelationPtr& partition : descendants_of(table.oid, catalog_))
+                TRY(check_move(*partition));
+        return check_update_triggers(table);
+    }
+
+    /// Even a trigger that only detects changes compares the new value of a column with the old one.
+    Status check_update_triggers(const RelationDescriptor& table) const {
+        RowInputs::Columns assigned;
+        for (const std::string& name : write_.given)
+            assigned.push_back(table.find_column(name)->number);
+        for (const TriggerDescriptor& trigger : table.triggers)
+            if ((trigger.events & TriggerDescriptor::kUpdate) && trigger_receives_rows(trigger) &&
+                (trigger.when || trigger.function != kDocumentVersionTrigger))
+                TRY(forbid(table, assigned, trigger.name));
+        return {};
+    }
+
+    /// A row that changes its partition leaves the masks of one partition, and meets the constraints of another.
+    Status check_move(const RelationDescriptor& partition) const {
+        const MaskedColumns masks = masks_of(partition);
+        if (defines_masks(partition) && !masks.empty())
+            return mask_forbids("move rows out of", partition, masks.begin()->first)
+                .hint("Define the mask on the partitioned table instead.");
+        const RowInputs inputs(partition, environment_);
+        for (const IndexDescriptor& index : partition.indexes)
+            if (rejects_conflicts(partition, index))
+                TRY(forbid(partition, inputs.of(index), index.name));
+        for (const ConstraintDescriptor& own : partition.constraints)
+            if (own.is_local && !own.parent)
+                TRY(forbid(partition, own.check ? inputs.of(own.check) : own.columns, own.name));
+        return {};
+    }
+
+    bool loses_referenced_key(const ConstraintDescriptor& key) const {
+        if (key.kind != 'f' || key.not_enforced || key.parent) return false;
+        const auto is_referenced = [&](const RelationPtr& table) {
+            return is_part_of(*table, key.referenced_table, catalog_);
+        };
+        return std::ranges::any_of(family_, is_referenced) &&
+               (write_.kind == ProbingWrite::kDelete ||
+                supplies_any(*catalog_.relation(key.referenced_table), key.referenced_columns));
+    }
+
+    /// The action of a foreign key of `table` shows which rows have the key, and is a write of its own.
+    Status check_action(const RelationDescriptor& table, const ConstraintDescriptor& key) {
+        TRY(forbid(table, key.columns, key.name));
+        TRY(forbid(*catalog_.relation(key.referenced_table), key.referenced_columns, key.name));
+        const bool deletes = write_.kind == ProbingWrite::kDelete;
+        const char action = deletes ? key.on_delete : key.on_update;
+        if (action == 'a' || action == 'r') return {};
+        if (action == 'c' && deletes) {
+            pending_.push_back({table.oid, ProbingWrite::kDelete});
+            return {};
+        }
+        pending_.push_back({table.oid, ProbingWrite::kUpdate, column_name_set(table, key.columns)});
+        const std::set<std::string>& assigned = pending_.back().given;
+        for (const RelationPtr& child : descendants_of(table.oid, catalog_))
+            TRY(check_no_masked_comparison(*child, masks_of(*child), assigned, environment_.role,
+                                           environment_));
+        return check_no_masked_comparison(table, masks_of(table), assigned, environment_.role,
+                                          environment_);
+    }
+
+    const BindEnvironment& environment_;
+    const Catalog& catalog_ = environment_.catalog;
+    const std::vector<Oid> roles_;
+    std::vector<ProbingWrite> pending_;
+    ProbingWrite write_{};
+    std::vector<RelationPtr> family_;  // the table of `write_`, and then its descendants
+};
+
+}  // namespace
+
+Status check_masked_probes(const BindContext& context) {
+    const BindEnvironment& environment = context.environment;
+    const auto is_write = [](const RelationAccess& access) {
+        return !access.inserted.empty() || !access.updated.empty() ||
+               (access.needed & privilege::kDelete);
+    };
+    if (std::ranges::none_of(context.uses.accesses(), is_write) ||
+        !defines_masks(environment.catalog))
+        return {};
+    std::vector<Oid> roles{environment.role};
+    std::vector<ProbingWrite> writes;
+    for (const RelationAccess& access : context.uses.accesses()) {
+        // A view between two others is written without a list of columns.
+        if (!is_write(access) && !(access.needed & (privilege::kInsert | privilege::kUpdate)))
+            continue;
+        if (access.role != kInvalidOid) roles.push_back(access.role);
+        const RelationPtr table = environment.catalog.relation(access.relation);
+        if (!table || !table->has_rows() || context.uses.is_constrained(*table)) continue;
+        if (!access.inserted.empty())
+            writes.push_back(
+                {table->oid, ProbingWrite::kInsert, column_name_set(*table, access.inserted)});
+        if (!access.updated.empty())
+            writes.push_back(
+                {table->oid, ProbingWrite::kUpdate, column_name_set(*table, access.updated)});
+        if (access.needed & privilege::kDelete)
+            writes.push_back({table->oid, ProbingWrite::kDelete});
+    }
+    return ProbeChecker(environment, std::move(roles)).check(std::move(writes));
+}
+
+}  // namespace aerolith

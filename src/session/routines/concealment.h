@@ -1,0 +1,70 @@
+#pragma once
+
+#include <functional>
+#include <optional>
+#include <span>
+#include "catalog/descriptors.h"
+#include "common/result.h"
+#include "planner/physical/plan_fwd.h"
+
+namespace aerolith {
+
+class Backend;
+
+/// Keeps stored values from a masked role while its statement passes them to constraints, triggers and other functions
+/// (docs/guides/masking.md). From the moment that a statement reaches a table with a mask for the role until its end:
+///  - errors lose every text that can quote a value, before a handler of the role can catch them;
+///  - notices go only to the server log;
+///  - triggers and foreign key actions use a search path that the role cannot influence.
+class Concealment {
+  public:
+    using Work = std::function<Status()>;
+
+    explicit Concealment(Backend& session) : session_(session) {}
+
+    bool is_active() const { return subject_.has_value(); }
+    /// Returns whether notices and statement texts must be kept from the client.
+    bool is_silent() const { return is_active() || muted_; }
+    /// Implements InternalQueries::notices_muted().
+    bool& muted() { return muted_; }
+
+    /// Identifies how names resolve while is_silent(), and is otherwise empty. Compiled code may be reused only in the
+    /// scope that compiled it: the role can have run the same function earlier, with its own search path.
+    using NameScope = std::vector<Oid>;
+    NameScope name_scope() const { return is_silent() ? silent_name_scope() : NameScope(); }
+
+    /// Runs `work`, which executes `plan` and its queued events. REQUIRES: `work` is not suspended like a cursor.
+    Status run_change(const PhysicalPlan& plan, const Work& work);
+    /// Runs `work`, a command such as ANALYZE or REINDEX that evaluates the expressions of other roles' tables.
+    Status run_maintenance(const Work& work);
+    /// Runs `work`, which processes deferred events, concealed if note_deferred() was in this transaction.
+    Status run_deferred(const Work& work);
+    /// Conceals the rest of the enclosing run if `plan`, such as that of a foreign key action, changes masked rows.
+    void note_plan(const PhysicalPlan& plan);
+    /// Records that the running statement defers an event.
+    void note_deferred();
+
+    /// Runs `work` with the schema of `table` and "public" as the search path. That path and the SET clauses of functions
+    /// skip the schemas in which the masked role can create objects. REQUIRES: is_active().
+    Status with_trusted_path(const RelationDescriptor& table, const Work& work);
+
+  private:
+    struct Subject {
+        RelationPtr table;
+        Oid role = kInvalidOid;  // a role for which `table` has masks
+    };
+    NameScope silent_name_scope() const;
+    Status run(const Work& work);
+    /// Returns whether the table has masks for a role that receives errors or for one of `others`, and activates if so.
+    bool note_table(const RelationPtr& table, std::span<const Oid> others);
+    Error conceal(const Error& failure);
+
+    Backend& session_;
+    std::optional<Subject> subject_, deferred_;
+    std::uint64_t deferred_in_ = 0;  // the SessionTransaction::count() of `deferred_`
+    bool is_running_ = false, muted_ = false;
+    /// Whether the catalog with this Catalog::number() has any mask.
+    std::optional<std::pair<std::uint64_t, bool>> has_masks_;
+};
+
+}  // namespace aerolith
