@@ -9,7 +9,6 @@
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
-#include "txn/commit/running_readers.h"
 #include "txn/groups/group_locks.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/rows/locked_row_cache.h"
@@ -58,21 +57,30 @@ Result<Snapshot> Transaction::start_statement(bool recent, std::optional<Timesta
     return snapshot_;
 }
 
-Result<Timestamp> Transaction::newest_snapshot(bool recent) {
+Result<Timestamp> Transaction::begin_serializable() {
     CommitManager& commits = manager_.commits_;
-    if (options_.isolation == IsolationLevel::kSerializable) {
-        const auto lock_writers = [&](RelationLockMode mode, WaitPolicy policy) -> Status {
-            TRY(lock_object(LockClass::kObject, kSerializableWriters, 0, mode, policy));
-            return {};
-        };
-        SsiConflictTracker* judge = commits.ssi_tracker();
-        if (judge && is_deferrable())
-            return judge->begin_deferrable(
-                [&] { return lock_writers(RelationLockMode::kShare, WaitPolicy::kOutwait); });
-        if (judge && !options_.read_only)
-            TRY(lock_writers(RelationLockMode::kRowExclusive, WaitPolicy::kBlock));
-        return commits.begin_serializable(session_.locks_, session_.cancel_);
+    ssi_.reset();
+    read_spans_.reset();
+    auto reads = std::make_unique<ReadSpans>();
+    if (!commits.uses_ssi()) {
+        const Timestamp snapshot =
+            TRY(commits.begin_serializable(session_.locks_, session_.cancel_));
+        if (!options_.read_only) read_spans_ = std::move(reads);
+        return snapshot;
     }
+    const SsiMode mode = is_deferrable()      ? SsiMode::kDeferrable
+                         : options_.read_only ? SsiMode::kReadOnly
+                                              : SsiMode::kReadWrite;
+    auto ssi = TRY(commits.begin_ssi(session_.locks_, mode, *reads, session_.cancel_));
+    if (is_deferrable()) return ssi->snapshot();
+    read_spans_ = std::move(reads);
+    ssi_ = std::move(ssi);
+    return ssi_->snapshot();
+}
+
+Result<Timestamp> Transaction::newest_snapshot(bool recent) {
+    if (options_.isolation == IsolationLevel::kSerializable) return begin_serializable();
+    CommitManager& commits = manager_.commits_;
     const std::optional<Timestamp> here = recent ? commits.recent() : std::nullopt;
     return here ? *here : commits.snapshot(session_.cancel_);
 }
@@ -87,14 +95,7 @@ Status Transaction::take_snapshot(bool recent, std::optional<Timestamp> newest) 
     }
     has_snapshot_ = true;
     snapshot_fixed_ = options_.isolation != IsolationLevel::kReadCommitted;
-    if (serializable) {
-        serializable_since_ = snapshot_.timestamp;
-        SsiConflictTracker* tracker = manager_.commits_.ssi_tracker();
-        if (!options_.read_only || (tracker && !is_deferrable())) {
-            read_spans_ = std::make_unique<ReadSpans>();
-            if (tracker) tracker->running_readers().add(*read_spans_, snapshot_.timestamp);
-        }
-    }
+    if (serializable) serializable_since_ = snapshot_.timestamp;
     return {};
 }
 
@@ -512,17 +513,22 @@ std::optional<TransactionId> Transaction::transaction_id_if_assigned() const {
 }
 
 void Transaction::rollback() {
-    if (active_) finish();
+    if (!active_) return;
+    unregister_reads();
+    finish();
 }
 
 void Transaction::unregister_reads() {
-    if (SsiConflictTracker* tracker = read_spans_ ? manager_.commits_.ssi_tracker() : nullptr)
-        tracker->running_readers().remove(reads_before_ ? *reads_before_ : *read_spans_);
+    if (ssi_) ssi_->withdraw();
+}
+
+bool Transaction::must_track_reads() const {
+    return read_spans_ && !(ssi_ && ssi_->is_safe() && options_.read_only);
 }
 
 void Transaction::finish() {
     active_ = false;
-    unregister_reads();
+    ssi_.reset();
     if (serializable_since_)
         manager_.commits_.end_serializable(session_.locks_, *serializable_since_);
     group_locks_.reset();

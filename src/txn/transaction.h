@@ -80,6 +80,7 @@ struct PreparedHold;
 struct PreparedTransaction;
 class SessionSlot;
 class SpillSpace;
+class SsiTransaction;
 class TransactionManager;
 class WriteSet;
 class ReadSpans;
@@ -209,14 +210,17 @@ class Transaction {
     /// and the reads are not validated at commit.
     void end_guarded_reads(bool guarded);
 
-    /// Checks a SERIALIZABLE transaction after a statement. Returns 40001 if the commit is already certain to fail;
+    /// Checks a SERIALIZABLE transaction after a statement. Returns 40001 if it could not commit now;
     /// otherwise returns whether the transaction's reads are known to have been overwritten.
     Result<bool> precheck_commit();
     /// Returns 40001 if a SERIALIZABLE transaction has seen that the unique `key` was absent, by reading it or `row_key`,
     /// the row that has it now. Call it before reporting the key as a duplicate, which would contradict that read.
+    /// If the key's writer has not read the table, PostgreSQL reports the duplicate, so only the commit fails.
     Status check_duplicate(std::string_view key, std::string_view row_key);
     /// Stops this transaction's reads from aborting other transactions. REQUIRES: it will not commit after this call.
     void unregister_reads();
+    /// Returns whether SERIALIZABLE validation needs to know the reads, so that they must go through this object.
+    bool must_track_reads() const;
 
     // --- Writes. They are buffered until commit, and spill to disk if they are large. REQUIRES: the row's lock is
     // held, and a row replaced under a lock weaker than FOR UPDATE keeps its unique keys.
@@ -362,6 +366,7 @@ class Transaction {
     Status take_snapshot(bool recent, std::optional<Timestamp> newest);
     Result<Snapshot> start_statement(bool recent, std::optional<Timestamp> newest);
     Result<Timestamp> newest_snapshot(bool recent);
+    Result<Timestamp> begin_serializable();
     /// Spills the writes if they take too much memory.
     Status bound_memory();
     Status spill();
@@ -438,6 +443,8 @@ class Transaction {
     std::unique_ptr<ChangeLog> ledger_log_;
     std::string ledger_head_;
     std::unique_ptr<GroupLocks> group_locks_;  // null until a commit group is involved
+    std::unique_ptr<SsiTransaction> ssi_;      // refers to the read set; null unless SSI tracks it
+    bool has_contradicted_reads_ = false;      // see check_duplicate()
 };
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
+#include "txn/commit/index_set.h"
 #include "txn/commit/overwritten_reads.h"
 #include "txn/commit/read_spans.h"
 #include "txn/commit/recent_commits.h"
@@ -32,6 +33,10 @@ Status for_each_committed(const WriteSet& writes, WriteSet::Part part, const Com
 
 Status Transaction::commit(const CommitOptions& options) {
     ASSERT(active_);
+    if (has_contradicted_reads_) {
+        rollback();
+        return no_serial_order();
+    }
     const bool to_say = write_set_ || !dropped_indexes_.empty() || !options.notifications.empty();
     Status result = to_say ? propose_writes(options) : commit_reads();
     finish();
@@ -40,31 +45,27 @@ Status Transaction::commit(const CommitOptions& options) {
 
 Status Transaction::commit_reads() {
     if (group_locks_) TRY(group_locks_->confirm());
-    SsiConflictTracker* judge = manager_.commits_.ssi_tracker();
     // Reads AS OF SYSTEM TIME conflict with nothing.
-    if (!judge || !read_spans_ || snapshot_.timestamp != serializable_since_) return {};
-    read_spans_->settle();
-    return judge->commit_reads(snapshot_.timestamp, *read_spans_);
+    return ssi_ && snapshot_.timestamp == serializable_since_ ? ssi_->commit_reads() : Status();
 }
 
 Result<bool> Transaction::precheck_commit() {
-    constexpr std::size_t kMaxWrites = 256, kMaxCommits = 64;
-    if (!read_spans_ || snapshot_.timestamp != serializable_since_ ||
-        (manager_.commits_.visible() == snapshot_.timestamp && !manager_.rows_.groups()) ||
+    constexpr std::size_t kMaxWrites = 256;
+    if (!read_spans_ || snapshot_.timestamp != serializable_since_ || !must_track_reads() ||
         (write_set_ && (write_set_->has_spilled() || write_set_->count() > kMaxWrites)))
         return false;
-    std::optional<WrittenKeys> writes;
+    if (!ssi_ && visible() == snapshot_.timestamp && !manager_.rows_.groups()) return false;
+    std::shared_ptr<WrittenKeys> writes;
     if (write_set_)
         TRY(write_set_->for_each_final(WriteSet::Part::kAll,
                                        [&](WriteEffect, std::string_view key, std::string_view) {
-                                           (writes ? *writes : writes.emplace()).add(key);
+                                           if (!writes) writes = std::make_shared<WrittenKeys>();
+                                           writes->add(key);
                                            return Status();
                                        }));
-    read_spans_->settle();
-    if (SsiConflictTracker* tracker = manager_.commits_.ssi_tracker())
-        return tracker->precheck(snapshot_.timestamp, *read_spans_, writes ? &*writes : nullptr,
-                                 kMaxCommits);
+    if (ssi_) return ssi_->check(std::move(writes), SsiEffort::kQuick);
     if (!writes) return false;
+    read_spans_->settle();
     if (manager_.rows_.groups()) {
         const Timestamp now = TRY(manager_.commits_.snapshot(session_.cancel_));
         if (TRY(find_changed_read(manager_.rows_, *read_spans_, snapshot_.timestamp, now,
@@ -83,14 +84,14 @@ Status Transaction::check_duplicate(std::string_view key, std::string_view row_k
     if (!read_spans_->touches(key) && !read_spans_->touches(row_key)) return {};
     RowBuffer row;
     if (TRY(get({snapshot_.timestamp, UINT32_MAX}, key, row))) return {};
-    if (SsiConflictTracker* tracker = manager_.commits_.ssi_tracker()) {
-        // SSI ignores a writer at a lower isolation level.
-        ReadSpans absent;
-        absent.add_key(key);
-        absent.settle();
-        if (!TRY(tracker->precheck(snapshot_.timestamp, absent, nullptr, SIZE_MAX))) return {};
-    }
-    return no_serial_order();
+    if (!ssi_ || has_contradicted_reads_) return no_serial_order();
+    if (reads_before_) reads_before_->add_key(key);
+    // PostgreSQL checks the insert against the readers of the whole index page.
+    IndexSet attempted;
+    attempted.add(key, key);
+    attempted.add(row_key, row_key);
+    has_contradicted_reads_ = TRY(ssi_->check(attempted.as_writes(), SsiEffort::kComplete));
+    return {};
 }
 
 Result<std::string> Transaction::effects(bool with_rows) {

@@ -1,5 +1,5 @@
 # A cascading deletion ignores rows that have stopped referring to the key since its snapshot.
-# lone_node/mixed_levels.spec covers SERIALIZABLE.
+# mixed_levels.spec covers SERIALIZABLE.
 setup
   CREATE TABLE p (id int PRIMARY KEY, n int);
   CREATE TABLE gone (id int PRIMARY KEY, p int REFERENCES p ON DELETE CASCADE ON UPDATE CASCADE, n int);

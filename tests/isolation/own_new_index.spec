@@ -1,5 +1,5 @@
 # An index that a transaction creates does not hide the rows of its older snapshot.
-# lone_node/own_new_index.spec covers SERIALIZABLE.
+# own_new_index_serializable.spec covers SERIALIZABLE.
 setup
   CREATE TABLE t (id int PRIMARY KEY, n int, m int)
   INSERT INTO t SELECT g, g, 0 FROM generate_series(1, 1000) g

@@ -26,6 +26,8 @@ aerolith_suite(sim.transactions.liar transaction_sim --liar 1 60 3 COST 20)
 # A node lacks a part that the other honest nodes have dropped, and the liar no longer answers.
 aerolith_suite(sim.transactions.lost_part transaction_sim --liar 812615 1)
 aerolith_suite(sim.transactions.guards transaction_sim --guards 50 COST 10)
+aerolith_suite(sim.transactions.ssi transaction_sim --ssi 1 8 1 COST 5)
+aerolith_suite(sim.transactions.ssi.guards transaction_sim --ssi-guards 200 COST 5)
 aerolith_suite(sim.transactions.groups transaction_sim --groups 1 20 1 COST 20)
 aerolith_suite(sim.transactions.groups.guards transaction_sim --group-guards 50 COST 10)
 aerolith_suite(sim.lies lies_sim 1 600 COST 40)

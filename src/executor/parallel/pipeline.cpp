@@ -53,10 +53,8 @@ ParallelPipeline::~ParallelPipeline() {
 /// A transaction's uncommitted writes, and the read set of a serializable one, exist only on this node.
 std::vector<RaftNode> ParallelPipeline::helper_nodes() const {
     const Transaction& transaction = context_.transaction;
-    const bool tracked =
-        transaction.isolation() == IsolationLevel::kSerializable && !transaction.read_only();
     if (divided_.division.nodes == 0 || !context_.node.cluster || transaction.has_writes() ||
-        tracked)
+        transaction.must_track_reads())
         return {};
     return context_.node.cluster->scan_helpers();
 }

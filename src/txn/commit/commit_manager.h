@@ -9,12 +9,12 @@
 #include "common/result.h"
 #include "runtime/wait.h"
 #include "storage/timestamp.h"
+#include "txn/commit/ssi_transaction.h"
 
 namespace aerolith {
 
 class LockOwner;
 class ReadSpans;
-class RunningReaders;
 struct CommitConditions;
 struct PreparedHold;
 class WrittenKeys;
@@ -57,28 +57,6 @@ struct CommitRequest {
     std::uint64_t* proposed_at = nullptr;
 };
 
-/// Tracks the read sets of all serializable transactions, including read-only ones, for serializable snapshot isolation
-/// (SSI). This lets a transaction commit even if its reads were overwritten, provided that a serial order exists
-/// (recent_commits.h). Thread-safe. REQUIRES: settle() has been called on every ReadSpans argument.
-class SsiConflictTracker {
-  public:
-    /// Like CommitManager::begin_serializable(), but returns a safe snapshot for a READ ONLY DEFERRABLE transaction,
-    /// which is never aborted. `outwait_writers` must block until the currently running read-write serializable
-    /// transactions have ended; a writer that it misses may be aborted instead.
-    virtual Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) = 0;
-    /// Commits a transaction that has written nothing. Returns 40001 if its reads fit no serial order.
-    virtual Status commit_reads(Timestamp snapshot, const ReadSpans& reads) = 0;
-    /// Checks a running transaction early, unless more than `max_commits` commits follow its snapshot. Returns 40001 if
-    /// its commit is certain to fail; otherwise returns whether a serializable transaction is known to have overwritten
-    /// `reads`. `writes` is nullptr if it has written nothing.
-    virtual Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads,
-                                  const WrittenKeys* writes, std::size_t max_commits) = 0;
-    virtual RunningReaders& running_readers() = 0;
-
-  protected:
-    ~SsiConflictTracker() = default;
-};
-
 /// The interface through which transactions get snapshots and commit. It is implemented locally in single-node mode,
 /// and by requests to the leader in a cluster. Thread-safe.
 class CommitManager {
@@ -86,7 +64,7 @@ class CommitManager {
     virtual ~CommitManager() = default;
 
     /// Commits and waits until the writes are visible on this node. Returns 40001 if a serializable transaction's reads
-    /// were overwritten or if the transaction lost its locks. Returns 40003 if the wait was cancelled or the cluster
+    /// fail validation or if the transaction lost its locks. Returns 40003 if the wait was cancelled or the cluster
     /// has no quorum: the commit may still take effect, and its locks stay held until that is decided.
     virtual Status commit(LockOwner& session, CommitRequest request) = 0;
 
@@ -110,9 +88,9 @@ class CommitManager {
     /// checks until end_serializable().
     virtual Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) = 0;
     virtual void end_serializable(LockOwner& session, Timestamp snapshot) = 0;
-    /// Returns the SSI conflict tracker, or nullptr in a cluster, where read-only transactions do not report their
-    /// reads.
-    virtual SsiConflictTracker* ssi_tracker() { return nullptr; }
+    /// Returns whether serializable transactions must start with begin_ssi(). If not, one that writes commits only if
+    /// its reads are unchanged, and one that only reads needs no check.
+    virtual bool uses_ssi() const { return false; }
 
     /// Returns whether the replicas check commits, as in byzantine mode. A transaction then has to keep a CommitBasis,
     /// state in each write which row version it replaces, and set CommitRequest::conditions.
@@ -120,6 +98,13 @@ class CommitManager {
 
     /// Returns the number of commits that this node has made.
     virtual std::uint64_t commits() const = 0;
+
+    /// Like begin_serializable(), but also tracks the transaction's read set, `reads`. In SsiMode::kDeferrable, waits
+    /// for a safe snapshot instead. The arguments must outlive the result. Fails with 0A000 unless uses_ssi().
+    virtual Result<std::unique_ptr<SsiTransaction>> begin_ssi(LockOwner& /*session*/, SsiMode,
+                                                              ReadSpans& /*reads*/, CancelToken&) {
+        return not_supported("serializable snapshot isolation in this replication mode");
+    }
 };
 
 }  // namespace aerolith

@@ -16,12 +16,6 @@ namespace aerolith {
 
 namespace {
 
-std::shared_ptr<const ReadSpans> copy_of(const ReadSpans& reads) {
-    auto copy = std::make_shared<ReadSpans>();
-    copy->add_all(reads);
-    return copy;
-}
-
 /// Returns the offset of the WriteTransaction within a commit's entry.
 Result<std::size_t> inner_at(std::string_view entry) {
     std::string_view inner = TRY(without_origin(entry));
@@ -48,6 +42,18 @@ std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std:
         return Status();
     });
     return keys;
+}
+
+/// Returns the key ranges of the indexes that an encoded WriteTransaction drops.
+Result<std::vector<WrittenKeys::Span>> dropped_by(std::string_view transaction) {
+    ByteReader body(transaction.substr(sizeof(CommandKind)));
+    std::vector<WrittenKeys::Span> spans;
+    for (ByteReader ids(TRY(WriteTransaction::decode(body)).dropped_indexes); !ids.at_end();) {
+        std::string prefix;
+        append_big(prefix, TRY(ids.get<std::uint32_t>()));
+        spans.push_back({prefix, prefix + std::string(64, '\xff')});
+    }
+    return spans;
 }
 
 }  // namespace
@@ -104,18 +110,13 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwn
         return Error(SqlState::kProgramLimitExceeded,
                      "could not commit: no commit timestamps are left")
             .hint("Move the data to a new cluster with pg_dump.");
-    const bool records = recording();
     RecentCommits::Ended ended;
-    if (records || request.read_spans) ended.writes = written_by(request, inner);
-    if (request.read_spans) ended.overwritten_at = TRY(check_serializable(request, *ended.writes));
+    if (recording() || request.read_spans) ended = TRY(footprint_of(request, inner));
+    if (request.read_spans)
+        ended.overwritten_at = TRY(check_serializable(owner, request, *ended.writes));
     const Timestamp commit = ended.at = ended.horizon = last_commit_ = oracle_.next();
     WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
-    if (records) {
-        // A prepared transaction's read set is discarded with its locks, so assume that it read everything.
-        if (!request.ends_prepared.empty())
-            ended.reads = RecentCommits::all_keys();
-        else if (tracks_reads_ && request.read_spans)
-            ended.reads = copy_of(*request.read_spans);
+    if (ended.writes) {
         recent_.add(std::move(ended));
         discard_old();
     }
@@ -123,6 +124,29 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwn
     const ProposeOptions options{
         .sync = request.sync, .quiet = request.quiet, .lends_thread = request.lends_thread};
     return Proposed{commit, PendingProposal(replica_, std::move(request.entry), options)};
+}
+
+Result<RecentCommits::Ended> CommitPipeline::footprint_of(const CommitRequest& request,
+                                                          std::size_t inner) const {
+    RecentCommits::Ended ended;
+    // As in PostgreSQL, SSI ignores the rows written at lower isolation levels.
+    if (!uses_ssi_ || request.read_spans || !request.ends_prepared.empty())
+        ended.writes = written_by(request, inner);
+    if (!uses_ssi_) return ended;
+    auto spans = TRY(dropped_by(std::string_view(request.entry).substr(inner)));
+    // A prepared transaction's read set is discarded with its locks, and later writers do not touch the keys that
+    // were read in a dropped index. In both cases, assume that everything was read.
+    if (!request.ends_prepared.empty() ||
+        (!spans.empty() && recent_.has_reader_of(WrittenKeys(spans))))
+        ended.reads = RecentCommits::all_keys();
+    else if (request.read_spans)
+        ended.reads = request.read_spans->settled_copy();
+    if (spans.empty()) return ended;
+    // For a reader of the old rows, a rewrite or TRUNCATE stands in for all later writers of the table.
+    if (ended.writes)
+        spans.insert(spans.end(), ended.writes->spans().begin(), ended.writes->spans().end());
+    ended.writes = std::make_shared<WrittenKeys>(std::move(spans));
+    return ended;
 }
 
 bool CommitPipeline::recording() {
@@ -138,52 +162,6 @@ void CommitPipeline::discard_old() {
     Timestamp needed = replica_.visible();
     if (!serializable_.empty()) needed = std::min(needed, *serializable_.begin());
     recent_.discard_up_to(needed);
-}
-
-Result<std::optional<Timestamp>> CommitPipeline::check_serializable(
-    const CommitRequest& request, const WrittenKeys& writes) const {
-    const std::optional<Timestamp> overwritten_at = TRY(recent_.check(
-        {request.snapshot, *request.read_spans, &writes, tracks_reads_ && prepared_.empty()}));
-    if (overwritten_at && running_readers_.have_read(writes, *overwritten_at))
-        return no_serial_order();
-    if (prepared_.empty()) return overwritten_at;
-    WrittenKeys to_come;
-    if (request.prepares) {
-        for (const std::string& key : request.prepares->writes) to_come.add(key);
-    }
-    if (prepared_.conflicts_with_prepared(*request.read_spans, request.prepares ? to_come : writes,
-                                          request.prepares))
-        return no_serial_order();
-    return overwritten_at;
-}
-
-Status CommitPipeline::commit_reads(Timestamp snapshot, const ReadSpans& reads) {
-    std::lock_guard lock(mutex_);
-    TRY(recent_.check({snapshot, reads, nullptr, true}));
-    // Only a transaction that began earlier can be a pivot for this reader.
-    if (*serializable_.begin() < snapshot)
-        recent_.add({oracle_.last(), nullptr, copy_of(reads), snapshot});
-    return {};
-}
-
-Result<Timestamp> CommitPipeline::begin_deferrable(const std::function<Status()>& outwait_writers) {
-    for (;;) {
-        const Timestamp snapshot = TRY(begin_serializable());
-        Status waited = outwait_writers();
-        if (waited.ok() && commit_reads(snapshot, *RecentCommits::all_keys()).ok()) return snapshot;
-        end_serializable(snapshot);
-        TRY(std::move(waited));
-        // One of the writers was a pivot and may not be applied yet. Wait for the log, so that the next snapshot
-        // includes it.
-        TRY(replica_.propose_and_wait(encode_entry(TimestampAdvance{snapshot})));
-    }
-}
-
-Result<bool> CommitPipeline::precheck(Timestamp snapshot, const ReadSpans& reads,
-                                      const WrittenKeys* writes, std::size_t max_commits) {
-    std::lock_guard lock(mutex_);
-    if (recent_.count_after(snapshot) > max_commits) return false;
-    return TRY(recent_.check({snapshot, reads, writes, true})).has_value();
 }
 
 Status CommitPipeline::close(Timestamp timestamp) {

@@ -10,7 +10,7 @@
 #include "common/result.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/recent_commits.h"
-#include "txn/commit/running_readers.h"
+#include "txn/commit/running_transactions.h"
 #include "txn/commit/timestamp.h"
 #include "txn/commit/undecided_commits.h"
 #include "txn/prepared/prepared_locks.h"
@@ -22,7 +22,7 @@ struct ProposedXids;
 
 /// Orders commits. Assigning the timestamp, checking serializability and proposing the log entry form one atomic step.
 /// Thread-safe.
-class CommitPipeline final : public CommitManager, SsiConflictTracker {
+class CommitPipeline final : public CommitManager {
   public:
     /// `recovered` is the highest timestamp used before this pipeline was created. `prepared` holds the locks of
     /// previously prepared transactions.
@@ -32,6 +32,7 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
           clock_(clock),
           oracle_(clock, recovered),
           prepared_(prepared),
+          locks_(locks),
           undecided_(locks) {}
 
     Status commit(LockOwner& owner, CommitRequest request) override;
@@ -67,9 +68,12 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     void end_serializable(LockOwner&, Timestamp snapshot) override { end_serializable(snapshot); }
     void end_serializable(Timestamp snapshot);
 
-    /// Enables tracking of read sets; see SsiConflictTracker. REQUIRES: single-node mode, and no transaction has started yet.
-    void enable_ssi_tracking() { tracks_reads_ = true; }
-    SsiConflictTracker* ssi_tracker() override { return tracks_reads_ ? this : nullptr; }
+    /// Enables begin_ssi(). REQUIRES: this pipeline orders all commits, and no transaction has started yet.
+    void enable_ssi() { uses_ssi_ = true; }
+    bool uses_ssi() const override { return uses_ssi_; }
+    Result<std::unique_ptr<SsiTransaction>> begin_ssi(LockOwner& owner, SsiMode mode,
+                                                      ReadSpans& reads,
+                                                      CancelToken& cancel) override;
 
     /// Reports the timestamp of each commit to `xids`. REQUIRES: no transaction has started yet.
     void report_commits_to(XidRegistry& xids) { xids_ = &xids; }
@@ -77,11 +81,7 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     std::uint64_t commits() const override { return commits_.load(std::memory_order_relaxed); }
 
   private:
-    Result<Timestamp> begin_deferrable(const std::function<Status()>& outwait_writers) override;
-    Status commit_reads(Timestamp snapshot, const ReadSpans& reads) override;
-    Result<bool> precheck(Timestamp snapshot, const ReadSpans& reads, const WrittenKeys* writes,
-                          std::size_t max_commits) override;
-    RunningReaders& running_readers() override { return running_readers_; }
+    class Tracked;
 
     /// How long written keys are still recorded after the last serializable transaction has ended, so that the next one
     /// need not wait for in-flight commits to be applied.
@@ -98,27 +98,40 @@ class CommitPipeline final : public CommitManager, SsiConflictTracker {
     /// either may be nullopt. After a failure, corrects the states of `ids`.
     void finish_commit(const Status& outcome, const std::optional<std::string>& prepares,
                        const std::optional<std::string>& ends, const ProposedXids& ids);
+    /// Returns the reads and writes to record for a commit; `writes` is null if it needs no record. `inner` is the
+    /// offset of the entry's WriteTransaction. REQUIRES: mutex_ is held.
+    Result<RecentCommits::Ended> footprint_of(const CommitRequest& request,
+                                              std::size_t inner) const;
     bool recording();
     void discard_old();
-    /// Runs RecentCommits::check(), and also checks that the commit invalidates no running reader and no prepared
-    /// transaction.
-    Result<std::optional<Timestamp>> check_serializable(const CommitRequest& request,
-                                                        const WrittenKeys& writes) const;
+
+    // serializable_checks.cpp
+    /// Like begin_serializable(), but waits until the snapshot is safe (see SsiTransaction::is_safe()).
+    Result<Timestamp> begin_deferrable(LockOwner& owner, CancelToken& cancel);
+    /// Runs RecentCommits::check(), and also checks that the writes invalidate no running reader. REQUIRES: mutex_ is held.
+    Result<std::optional<Timestamp>> check_dependencies(const LockOwner& owner,
+                                                        RecentCommits::Candidate candidate);
+    /// Runs check_dependencies() for a commit, and also checks that it invalidates no prepared transaction. The
+    /// transaction no longer counts as running afterwards. REQUIRES: mutex_ is held.
+    Result<std::optional<Timestamp>> check_serializable(const LockOwner& owner,
+                                                        const CommitRequest& request,
+                                                        const WrittenKeys& writes);
 
     Replica& replica_;
     Clock& clock_;
     std::mutex mutex_;
     TimestampOracle oracle_;
     PreparedLocks& prepared_;
+    LockTable& locks_;
     std::multiset<Timestamp> serializable_;
     std::int64_t record_until_ = 0;
     Timestamp recorded_from_;  // commits up to this timestamp were not recorded
     RecentCommits recent_;
-    bool tracks_reads_ = false;
+    bool uses_ssi_ = false;
     MvccStore* store_ = nullptr;
     std::size_t large_commit_bytes_ = SIZE_MAX;
     std::atomic<std::uint64_t> commits_{0};
-    RunningReaders running_readers_;
+    RunningTransactions running_;
     XidRegistry* xids_ = nullptr;
     // For issue_timestamps()
     Timestamp last_commit_, decided_through_;

@@ -48,8 +48,10 @@ void ReadSpans::coarsen() {
 
 void ReadSpans::settle() {
     std::lock_guard lock(mutex_);
-    std::sort(spans_.begin(), spans_.end(),
-              [](const KeySpan& a, const KeySpan& b) { return a.start < b.start; });
+    // This runs after every statement, so most ranges are already in order.
+    const auto added = std::ranges::is_sorted_until(spans_, {}, &KeySpan::start);
+    std::ranges::sort(added, spans_.end(), {}, &KeySpan::start);
+    std::ranges::inplace_merge(spans_, added, {}, &KeySpan::start);
     std::size_t kept = 0;
     for (std::size_t i = 1; i < spans_.size(); ++i) {
         if (spans_[i].start <= spans_[kept].end) {
@@ -61,7 +63,7 @@ void ReadSpans::settle() {
     if (!spans_.empty()) spans_.resize(kept + 1);
 }
 
-std::unique_ptr<ReadSpans> ReadSpans::settled_copy() {
+std::unique_ptr<ReadSpans> ReadSpans::settled_copy() const {
     auto copy = std::make_unique<ReadSpans>();
     std::unique_lock lock(mutex_);
     copy->spans_ = spans_;

@@ -22,7 +22,7 @@ class ReadSpans {
     /// Sorts the ranges and merges overlapping ones. Must be called before touches().
     void settle();
     /// Returns a copy on which settle() has been called. Other threads may add ranges meanwhile.
-    std::unique_ptr<ReadSpans> settled_copy();
+    std::unique_ptr<ReadSpans> settled_copy() const;
     bool touches(std::string_view key) const { return touches(key, key); }
     /// Returns whether a key in [first, last] may have been read. False positives are possible.
     bool touches(std::string_view first, std::string_view last) const;
@@ -34,7 +34,7 @@ class ReadSpans {
   private:
     void coarsen();
 
-    std::mutex mutex_;
+    mutable std::mutex mutex_;
     std::vector<KeySpan> spans_;
 };
 

@@ -13,6 +13,15 @@ class ReadSpans;
 class WrittenKeys {
   public:
     static constexpr std::size_t kMaxSpans = 1u << 16;
+    /// A range of keys that includes both ends.
+    struct Span {
+        std::string first, last;
+        void fields(auto& archive) { archive(first, last); }
+    };
+
+    WrittenKeys() = default;
+    /// REQUIRES: add() is not called afterwards.
+    explicit WrittenKeys(std::vector<Span> spans) : spans_(std::move(spans)) {}
 
     /// Adds a key. The ranges are most precise if keys are added in ascending order.
     void add(std::string_view key);
@@ -20,12 +29,9 @@ class WrittenKeys {
     bool were_read(const ReadSpans& reads) const;
     /// Like were_read(), for the read set of a running transaction, which is not settled and may grow meanwhile.
     bool were_read_so_far(ReadSpans& reads) const;
+    const std::vector<Span>& spans() const { return spans_; }
 
   private:
-    struct Span {
-        std::string first, last;
-    };
-
     void join_neighbours();
 
     std::vector<Span> spans_;

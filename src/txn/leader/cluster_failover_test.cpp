@@ -347,6 +347,20 @@ TEST_CASE("failover: what a serializable transaction read before is no longer wa
     CHECK(a.commit().ok());
 }
 
+TEST_CASE("failover: a serializable reader commits only if its snapshot was safe") {
+    World world(3);
+    Client older(world[2]), newer(world[3]);
+    older.begin(IsolationLevel::kSerializable);
+    newer.write(1, "0");
+    newer.begin(IsolationLevel::kSerializable);
+    CHECK(older.get(1) == "-");
+    CHECK(newer.get(1) == "0");
+    world.elect(2);
+    Client(world[3]).write(2, "0");
+    CHECK(older.commit().ok());
+    CHECK(newer.commit().error().state() == SqlState::kSerializationFailure);
+}
+
 TEST_CASE("failover: counters stay right while the lead goes around") {
     World world(3, hasty());
     Client(world[1]).write(1, "0");

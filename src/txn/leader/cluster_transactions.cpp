@@ -37,7 +37,7 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
            [&network](RaftNode node, const RecallMessage& recall) {
                network.send(node, PeerService::kLeader, encode_request(recall));
            },
-           options.commit_groups},
+           options.commit_groups, options.disabled_ssi_guard},
           network, options.members, options.times,
           [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
       client_(source, network, service_, replica, options.timeouts, runtime.random.next()),

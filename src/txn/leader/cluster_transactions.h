@@ -43,6 +43,7 @@ struct ClusterTransactionsOptions {
     std::uint32_t commit_groups = 0;
     FindReplica find_replica;  ///< required with commit groups
     GroupGuard disabled_guard = GroupGuard::kNone;
+    SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 };
 
 /// The transaction services of a cluster node. The leader manages locks, snapshots, commits and sequences. This class

@@ -1,6 +1,7 @@
 #include "txn/leader/gateway_session.h"
 #include "common/assert.h"
 #include "common/mutex_held.h"
+#include "txn/commit/ssi_transaction.h"
 
 #include <algorithm>
 
@@ -50,7 +51,8 @@ bool GatewaySession::covers(const LockTag& tag, std::uint8_t mode) const {
 bool GatewaySession::may_block_others() const {
     DEBUG_ASSERT(is_held(mutex));
     return !knows_all_locks() || std::ranges::any_of(masks, [](const auto& held) {
-        return held.first.lock_class != LockClass::kRelation || (held.second & ~kWeakModes) != 0;
+        if (held.first.lock_class == LockClass::kRelation) return (held.second & ~kWeakModes) != 0;
+        return held.first != serializable_writer_lock().tag();
     });
 }
 

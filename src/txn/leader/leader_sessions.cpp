@@ -144,9 +144,14 @@ void LeaderSessions::end_transaction(LeaderSession& session) {
     session.lease = 0;
     locks_.release_after(session.owner, 0);
     session.owner.set_transaction_id(0);
+    end_serializable(session);
+    session.staged.reset();
+}
+
+void LeaderSessions::end_serializable(LeaderSession& session) {
+    session.ssi.reset();
     if (session.serializable) commits_.end_serializable(*session.serializable);
     session.serializable.reset();
-    session.staged.reset();
 }
 
 void LeaderSessions::drop(RaftNode node, LeaderSession& session) {

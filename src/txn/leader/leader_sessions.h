@@ -51,6 +51,12 @@ struct LeaderSession {
     /// The highest LeaseReturn::through so far. A delayed LeaseRequest up to this number is refused.
     std::uint64_t returned_lease = 0;
     std::optional<Timestamp> serializable;
+    struct Ssi {
+        std::uint64_t begun_by = 0;  ///< the request number
+        ReadSpans reads;             ///< as far as the session's node has reported them
+        std::unique_ptr<SsiTransaction> transaction;
+    };
+    std::unique_ptr<Ssi> ssi;  ///< null unless SSI tracks the serializable transaction
     std::unique_ptr<PartStager::Staged> staged;  ///< writes of a large transaction received so far
     /// The number of the last request that set `serializable` or `staged`.
     std::uint64_t transaction_number = 0;
@@ -85,6 +91,8 @@ class LeaderSessions {
     /// Applies a lock release that the session's node sent asynchronously. Duplicate and outdated releases are ignored.
     void release(RaftNode node, LeaderSession& session, const Release& release);
     void end_transaction(LeaderSession& session);
+    /// Releases the session's serializable snapshot, if it has one.
+    void end_serializable(LeaderSession& session);
     /// Removes the session and releases all its locks.
     void drop(RaftNode node, LeaderSession& session);
 

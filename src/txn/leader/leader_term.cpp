@@ -42,7 +42,10 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
       stager_(term, parts.map, parts.parts, parts.part_sizes,
               [this] { return lists_key_ranges(); }),
       load_(parts.shard_writes),
-      sessions_(locks_, leases_, table_leases_, commits_) {}
+      sessions_(locks_, leases_, table_leases_, commits_) {
+    // Replicas could not verify the leader's decisions, and the commits of commit groups bypass it.
+    if (!parts.byzantine && parts.commit_groups == 0) commits_.enable_ssi();
+}
 
 void LeaderTerm::end() {
     ended_.store(true);
@@ -118,6 +121,10 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<CloseRequest>(from, reader, cancel);
         case LeaderRequest::kBeginSerializable:
             return run<BeginSerializableRequest>(from, reader, cancel);
+        case LeaderRequest::kBeginSsi:
+            return run<BeginSsiRequest>(from, reader, cancel);
+        case LeaderRequest::kSsiStep:
+            return run<SsiStepRequest>(from, reader, cancel);
         case LeaderRequest::kTakeValues:
             return run<TakeValuesRequest>(from, reader, cancel);
         case LeaderRequest::kSetSequence:

@@ -13,6 +13,7 @@
 #include "txn/leader/part_stager.h"
 #include "txn/leader/registration_gate.h"
 #include "txn/leader/reply.h"
+#include "txn/leader/ssi_messages.h"
 #include "txn/leader/term_replica.h"
 #include "txn/leader/write_load.h"
 #include "txn/rows/committed_rows.h"
@@ -44,6 +45,7 @@ struct LeaderComponents {
     /// Sends a RecallMessage to a node, without blocking.
     std::function<void(RaftNode, const RecallMessage&)> recall_leases;
     std::uint32_t commit_groups = 0;  ///< see ClusterTransactionsOptions
+    SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 };
 
 /// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
@@ -120,6 +122,8 @@ class LeaderTerm {
     std::string take(RaftNode from, const AbandonRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const CloseRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const BeginSerializableRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const BeginSsiRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const SsiStepRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const TakeValuesRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SetSequenceRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SequenceStateRequest& request, CancelToken& cancel);

@@ -182,8 +182,7 @@ std::string LeaderTerm::take(RaftNode, const CloseRequest& request, CancelToken&
 std::string LeaderTerm::take(RaftNode from, const BeginSerializableRequest& request,
                              CancelToken& cancel) {
     return for_session(from, request.session, [&](LeaderSession& session) {
-        if (session.serializable) commits_.end_serializable(*session.serializable);
-        session.serializable.reset();
+        sessions_.end_serializable(session);
         Result<Timestamp> snapshot = commits_.begin_serializable();
         if (!snapshot.ok()) return failure(snapshot.error());
         session.serializable = *snapshot;

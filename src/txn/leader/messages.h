@@ -46,10 +46,12 @@ enum class LeaderRequest : std::uint8_t {
     kLease = 25,
     kRecall = 26,  ///< one-way, from the leader to a gateway
     kIssueTimestamps = 27,
+    kBeginSsi = 40,
+    kSsiStep = 41,
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
-inline constexpr std::uint8_t kLeaderVersion = 6;
+inline constexpr std::uint8_t kLeaderVersion = 7;
 
 /// Ends a session's leases (see LeaseRequest), and reports the row locks that its node has granted under them. It is
 /// resent until the leader confirms it.

@@ -47,6 +47,9 @@ std::vector<std::string> sample_requests(const RequestHead& head) {
         encode_request(SnapshotRequest{head}),
         encode_request(CloseRequest{head, Timestamp{1}}),
         encode_request(BeginSerializableRequest{head, session_head(), 6}),
+        encode_request(BeginSsiRequest{head, session_head(), 6, SsiMode::kReadOnly}),
+        encode_request(SsiStepRequest{
+            head, session_head().id, 6, SsiStep::kQuickCheck, {{"a", "b"}}, {{"c", "d"}}}),
         encode_request(TakeValuesRequest{head, {SequenceId{9, 0}, SequenceOptions()}}),
         encode_request(SequenceStateRequest{head, {SequenceId{9, 0}, SequenceOptions()}}),
         encode_request(PlaceShardsRequest{head, {{ShardStart::Group::kLike, "k", "l"}}}),

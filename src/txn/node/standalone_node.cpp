@@ -42,7 +42,7 @@ Result<std::unique_ptr<StandaloneNode>> StandaloneNode::open(
     const Timestamp recovered = TRY(recovered_timestamp(store, node->replica_));
     node->commits_ = std::make_unique<CommitPipeline>(node->replica_, runtime.clock, recovered,
                                                       node->locks_, node->prepared_);
-    node->commits_->enable_ssi_tracking();
+    node->commits_->enable_ssi();
     node->commits_->stage_large_commits(store, large_commit_bytes);
     node->commits_->report_commits_to(node->xids_);
     TRY(node->prepared_.recover(store));

@@ -46,7 +46,11 @@ std::string_view name(AnomalyKind kind) {
 std::vector<Anomaly> check(const History& history) {
     Versions versions(history);
     std::vector<Anomaly> found = versions.anomalies();
-    std::vector<Anomaly> cycles = Dependencies(history, versions).cycles();
+    using enum Dependencies::Serial;
+    std::vector<Anomaly> cycles =
+        Dependencies(history, versions, history.uses_ssi ? kSnapshotOnly : kTowardsAll).cycles();
+    if (history.uses_ssi && cycles.empty())
+        cycles = Dependencies(history, versions, kAmongThemselves).cycles();
     found.insert(found.end(), cycles.begin(), cycles.end());
     return found;
 }

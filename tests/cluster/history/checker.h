@@ -17,7 +17,7 @@
 /// Every level forbids kDuplicate to kStaleRead, kDirtyWrite and kCircularInformation. REPEATABLE READ also
 /// forbids kLostUpdate, kReadSkew and kLongFork, and SERIALIZABLE forbids every cycle. Each transaction is
 /// checked at its own level. Real time is also a dependency: a transaction that began after another was
-/// acknowledged must follow it.
+/// acknowledged must follow it. See also History::uses_ssi.
 namespace aerolith::history {
 
 enum class AnomalyKind {

@@ -206,6 +206,29 @@ TEST_CASE("history checker: long fork") {
     CHECK(kinds_in(forked(kSerial)) == Kinds{AnomalyKind::kLongFork});
 }
 
+TEST_CASE("history checker: SSI orders only the serializable transactions") {
+    const auto with_ssi = [](History history) {
+        history.uses_ssi = true;
+        return kinds_in(history);
+    };
+    const auto report = [](Isolation level) {
+        return history_of({Step(kSerial).read(kX, {}).append(kY, 1), Step(kSerial).append(kX, 2),
+                           Step(level).read(kX, {2}).read(kY, {})},
+                          {{kX, {2}}, {kY, {1}}});
+    };
+    CHECK(with_ssi(report(kSerial)) == Kinds{AnomalyKind::kWriteSkew});
+    CHECK(with_ssi(report(kSnapshot)).empty());
+    CHECK(!check(report(kSnapshot)).empty());
+    // A writer at a lower level hides neither write skew nor read skew.
+    CHECK(with_ssi(history_of(
+              {Step(kSerial).read(kX, {}).append(kY, 1), Step(kCommittedOnly).append(kX, 2),
+               Step(kSerial).read(kY, {}).append(kX, 3)},
+              {{kX, {2, 3}}, {kY, {1}}})) == Kinds{AnomalyKind::kWriteSkew});
+    CHECK(with_ssi(history_of(
+              {Step(kCommittedOnly).append(kX, 1), Step(kSerial).read(kX, {}).read(kX, {1})})) ==
+          Kinds{AnomalyKind::kReadSkew});
+}
+
 TEST_CASE("history checker: write skew") {
     auto skewed = [](Isolation one, Isolation other) {
         return history_of(

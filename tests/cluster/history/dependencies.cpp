@@ -39,8 +39,11 @@ bool has_adjacent_read_writes(const Graph::Cycle& cycle) {
 
 }  // namespace
 
-Dependencies::Dependencies(const History& history, const Versions& versions)
-    : history_(history), versions_(versions), graph_(2 * history.transactions.size()) {
+Dependencies::Dependencies(const History& history, const Versions& versions, Serial serial)
+    : history_(history),
+      versions_(versions),
+      serial_(serial),
+      graph_(2 * history.transactions.size()) {
     for (Index i = 0; i < history.transactions.size(); ++i) {
         if (versions.committed(i) && !is_instant(i)) graph_.add(snapshot(i), commit(i), kWithin);
     }
@@ -50,7 +53,8 @@ Dependencies::Dependencies(const History& history, const Versions& versions)
 }
 
 bool Dependencies::is_instant(Index transaction) const {
-    return history_.transactions[transaction].isolation == Isolation::kSerializable;
+    return serial_ != Serial::kSnapshotOnly &&
+           history_.transactions[transaction].isolation == Isolation::kSerializable;
 }
 
 void Dependencies::add_after(Index before, Index after, Kind kind) {
@@ -84,13 +88,22 @@ void Dependencies::add_reads() {
                 if (const auto* written = versions_.append(operation.list[size - 1]))
                     add_after(written->writer, reader, kWriteRead);
             }
-            const List& order = versions_.order(operation.key);
-            if (transaction.isolation == Isolation::kReadCommitted || size >= order.size())
-                continue;
-            const auto* next = versions_.append(order[size]);
-            if (!next || next->writer == reader || !versions_.committed(next->writer)) continue;
-            graph_.add(snapshot(reader), commit(next->writer), kReadWrite);
+            if (transaction.isolation != Isolation::kReadCommitted)
+                add_overwrite(reader, operation.key, size);
         }
+    }
+}
+
+void Dependencies::add_overwrite(Index reader, Key key, std::size_t size) {
+    const auto counts = [&](Index each) {
+        return serial_ != Serial::kAmongThemselves || is_instant(each);
+    };
+    if (!counts(reader)) return;
+    for (const List& order = versions_.order(key); size < order.size(); ++size) {
+        const auto* next = versions_.append(order[size]);
+        if (!next || next->writer == reader || !versions_.committed(next->writer)) return;
+        if (counts(next->writer))
+            return graph_.add(snapshot(reader), commit(next->writer), kReadWrite);
     }
 }
 

@@ -22,7 +22,14 @@ class Dependencies {
         kWithin = 16,  ///< from a transaction's snapshot to its commit
     };
 
-    Dependencies(const History& history, const Versions& versions);
+    /// The guarantee to check for SERIALIZABLE transactions.
+    enum class Serial {
+        kTowardsAll,
+        kAmongThemselves,  ///< ignores the anti-dependencies from and to lower levels
+        kSnapshotOnly,     ///< treats them as REPEATABLE READ
+    };
+
+    Dependencies(const History& history, const Versions& versions, Serial serial);
 
     /// Returns a few of the cycles, the simplest ones first.
     std::vector<Anomaly> cycles() const;
@@ -40,12 +47,15 @@ class Dependencies {
     void add_after(Index before, Index after, Kind kind);
     void add_writes();
     void add_reads();
+    /// Adds the anti-dependency of a read that saw the first `size` values of the list.
+    void add_overwrite(Index reader, Key key, std::size_t size);
     void add_real_time();
     Anomaly explain(const Graph::Cycle& cycle) const;
     bool is_lost_update(const Graph::Cycle& cycle) const;
 
     const History& history_;
     const Versions& versions_;
+    const Serial serial_;
     Graph graph_;
 };
 

@@ -45,6 +45,9 @@ struct History {
     std::map<Key, List> final_lists;
     /// Whether the final lists were read. If so, they must contain all acknowledged appends.
     bool complete = false;
+    /// Whether the server uses serializable snapshot isolation, as PostgreSQL does. SERIALIZABLE transactions then
+    /// have a serial order among themselves, and snapshot isolation from those at lower levels.
+    bool uses_ssi = false;
 };
 
 }  // namespace aerolith::history

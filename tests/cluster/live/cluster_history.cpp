@@ -144,6 +144,7 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
         stop = true;
     }
     history::History seen = recorder.take_history();
+    seen.uses_ssi = !has_commit_groups();
     report(recorder);
     if (seconds >= kSecondsWithJobs) jobs.check_end();
     read_end(cluster, faults.members(), seen);

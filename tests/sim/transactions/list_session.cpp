@@ -49,6 +49,7 @@ void ListSession::pause() {
 
 void ListSession::run() {
     slot_ = node_.open_session();
+    world_.history.uses_ssi = node_.cluster().commits().uses_ssi();
     // A prepared transaction keeps its locks until a session gets around to rolling it back.
     if (world_.uses_all_requests) slot_->set_lock_timeout(std::chrono::milliseconds(1000));
     while (node_.alive() && !world_.quiet) {
@@ -120,9 +121,12 @@ void ListSession::transact() {
     record.begun = world_.now();
     record.outcome = Outcome::kAborted;
     {
-        auto transaction = node_.transactions().begin(
-            *slot_, {static_cast<IsolationLevel>(record.isolation), false});
-        Status done = work(*transaction, record);
+        TransactionOptions options{static_cast<IsolationLevel>(record.isolation)};
+        options.read_only = world_.stresses_ssi && random_.below(3) == 0;
+        options.deferrable = options.read_only && random_.below(6) == 0;
+        auto transaction = node_.transactions().begin(*slot_, options);
+        Status done =
+            world_.stresses_ssi ? work_for_ssi(*transaction, record) : work(*transaction, record);
         if (done.ok() && random_.below(12) != 0) {
             // Between the phases, the reads of a serializable transaction are guarded only against serializable writers.
             if (world_.uses_all_requests && random_.below(6) == 0 &&
@@ -190,6 +194,24 @@ Status ListSession::work(Transaction& transaction, history::Transaction& record)
         // Some transactions outlast a whole rewrite of the table.
         if (world_.uses_all_requests && random_.below(20) == 0) sleep_up_to(600);
     }
+    return {};
+}
+
+Status ListSession::work_for_ssi(Transaction& transaction, history::Transaction& record) {
+    const auto any_key = [&] { return static_cast<history::Key>(random_.below(ListWorld::kKeys)); };
+    const bool writes = !transaction.read_only() && random_.below(6) != 0;
+    const bool checks = random_.below(2) == 0;
+    TRY(begin_statement(transaction, 0, false));
+    // Some readers outlast their leader.
+    if (!writes && random_.below(2) == 0) sleep_up_to(1500);
+    for (auto left = writes ? random_.below(4) : 8; left > 0; --left) {
+        TRY(read(transaction, record, any_key()));
+        if (checks && random_.below(3) == 0) TRY(transaction.precheck_commit());
+    }
+    if (!writes) return {};
+    if (!record.operations.empty()) sleep_up_to(200);
+    TRY(append(transaction, record, any_key()));
+    if (checks) TRY(transaction.precheck_commit());
     return {};
 }
 

@@ -26,6 +26,8 @@ struct ListWorld {
     /// Sessions also scan, write system keys, and guard some lists with other keys' locks.
     bool has_commit_groups = false;
     bool is_serializable = false;  ///< sessions use no lower isolation level
+    /// Sessions also run long read-only transactions, and check for conflicts after some statements.
+    bool stresses_ssi = false;
     std::vector<std::pair<std::string, std::string>> inserted;  ///< acknowledged keys and rows
     std::set<std::string> being_prepared;  ///< ids; sessions roll back all others
     std::string failure;                   ///< an anomaly that the history does not show
@@ -55,6 +57,8 @@ class ListSession {
     /// Reports a failure if the session cannot lock a row of its own after the faults have ended.
     void check_recovered();
     Status work(Transaction& transaction, history::Transaction& record);
+    /// Like work(), with the reads and pauses that make pivots and read-only anomalies likely.
+    Status work_for_ssi(Transaction& transaction, history::Transaction& record);
     Status read(Transaction& transaction, history::Transaction& record, history::Key key);
     Status append(Transaction& transaction, history::Transaction& record, history::Key key);
     /// Reads one of two lists and appends to the other, and then waits to commit at the same time as other sessions.

@@ -42,6 +42,7 @@ void TransactionNode::wire(Runtime& runtime) {
     if (replication.mode == ReplicationMode::kByzantine) options.byzantine = &replica();
     options.commit_groups = commit_groups;
     options.disabled_guard = disabled_guard;
+    options.disabled_ssi_guard = disabled_ssi_guard;
     options.find_replica = [this](std::uint64_t group) { return groups().find(group); };
     Replica& log = liar ? liar->attach(replica(), *network_) : replica();
     cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, log, store(), runtime,

@@ -53,6 +53,7 @@ class TransactionNode final : public ReplicaNode {
     /// Must outlive the node. nullptr for an honest node.
     LyingLeader* liar = nullptr;
     GroupGuard disabled_guard = GroupGuard::kNone;
+    SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 
     TransactionManager& transactions() { return *manager_; }
     ClusterTransactions& cluster() { return *cluster_; }

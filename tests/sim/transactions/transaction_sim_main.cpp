@@ -3,6 +3,7 @@
 // transaction_sim --liar <first seed> <count>: the same in byzantine mode, with a leader that lies.
 // transaction_sim --guards <count>: shows for each guard against such lies a seed that fails without it.
 // transaction_sim --groups <first seed> <count>, --group-guards <count>: the same for commit groups.
+// transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,6 +13,7 @@
 #include "sim/seeds_main.h"
 #include "sim/transactions/commit_groups_story.h"
 #include "sim/transactions/lying_leader_story.h"
+#include "sim/transactions/ssi_story.h"
 
 namespace aerolith::sim {
 namespace {
@@ -136,6 +138,10 @@ int run_transaction_sim(int argc, char** argv) {
         return are_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc > 1 && std::strcmp(argv[1], "--groups") == 0)
         return run_seeds<CommitGroupsStory>(argc - 1, argv + 1);
+    if (argc == 3 && std::strcmp(argv[1], "--ssi-guards") == 0)
+        return are_ssi_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
+    if (argc > 1 && std::strcmp(argv[1], "--ssi") == 0)
+        return run_seeds<SsiStory>(argc - 1, argv + 1);
     if (argc < 2 || std::strcmp(argv[1], "--liar") != 0)
         return run_seeds<TransactionStory>(argc, argv);
     const int result = run_seeds<CountedLiarStory>(argc - 1, argv + 1);

@@ -1,0 +1,24 @@
+#pragma once
+
+#include "sim/transactions/transaction_story.h"
+
+namespace aerolith::sim {
+
+/// A TransactionStory without byzantine mode, in which all transactions are serializable, and many only read.
+class SsiStory final : public TransactionStory {
+  public:
+    explicit SsiStory(std::uint64_t seed, SsiGuard disabled = SsiGuard::kNone);
+
+  private:
+    std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
+    void propose() override;
+    bool skips_fault() override;
+
+    const SsiGuard disabled_;
+    const std::uint64_t calmness_;  // one in so many faults happens
+};
+
+/// Returns whether each SsiGuard has, among `count` seeds, one that fails only without it.
+bool are_ssi_guards_needed(std::uint64_t count);
+
+}  // namespace aerolith::sim
