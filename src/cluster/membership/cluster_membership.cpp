@@ -22,6 +22,12 @@ void promote_one(RaftReplica& replica, const AddressBook& members) {
     }
 }
 
+Status check_joining_groups(RaftNode node, std::uint32_t of_node, std::uint32_t of_cluster) {
+    if (of_node == of_cluster) return {};
+    return error(SqlState::kConfigFileError, "node {} has --commit-groups={}, but the cluster has --commit-groups={}", node, of_node, of_cluster)
+        .hint("Start every node with the same value.");
+}
+
 }  // namespace
 
 ClusterMembership::ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups,
@@ -156,6 +162,7 @@ Status ClusterMembership::join(const AddressBook& members) {
     request.put(MemberRequest::kJoin).put(std::string_view(address));
     request.put(static_cast<std::uint8_t>(!admitted()));
     request.put(std::string_view(to_string(configuration_.labels)));
+    if (const std::uint32_t groups = host_.log_needs().commit_groups; groups > 0) request.put(groups);
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;
@@ -255,6 +262,8 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;
             TRY(parse_node_address(address));
             const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
+            const std::uint32_t groups = reader.at_end() ? 0 : TRY(reader.get<std::uint32_t>());
+            if (leads()) TRY(check_joining_groups(from, groups, host_.log_needs().commit_groups));
             TRY(take_in(from, address, begins_empty, labels));
             return std::string();
         }

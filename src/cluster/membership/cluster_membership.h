@@ -14,6 +14,7 @@ namespace aerolith {
 // The kind of a membership request between nodes. A request is kind(u8) followed by:
 //   kState                    see snapshot_transfer.h, also for the response
 //   kJoin                     address(u32 size, bytes) begins_empty(u8) labels(u32 size, bytes)
+//                             [ commit_groups(u32), unless it is 0 ]
 //   kRemove, kHandOver        node(u64)
 //   kSetAdminStateRequest     node(u64) change(u8)
 //   kTransferGroupLeadership  group(u64) node(u64)

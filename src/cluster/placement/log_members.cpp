@@ -61,7 +61,7 @@ std::optional<std::set<RaftNode>> nodes_needing_log(std::uint64_t group,
 
 std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
                                   const RaftConfiguration& present) {
-    if (needs.has_commit_groups && group != kSystemGroup) return node_set_of(group, needs.nodes);
+    if (needs.commit_groups > 0 && group != kSystemGroup) return node_set_of(group, needs.nodes);
     if (!needs.ranges) return needs.nodes;
     std::optional<std::set<RaftNode>> in_need =
         nodes_needing_log(group, *needs.shards, *needs.ranges);
@@ -97,7 +97,7 @@ std::optional<MemberChange> next_change(const RaftConfiguration& present, RaftNo
         if (with_log.contains(member.id) || !needs.nodes.contains(member.id) || member.id == self)
             continue;
         if (member.role == RaftRole::kVoter) return MemberChange{Kind::kDemote, member.id};
-        if (member.role == RaftRole::kStandby && (needs.has_commit_groups || may_retire(member.id)))
+        if (member.role == RaftRole::kStandby && (needs.commit_groups > 0 || may_retire(member.id)))
             return MemberChange{Kind::kRetire, member.id};
     }
     return std::nullopt;

@@ -20,7 +20,7 @@ struct LogNeeds {
     std::shared_ptr<const PlacedRanges> ranges;
     std::shared_ptr<const std::vector<Shard>> shards;
     /// If set, the nodes form sets of at least three, and each group has the members of one set.
-    bool has_commit_groups = false;
+    std::uint32_t commit_groups = 0;  ///< the value of --commit-groups
 };
 
 /// Returns the nodes that store, or are receiving, rows of the group's shards. Returns `nullopt` if all nodes do.

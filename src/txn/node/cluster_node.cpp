@@ -374,8 +374,8 @@ LogNeeds ClusterNode::log_needs() const {
     LogNeeds needs;
     const bool may_differ = configuration_.replication.mode != ReplicationMode::kByzantine &&
                             !rows_->placement().is_everywhere();
-    needs.has_commit_groups = configured_commit_groups > 0;
-    if (!may_differ && !needs.has_commit_groups) return needs;
+    needs.commit_groups = configured_commit_groups;
+    if (!may_differ && needs.commit_groups == 0) return needs;
     needs.able = placement_members().take;
     needs.shards = options_.map->shards();
     needs.ranges = rows_->placement().ranges();

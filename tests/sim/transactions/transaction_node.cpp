@@ -67,7 +67,7 @@ PlacementMembers TransactionNode::placement_members() {
 
 void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
     LogNeeds needs;
-    needs.has_commit_groups = commit_groups > 0;
+    needs.commit_groups = commit_groups;
     for (RaftNode node = 1; node <= nodes; ++node) needs.nodes.insert(node);
     if (replication.mode != ReplicationMode::kByzantine) {
         needs.able = placement_members().take;
