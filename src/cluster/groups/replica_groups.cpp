@@ -56,6 +56,7 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     if (group == kSystemGroup && !options_.system_quiesces) options.quiesce_after = 0;
     if (options_.has_commit_groups) options.quiesce_after = 0;  // reads need the leader lease
     options.last_contact = [this](RaftNode node) { return pulse_.part_at(node); };
+    if (group == kSystemGroup || !options_.has_commit_groups)  // a GroupCopy polls instead
     options.need_state = [this] { takeover_->begin(); };
     if (group != kSystemGroup && !options_.has_commit_groups)
         options.need_parts = [this, group](RaftIndex last) { parts_->want_all(group, last); };
@@ -112,6 +113,7 @@ Status ReplicaGroups::begin(RaftReplica& replica) {
         logs_.erase(found);
     }
     TRY(replica.recover(std::move(log)));
+    if (std::string marker; TRY(store_.get_state(state_names::incomplete_group(replica.group()), marker))) replica.suspend();
     if (started_) stepper_of(replica.group()).add(replica);
     return {};
 }
@@ -175,7 +177,7 @@ void ReplicaGroups::share_memory() {
         replica->set_kept_bytes(std::max(share, std::min(kept_bytes_, kMinKeptBytes)));
 }
 
-void ReplicaGroups::start() {
+void ReplicaGroups::start(Report report) {
     takeover_ = std::make_unique<SnapshotInstaller>(installer_host(), store_, fetch_, runtime_,
                                                     options_.replica.on_fatal);
     for (std::size_t i = 0; i < kSteppers; ++i)
@@ -187,6 +189,7 @@ void ReplicaGroups::start() {
             keep_alive();
             return false;
         });
+    if (options_.has_commit_groups) start_group_copies(std::move(report));
     std::lock_guard creating(create_mutex_);
     started_ = true;
     if (without_state_) return takeover_->begin();
@@ -243,6 +246,7 @@ void ReplicaGroups::stop() {
         std::lock_guard creating(create_mutex_);
         if (std::exchange(stopping_, true)) return;
     }
+    group_services_.clear();
     if (takeover_) takeover_->stop();
     if (parts_) parts_->stop();
     keep_alive_.reset();

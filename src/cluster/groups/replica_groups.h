@@ -48,6 +48,7 @@ class ReplicaGroups {
   public:
     /// Sends a Raft message (group_frames.h) to another node. Must not block.
     using Send = RaftReplica::Send;
+    using Report = std::function<void(Severity, const std::string&)>;
 
     ReplicaGroups(ReplicaGroupsOptions options, MvccStore& store, LogStore& log, Runtime& runtime,
                   Send send, FetchState fetch);
@@ -55,7 +56,8 @@ class ReplicaGroups {
 
     /// Recovers the replicas of the groups recorded in the store. REQUIRES: called once, before start().
     Status open();
-    void start();
+    /// `report` receives messages for the server log.
+    void start(Report report = {});
     /// Returns whether `node` has the only copy of some rows.
     bool has_only_copy(RaftNode node) const { return options_.has_only_copy(node); }
     /// Stops all replicas. Afterwards nothing is committed or applied, and no group is created.
@@ -114,6 +116,9 @@ class ReplicaGroups {
 
     Result<std::unique_ptr<SnapshotExport>> export_state(RaftNode to,
                                                          const MinAppliedIndexes& least);
+    void serve_group(std::string_view request, const SnapshotExports::Respond& respond);
+    /// Starts the services that maintain this node's copies of the commit groups.
+    void start_group_copies(Report report);
     SnapshotInstallerHost installer_host();
     MinAppliedIndexes min_state();
     void find_entry(std::uint64_t group, RaftIndex index,
@@ -150,6 +155,7 @@ class ReplicaGroups {
     std::shared_ptr<PartFetcher> parts_;
     std::unique_ptr<SnapshotInstaller> takeover_;
     std::unique_ptr<Service> keep_alive_;
+    std::vector<std::unique_ptr<Service>> group_services_;
 };
 
 }  // namespace aerolith

@@ -1,6 +1,9 @@
 // Serving snapshots to other nodes, and installing theirs.
 #include "cluster/groups/part_transfer.h"
 #include "cluster/groups/replica_groups.h"
+#include "cluster/commands/group_commit.h"
+#include "cluster/snapshots/erased_indexes.h"
+#include "cluster/snapshots/group_copy.h"
 #include "cluster/state/state_names.h"
 
 namespace aerolith {
@@ -19,9 +22,56 @@ void ReplicaGroups::serve_state(RaftNode to, std::string_view request,
         if (!behind.ok()) return respond(behind.error().clone());
         return system_->committed_after(*behind, to, respond);
     }
+    if (request.starts_with(static_cast<char>(kGroupSnapshotTag)) || request.starts_with(static_cast<char>(kGroupPositionTag)))
+        return serve_group(request, respond);
     exports_.serve(
         request, [this, to](const MinAppliedIndexes& least) { return export_state(to, least); },
         respond);
+}
+
+void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports::Respond& respond) {
+    ByteReader reader(request.substr(1));
+    Result<std::uint64_t> group = reader.get<std::uint64_t>();
+    if (!group.ok()) return respond(group.take_error());
+    const auto replica = find(*group);
+    if (!replica || !options_.has_commit_groups) return respond(no_rows_of_group(*group));
+    if (static_cast<std::uint8_t>(request[0]) == kGroupPositionTag)
+        return respond(durable_group_position(*replica, store_));
+    // Simulations retain little log, and so get snapshots of several chunks.
+    const std::size_t chunk_bytes = 4 * kept_bytes_;
+    exports_.serve(reader.rest(),
+        [&](const MinAppliedIndexes& least) { return export_group(*replica, all(), store_, least, chunk_bytes); },
+        [&](Result<std::string> chunk) {
+            Result<GroupOwnership> keys = GroupOwnership::read(store_, *group);
+            if (!keys.ok()) return respond(keys.take_error());
+            const Timestamp horizon = std::max(store_.horizon(), keys->horizon);
+            if (chunk.ok()) chunk->insert(0, ByteWriter().put(horizon.value).take());
+            respond(std::move(chunk));
+        });
+}
+
+void ReplicaGroups::start_group_copies(Report report) {
+    if (!report) report = [](Severity, const std::string&) {};
+    const GroupCopyHost host{store_, runtime_.clock, fetch_, options_.others, [this] { return all(); },
+                             nanos(3 * options_.replica.raft.election_timeout), std::move(report)};
+    const auto copies = std::make_shared<std::map<std::uint64_t, GroupCopy>>();
+    group_services_.push_back(runtime_.scheduler.start_service(
+        {"group copies", {}, std::chrono::milliseconds(20)}, [this, host, copies] {
+            bool has_more = false;
+            for (const auto& replica : all()) {
+                if (replica.get() == system_) continue;
+                // A group's leader needs the system group for timestamps.
+                if (system_->is_suspended() && replica->holds_lease(replica->leadership().term))
+                    replica->transfer_leadership(0, [](RaftOutcome) {});
+                has_more |= copies->try_emplace(replica->group(), host, replica).first->second.step();
+            }
+            return has_more;
+        }));
+    group_services_.push_back(runtime_.scheduler.start_service(
+        {"index sweep", {}, std::chrono::seconds(30)}, [this] {
+            (void)sweep_erased_indexes(store_);  // the next round retries
+            return false;
+        }));
 }
 
 void ReplicaGroups::find_entry(std::uint64_t group, RaftIndex index,
@@ -31,15 +81,14 @@ void ReplicaGroups::find_entry(std::uint64_t group, RaftIndex index,
                group));
 }
 
-/// Only the groups that apply rows are held, because the others write to one column family.
-/// The store is flushed first:
+/// Only the system group is held, because the snapshot has no rows of other groups. The store is flushed first:
 /// the receiver erases its own data, so a crash here must not lose what it had. The placement is checked on this node,
 /// which has applied more of the log.
 Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
     RaftNode to, const MinAppliedIndexes& least) {
     TRY(check_applied(store_, least));
     TRY(store_.engine().flush());
-    const std::unique_lock<std::mutex> held = system_->try_hold_briefly();
+    std::unique_lock<std::mutex> held = system_->try_hold_briefly();
     if (!held)
         return Error(SqlState::kCannotConnectNow,
                      "cannot provide a snapshot: the source node is applying a large transaction");
@@ -49,17 +98,19 @@ Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
     TRY(check_applied(store_, least));
     const auto applied = least.find(kSystemGroup);
     TRY(options_.may_lose_rows(to, applied == least.end() ? 0 : applied->second));
-    std::vector<std::unique_lock<std::mutex>> held_groups;
-    for (const auto& replica : all())
-        if (options_.has_commit_groups && replica.get() != system_)
-            held_groups.push_back(replica->hold());
-    return std::make_unique<SnapshotExport>(store_);
+    const bool has_commit_groups = TRY(stored_commit_groups(store_)) > 0;
+    auto snapshot = std::make_unique<SnapshotExport>(store_, has_commit_groups);
+    held.unlock();
+    // A new node will need snapshots of the commit groups that reach their positions in this one.
+    if (has_commit_groups) TRY(store_.engine().flush());
+    return snapshot;
 }
 
 SnapshotInstallerHost ReplicaGroups::installer_host() {
     SnapshotInstallerHost host;
     host.suspend = [this] {
         system_->suspend();  // from here on no group is created
+        if (!options_.has_commit_groups)
         for (const auto& replica : all()) replica->suspend();
         if (options_.before_install) options_.before_install();
     };
@@ -67,9 +118,7 @@ SnapshotInstallerHost ReplicaGroups::installer_host() {
     host.sources = [this] { return sources(); };
     host.is_needed = [this] {
         std::lock_guard creating(create_mutex_);
-        return without_state_ || system_->needs_state() ||
-               (options_.has_commit_groups &&
-                std::ranges::any_of(all(), &RaftReplica::needs_state));
+        return without_state_ || system_->needs_state();
     };
     host.ask_for_log = [this](RaftNode source) {
         parts_->ask_for_log(source, system_->applied_index());
@@ -87,13 +136,7 @@ MinAppliedIndexes ReplicaGroups::min_state() {
         least = log->second.persisted.first_index - 1;
     if (!without_state_) least = system_->min_state();
     const Result<RaftIndex> had = applied_before_install(store_);
-    MinAppliedIndexes indexes;
-    if (options_.has_commit_groups) {  // their logs continue from the snapshot too
-        for (const auto& [group, log] : logs_) indexes[group] = log.persisted.first_index - 1;
-        for (const auto& replica : all()) indexes[replica->group()] = replica->min_state();
-    }
-    indexes[kSystemGroup] = std::max(least, had.ok() ? *had : 0);
-    return indexes;
+    return {{kSystemGroup, std::max(least, had.ok() ? *had : 0)}};
 }
 
 /// Puts the leader first, because its state is certain to reach the start of its log.
@@ -120,6 +163,7 @@ Status ReplicaGroups::go_on() {
     }
     TRY(follow_stored_map());
     for (const auto& replica : all()) {
+        if (options_.has_commit_groups && replica.get() != system_) continue;
         if (replica->is_suspended()) replica->resume();
     }
     return {};

@@ -252,6 +252,10 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
     if (frame.deposed != 0)
         take_complaint({frame.deposed, 0, fmt::format("node {} has deposed it", from), from});
     handle_quiesce_signal(from, frame);
+    if (lacks_group_rows() && !frame.messages.empty()) {
+        ask_for_state();
+        if (is_spare()) return;  // it must not be promoted before it has the rows
+    }
     for (RaftMessage& message : frame.messages) {
         if (message.from != from || too_early_to_vote(message) ||
             deposed_.blocks(message, runtime_.clock) || !gate_.admit(message))
@@ -281,7 +285,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
 /// node may have acknowledged a leader just before it stopped.
 bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
     const auto* vote = std::get_if<RequestVote>(&message.body);
-    if (is_suspended()) return vote || std::holds_alternative<TimeoutNow>(message.body);
+    // The only member with the rows of a commit group may need this vote to catch up.
+    if (is_suspended() && !(vote && lacks_group_rows())) return vote || std::holds_alternative<TimeoutNow>(message.body);
     if (!vote || timers_.may_vote(runtime_.clock.monotonic_nanos())) return false;
     return !vote->disrupt_leader || !lease_.leader_released();
 }
@@ -423,7 +428,7 @@ void RaftReplica::publish() {
         !leader_is_sending())
         status.leader = 0;
     const RaftTerm term = status.term;
-    const bool caught_up = (is_spare || machine_.applied().term == term) && !is_suspended();
+    const bool caught_up = lacks_group_rows() ? status.leader != self() : (is_spare || machine_.applied().term == term) && !is_suspended();
     const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
     const bool leads = next.leader == self();
     const ReplicationMode mode = options_.signing.replication.mode;

@@ -126,8 +126,11 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     // --- Snapshot installation. Thread-safe.
     /// Stops applying entries, serving reads and voting until resume().
     void suspend();
-    /// Reloads the state from the store and continues.
-    void resume();
+    /// Like suspend(), unless an entry after `index` has been applied. Returns whether it has suspended the replica.
+    bool suspend_unless_past(RaftIndex index);
+    /// Reloads the state from the store and continues, or requests a newer snapshot. Then calls `done` on the
+    /// replica's thread.
+    void resume(std::function<void()> done = {});
     /// Reports that the transaction parts up to log index `last`, requested through RaftReplicaOptions::need_parts, are
     /// in the store.
     void on_parts_fetched(RaftIndex last);
@@ -293,6 +296,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     bool apply_leader_announcement(RaftStatus& status) const;
     void begin_install(RaftSnapshot snapshot);
     void ask_for_state();
+    /// Returns whether this is a suspended replica of a commit group. The rest of its node keeps running.
+    bool lacks_group_rows() const;
     void reload();
     void finish_install();
 

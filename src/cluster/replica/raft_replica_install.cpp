@@ -2,6 +2,7 @@
 #include <thread>
 
 #include "cluster/replica/raft_replica.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 
@@ -60,8 +61,22 @@ void RaftReplica::suspend() {
     enqueue([] {});  // wakes a quiesced group
 }
 
-void RaftReplica::resume() {
-    enqueue([this] { reload(); });
+bool RaftReplica::suspend_unless_past(RaftIndex index) {
+    const std::lock_guard lock(applying_);
+    if (applied_index() > index) return false;
+    recovery_.suspend();
+    return true;
+}
+
+bool RaftReplica::lacks_group_rows() const {
+    return is_suspended() && group() != kSystemGroup && !options_.need_parts;
+}
+
+void RaftReplica::resume(std::function<void()> done) {
+    enqueue([this, done = std::move(done)] {
+        reload();
+        if (done) done();
+    });
 }
 
 void RaftReplica::reload() {

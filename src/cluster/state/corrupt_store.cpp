@@ -2,6 +2,8 @@
 
 #include <filesystem>
 
+#include "cluster/commands/group_commit.h"
+#include "cluster/shards/shard_map.h"
 #include "cluster/state/snapshot_transfer.h"
 #include "cluster/state/state_names.h"
 #include "storage/encryption/encrypted_disk.h"
@@ -27,6 +29,8 @@ Status copy_states(Disk& disk, const std::string& from, const std::string& to) {
     for (states->seek({}); states->valid(); states->next())
         batch->put(Family::kState, states->key(), states->value());
     TRY(states->status());
+    for (std::uint32_t group = TRY(stored_commit_groups(old)); group > 0; --group)
+        batch->put(Family::kState, state_names::incomplete_group(kSystemGroup + group), {});
     std::string had;
     append_little(had, TRY(applied_before_install(old)));
     batch->put(Family::kState, state_names::kTakeover, had);

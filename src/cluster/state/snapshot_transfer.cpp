@@ -1,5 +1,7 @@
 #include "cluster/state/snapshot_transfer.h"
 
+#include "cluster/commands/group_commit.h"
+#include "cluster/shards/group_ownership.h"
 #include "cluster/placement/placement.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/state_names.h"
@@ -19,7 +21,48 @@ Error bad_transfer() {
     return Error(SqlState::kProtocolViolation, "invalid snapshot transfer message");
 }
 
+SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commit_groups) {
+    SnapshotExport::Sources sources;
+    const auto add = [&](Family family, std::string_view start, std::string_view end) {
+        sources.emplace_back(family, store.engine().iterate(family, start, end, Caching::kNoFill));
+    };
+    for (const Family family : kFamilies) {
+        if (!has_commit_groups) {
+            add(family, {}, {});
+        } else if (family != Family::kState) {
+            add(family, {}, data_keys().start);
+        } else {
+            add(family, {}, state_names::kGroupPrefix);
+            add(family, prefix_end(state_names::kGroupPrefix), {});
+        }
+    }
+    return sources;
+}
+
 }  // namespace
+
+std::string encode_snapshot_request(std::uint64_t transfer, std::uint32_t number, const MinAppliedIndexes& least) {
+    ByteWriter request;
+    request.put(kVersion).put(transfer).put(number).put(static_cast<std::uint32_t>(least.size()));
+    for (const auto& [group, index] : least) request.put(group).put(index);
+    return request.take();
+}
+
+Result<SnapshotChunk> SnapshotChunk::decode(std::string_view response) {
+    ByteReader reader(response);
+    if (TRY(reader.get<std::uint8_t>()) != kVersion) return bad_transfer();
+    SnapshotChunk chunk;
+    chunk.transfer = TRY(reader.get<std::uint64_t>());
+    chunk.is_last = TRY(reader.get<std::uint8_t>()) != 0;
+    while (!reader.at_end()) {
+        const auto family = TRY(reader.get<Family>());
+        if (static_cast<std::size_t>(family) >= kFamilyCount) return bad_transfer();
+        const auto key = TRY(reader.get_string());
+        const auto value = TRY(reader.get_string());
+        chunk.entries.push_back({family, key, value});
+    }
+    return chunk;
+}
 
 Status check_applied(MvccStore& store, const MinAppliedIndexes& least) {
     for (const auto& [group, index] : least) {
@@ -35,11 +78,12 @@ Status check_applied(MvccStore& store, const MinAppliedIndexes& least) {
     return {};
 }
 
-SnapshotExport::SnapshotExport(MvccStore& store) {
-    for (Family family : kFamilies) {
-        families_.emplace_back(family, store.engine().iterate(family, {}, {}, Caching::kNoFill));
-        families_.back().second->seek({});
-    }
+SnapshotExport::SnapshotExport(MvccStore& store, bool has_commit_groups)
+    : SnapshotExport(system_snapshot_sources(store, has_commit_groups), kPartBytes) {}
+
+SnapshotExport::SnapshotExport(Sources sources, std::size_t chunk_bytes)
+    : families_(std::move(sources)), chunk_bytes_(std::min(chunk_bytes, kPartBytes)) {
+    for (const auto& [family, entries] : families_) entries->seek({});
 }
 
 Result<std::string> SnapshotExport::part(std::uint64_t transfer, std::uint32_t number) {
@@ -57,7 +101,7 @@ Result<std::string> SnapshotExport::next_part(std::uint64_t transfer) {
     writer.put(kVersion).put(transfer);
     const std::size_t last = writer.bytes().size();
     writer.put(std::uint8_t{0});
-    while (!families_.empty() && writer.bytes().size() < kPartBytes) {
+    while (!families_.empty() && writer.bytes().size() < chunk_bytes_) {
         auto& [family, rows] = families_.front();
         if (!rows->valid()) {
             TRY(rows->status());
@@ -124,14 +168,15 @@ Status SnapshotImport::wipe() {
     std::string had;
     append_little(had, TRY(applied_before_install(store_)));
     auto batch = store_.engine().new_batch();
+    const std::string end = TRY(stored_commit_groups(store_)) > 0 ? data_keys().start : kAboveAllKeys;
     for (Family family : kFamilies) {
-        if (family != Family::kState) batch->erase_range(family, {}, kAboveAllKeys);
+        if (family != Family::kState) batch->erase_range(family, {}, end);
     }
     const std::string first_group = state_names::applied(kSystemGroup);
     std::string from;
     for (const KeySpan& kept :
-         {KeySpan{first_group + '\0', prefix_end(state_names::kAppliedPrefix)},
-          KeySpan::of_prefix(state_names::kMemberPrefix),
+         {KeySpan::of_key(state_names::kCommitGroups), KeySpan{first_group + '\0', prefix_end(state_names::kAppliedPrefix)},
+          KeySpan::of_prefix(state_names::kGroupPrefix), KeySpan::of_prefix(state_names::kMemberPrefix),
           KeySpan::of_prefix(state_names::kPartPrefix),
           KeySpan::of_prefix(state_names::kAdminStatePrefix)}) {
         batch->erase_range(Family::kState, from, kept.start);
@@ -149,11 +194,7 @@ void SnapshotImport::stop() {
 }
 
 void SnapshotImport::ask(std::uint64_t transfer) {
-    ByteWriter request;
-    request.put(kVersion).put(transfer).put(part_);
-    request.put(static_cast<std::uint32_t>(least_.size()));
-    for (const auto& [group, index] : least_) request.put(group).put(index);
-    fetch_(from_, request.take(), [self = shared_from_this()](Result<std::string> answer) {
+    fetch_(from_, encode_snapshot_request(transfer, part_, least_), [self = shared_from_this()](Result<std::string> answer) {
         self->take(std::move(answer));
     });
 }
@@ -182,54 +223,56 @@ Status SnapshotImport::take_state(StoreBatch& batch, std::string_view name,
                                   std::string_view value) {
     const bool is_of_group =
         name.starts_with(state_names::kAppliedPrefix) && name != state_names::applied(kSystemGroup);
-    // The rows of a commit group come with the snapshot, so the group replays its log from the snapshot's position.
     static_assert(state_names::kCommitGroups < state_names::kAppliedPrefix);
     if (name == state_names::kCommitGroups) has_commit_groups_ = true;
-    if (!is_of_group || has_commit_groups_) {
+    if (!is_of_group) {
         batch.put(Family::kState, name, value);
         return {};
     }
     if (name.size() != state_names::applied(kSystemGroup).size())
         return Error(SqlState::kDataCorrupted, "a snapshot from another node has a malformed key");
     const auto group = load_big<std::uint64_t>(name.data() + state_names::kAppliedPrefix.size());
+    std::string own;
+    if (has_commit_groups_) {
+        if (TRY(store_.get_state(name, own))) return {};
+        // The node has missed the creation of the group. Its replica starts here, without rows.
+        batch.put(Family::kState, name, value);
+        batch.put(Family::kState, state_names::incomplete_group(group), {});
+        return {};
+    }
     const RaftIndex theirs = TRY(decode_applied(value)).index;
     batch.erase_range(Family::kState, state_names::part(group, 0),
                       state_names::part(group, theirs + 1));
-    std::string own;
     if (!TRY(store_.get_state(name, own)) || TRY(decode_applied(own)).index < theirs)
         batch.put(Family::kState, name, value);
     return {};
 }
 
 Result<bool> SnapshotImport::import(std::string_view answer) {
-    ByteReader reader(answer);
-    if (TRY(reader.get<std::uint8_t>()) != kVersion) return bad_transfer();
-    transfer_ = TRY(reader.get<std::uint64_t>());
-    const bool last = TRY(reader.get<std::uint8_t>()) != 0;
+    const SnapshotChunk chunk = TRY(SnapshotChunk::decode(answer));
+    transfer_ = chunk.transfer;
     if (part_ == 0) {
         TRY(begin_(least_));
         TRY(wipe());  // also erases the leftovers of an earlier attempt
         load_ = store_.engine().new_load();
     }
     auto batch = store_.engine().new_batch();
-    while (!reader.rest().empty()) {
-        const auto family = TRY(reader.get<Family>());
-        if (static_cast<std::size_t>(family) >= kFamilyCount) return bad_transfer();
-        const auto key = TRY(reader.get_string());
-        const auto value = TRY(reader.get_string());
+    for (const auto& [family, key, value] : chunk.entries) {
         if (family == Family::kState)
             TRY(take_state(*batch, key, value));
         else
             TRY(load_->put(family, key, value));
     }
     TRY(store_.engine().write(*batch));
-    return last;
+    return chunk.is_last;
 }
 
 Status SnapshotImport::complete() {
     TRY(load_->finish());
     load_.reset();
     TRY(check_applied(store_, least_));
+    if (!has_commit_groups_ && TRY(stored_commit_groups(store_)) > 0)
+        return Error(SqlState::kCannotConnectNow, "the snapshot is older than the commit groups");
     TRY(drop_foreign_rows(store_));
     auto batch = store_.engine().new_batch();
     batch->erase(Family::kState, state_names::kTakeover);

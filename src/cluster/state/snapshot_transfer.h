@@ -23,14 +23,35 @@ using FetchState = std::function<void(RaftNode from, std::string request,
 /// The minimum applied index that a snapshot must have, by group id.
 using MinAppliedIndexes = std::map<std::uint64_t, RaftIndex>;
 
+/// Encodes the request for chunk `number` of a transfer.
+std::string encode_snapshot_request(std::uint64_t transfer, std::uint32_t number, const MinAppliedIndexes& least);
+
+/// A decoded response, which refers to the bytes of the message.
+struct SnapshotChunk {
+    struct Entry {
+        Family family;
+        std::string_view key, value;
+    };
+    std::uint64_t transfer = 0;
+    bool is_last = false;
+    std::vector<Entry> entries;
+
+    static Result<SnapshotChunk> decode(std::string_view response);
+};
+
 /// Fails with 57P03 if the store's applied index of any Raft group is below the minimum given in `least`.
 Status check_applied(MvccStore& store, const MinAppliedIndexes& least);
 
 /// A point-in-time snapshot of the store, served in chunks of about 1 MB.
 class SnapshotExport {
   public:
+    using Sources = std::vector<std::pair<Family, std::unique_ptr<StoreIterator>>>;
+
+    /// Exports everything but the rows and records of commit groups.
     /// REQUIRES: no entries are applied to rows during the call, so that the column families are consistent.
-    explicit SnapshotExport(MvccStore& store);
+    explicit SnapshotExport(MvccStore& store, bool has_commit_groups = false);
+    /// Exports the entries of the iterators, in chunks of about `chunk_bytes` if that is less than the default.
+    SnapshotExport(Sources sources, std::size_t chunk_bytes);
 
     /// Returns chunk `number`. Chunks must be requested in order; the last one may be requested again.
     Result<std::string> part(std::uint64_t transfer, std::uint32_t number);
@@ -40,9 +61,10 @@ class SnapshotExport {
 
     Result<std::string> next_part(std::uint64_t transfer);
 
-    std::vector<std::pair<Family, std::unique_ptr<StoreIterator>>> families_;
+    Sources families_;
     std::uint32_t next_ = 0;
     std::string last_part_;
+    std::size_t chunk_bytes_;
 };
 
 /// The snapshot transfers that this node is serving. Thread-safe.
@@ -79,7 +101,8 @@ Result<RaftIndex> applied_before_install(MvccStore& store);
 /// Durably replaces the contents of the store with a snapshot from another node. The old data is erased only after that
 /// node has responded, and is_installing_snapshot() is true from then until the end. Meanwhile nothing else may write to the
 /// store, and only the member list and the nodes' administrative state are valid to read. Groups other than the system
-/// group continue from their own logs, and keep the transaction parts that are newer than the snapshot.
+/// group continue from their own logs, and keep the transaction parts that are newer than the snapshot. Commit groups
+/// keep their rows and records, and may apply entries meanwhile.
 class SnapshotImport : public std::enable_shared_from_this<SnapshotImport> {
   public:
     using Done = std::function<void(Status)>;

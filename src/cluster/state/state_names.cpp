@@ -18,9 +18,25 @@ std::string part(std::uint64_t group, std::uint64_t index) {
 }
 
 std::string group_record(std::uint64_t group, std::string_view record) {
-    std::string name("group ");
+    std::string name(kGroupPrefix);
     append_big(name, group);
     return name.append(record);
+}
+
+std::string incomplete_group(std::uint64_t group) {
+    std::string name = group_record(0, {});
+    append_big(name, group);
+    return name;
+}
+
+std::string group_snapshot_horizon(std::uint64_t group) {
+    return incomplete_group(group) + "horizon";
+}
+
+std::string erased_index(std::uint32_t index_id) {
+    std::string name(kErasedIndexPrefix);
+    append_big(name, index_id);
+    return name;
 }
 
 std::string digest_plan(std::uint64_t index) {

@@ -33,6 +33,9 @@ namespace aerolith::state_names {
 //   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
 //   active commit groups                -> count(u32), see CreateCommitGroups
 //   group group(u64) name               -> see GroupCommit
+//   group 0(u64) group(u64)             -> empty; present while this node lacks rows of the group, see GroupCopy
+//   group 0(u64) group(u64) horizon     -> GC horizon(u64) of the node that provided the group's last snapshot
+//   erased index id(u32)                -> index(u64) of its DropIndex; only with commit groups
 //   lost rows                           -> index(u64) at which this node installed a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
@@ -40,6 +43,8 @@ inline constexpr std::string_view kShardMap = "shards";
 inline constexpr std::string_view kAppliedPrefix = "applied ";
 inline constexpr std::string_view kSequencePrefix = "sequence ";
 inline constexpr std::string_view kCommitGroups = "active commit groups";
+inline constexpr std::string_view kGroupPrefix = "group ";
+inline constexpr std::string_view kErasedIndexPrefix = "erased index ";
 inline constexpr std::string_view kTakeover = "takeover";
 inline constexpr std::string_view kDroppedIndexPrefix = "dropped ";
 inline constexpr std::string_view kMemberPrefix = "member ";
@@ -61,6 +66,9 @@ inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 std::string applied(std::uint64_t group);
 std::string part(std::uint64_t group, std::uint64_t index);
 std::string group_record(std::uint64_t group, std::string_view record);
+std::string incomplete_group(std::uint64_t group);
+std::string group_snapshot_horizon(std::uint64_t group);
+std::string erased_index(std::uint32_t index_id);
 std::string digest_plan(std::uint64_t index);
 std::string digests(std::uint64_t index, std::uint64_t node);
 std::string sequence(std::uint32_t oid, std::uint64_t generation);

@@ -87,6 +87,7 @@ std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowRe
     // The store's caches follow an entry's write, and precede the applied index.
     if (!is_applied(group, {{}, index})) return std::nullopt;
     std::optional<GroupOwnership>& ownership = progress_[group].ownership;
+    if (std::exchange(progress_[group].rewrites, rewrites) != rewrites) ownership.reset();
     if (!ownership || ownership->clock.index != index) {
         Result<GroupOwnership> stored = GroupOwnership::read(store_, group);
         if (!stored.ok()) return std::nullopt;

@@ -59,6 +59,7 @@ class GroupRows {
         ResolvedTimestamp newest;
         ResolvedTimestamp applied;  ///< an earlier one, which a busy follower has reached
         std::optional<GroupOwnership> ownership;  ///< of the local replica, as last read
+        std::uint64_t rewrites = 0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
     bool can_read_here(GroupId group, Timestamp snapshot);

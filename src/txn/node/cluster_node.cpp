@@ -323,7 +323,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         [this](RaftNode node) { return membership_->may_lead(node); }, runtime.clock);
     network_->refuse(membership_->refusals());
     if (options_.report) elections_ = std::make_unique<ElectionLog>(*groups_, options_.report);
-    groups_->start();
+    groups_->start(options_.report);
     digests_->start(replica());
     TRY(network_->start());
     transactions_->start();

@@ -14,6 +14,11 @@ class CommitGroupsStory final : public TransactionStory {
     std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
     void propose() override;
     bool skips_fault() override;
+    using TransactionStory::grow;
+    void grow(ReplicaNode& node, RaftReplica& replica) override;
+    /// Waits until each node has exactly the rows and records of the groups in which it votes, as their leaders do.
+    void check_copies();
+    std::string find_wrong_copy();
     void check_content() override;
     /// Gives each list a shard, or later moves or merges one.
     void change_shards();
@@ -24,6 +29,8 @@ class CommitGroupsStory final : public TransactionStory {
     const std::uint32_t groups_;
     const std::uint64_t calmness_;  // one in so many faults happens
     const bool moves_;
+    const bool forces_snapshots_;
+    bool uses_three_nodes_ = false;  // whether the commit groups are to leave the other nodes
     bool is_split_ = false, is_changing_shards_ = false;
 };
 

@@ -1,0 +1,30 @@
+#pragma once
+
+#include "cluster/replica/raft_replica.h"
+#include "cluster/state/snapshot_transfer.h"
+
+namespace aerolith {
+
+// Requests about one commit group. They use the same channel as those of snapshot_transfer.h.
+//   kGroupSnapshotTag(u8) group(u64) snapshot request -> GC horizon(u64) snapshot response
+//   kGroupPositionTag(u8) group(u64)                  -> the group's AppliedState, which is durable
+// A snapshot has the applied state, the group's records, its rows and their history, in that order.
+inline constexpr std::uint8_t kGroupSnapshotTag = 202;
+inline constexpr std::uint8_t kGroupPositionTag = 203;
+
+using NodeReplicas = std::vector<std::shared_ptr<RaftReplica>>;
+/// Keeps all commit groups from applying entries. One group's entries can change rows that another still claims.
+/// REQUIRES: `replicas` is in ascending order of the groups.
+std::vector<std::unique_lock<std::mutex>> hold_commit_groups(const NodeReplicas& replicas);
+
+/// Starts a snapshot of the replica's group, in chunks of about `chunk_bytes`. Fails with 57P03 if the replica has no
+/// rows, is behind `least`, or is_overtaken().
+Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const NodeReplicas& all, MvccStore& store,
+                                                     const MinAppliedIndexes& least,
+                                                     std::size_t chunk_bytes);
+/// Returns the replica's encoded AppliedState after making it durable. Fails with 57P03 if the replica has no rows.
+Result<std::string> durable_group_position(RaftReplica& replica, MvccStore& store);
+/// Returns the error (57P03) of a node that cannot answer for the group.
+Error no_rows_of_group(std::uint64_t group);
+
+}  // namespace aerolith

@@ -1,0 +1,72 @@
+// Moves commit groups between nodes, and checks the nodes' copies of them.
+#include "cluster/groups/start_member_change.h"
+#include "cluster/shards/group_ownership.h"
+#include "cluster/state/state_names.h"
+#include "sim/transactions/commit_groups_story.h"
+
+namespace aerolith::sim {
+
+using StoredEntries = std::set<std::string>;
+
+static void add_stored_entries(StoredEntries& entries, MvccStore& store, Family family, const KeySpan& span) {
+    const auto each = store.engine().iterate(family, span.start, span.end);
+    for (each->seek(span.start); each->valid(); each->next())
+        if (family != Family::kRows || !read_version_head(each->value())->deleted)
+        entries.insert(fmt::format("{} {} = {}", static_cast<int>(family), to_hex(each->key()), to_hex(each->value())));
+}
+
+// A node keeps the handover clock of a group that it has left.
+static void add_stored_records(StoredEntries& entries, MvccStore& store, GroupId group) {
+    SpanSet names;
+    names.add(KeySpan::of_prefix(state_names::group_record(group, {})));
+    names.remove(KeySpan::of_key(state_names::group_record(group, HandoverClock::kRecord)));
+    for (const KeySpan& span : names) add_stored_entries(entries, store, Family::kState, span);
+}
+
+void CommitGroupsStory::grow(ReplicaNode& node, RaftReplica& replica) {
+    if (!uses_three_nodes_ || replica.group() == kSystemGroup) return TransactionStory::grow(node, replica);
+    LogNeeds needs;
+    needs.commit_groups = groups_;
+    for (RaftNode id = 1; id <= count(); ++id) needs.nodes.insert(id);
+    needs.able = needs.nodes;
+    const auto always = [](RaftNode) { return true; };
+    if (const auto change = next_change(replica.status().configuration, node.id(), needs, {1, 2, 3}, always, always))
+        start_member_change(replica, *change, std::make_shared<std::atomic<bool>>());
+}
+
+std::string CommitGroupsStory::find_wrong_copy() {
+    for (RaftNode id = 1; id <= count(); ++id) {
+        StoredEntries expected, stored;
+        add_stored_entries(stored, node(id).store(), Family::kRows, data_keys());
+        SpanSet foreign;
+        foreign.add(data_keys());
+        for (const GroupId group : GroupLayout{groups_}.groups()) {
+            add_stored_records(stored, node(id).store(), group);
+            ReplicaNode* owner = leader(group);
+            if (!owner) return fmt::format("group {} has no leader", group);
+            if (!is_voter(owner->groups().find(group)->status().configuration, id)) continue;
+            add_stored_records(expected, owner->store(), group);
+            const SpanSet keys = GroupOwnership::read(owner->store(), group).value().held();
+            for (const KeySpan& span : keys) add_stored_entries(expected, owner->store(), Family::kRows, span);
+            foreign.remove(keys);
+        }
+        // The members' tombstones and histories differ, because each node collects its own garbage.
+        for (const KeySpan& span : foreign) add_stored_entries(stored, node(id).store(), Family::kHistory, span);
+        for (const std::string& entry : expected)
+            if (stored.erase(entry) == 0) return fmt::format("node {} lacks {:.200}", id, entry);
+        if (!stored.empty()) return fmt::format("node {} keeps {:.200}", id, *stored.begin());
+    }
+    return {};
+}
+
+void CommitGroupsStory::check_copies() {
+    for (int round = 0; !has_failed(); ++round) {
+        const std::string wrong = find_wrong_copy();
+        if (wrong.empty()) return;
+        if (round == 100) fail(wrong + ":" + where());
+        grow();
+        run_for(300);
+    }
+}
+
+}  // namespace aerolith::sim
