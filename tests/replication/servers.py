@@ -219,22 +219,32 @@ class Cluster(Database):
         # Most statements are not retried, so load must not cause an election.
         self.nodes = [self.node_class(f"--timeout-scale={timeout_scale}", *options, start=False) for _ in range(size)]
         super().__init__([node.port for node in self.nodes])
-        name = f"test{self.ports[0]}"
-        addresses = {number: f"127.0.0.1:{free_port()}" for number in range(1, size + 1)}
-        run(BINARY, "cert", "ca", "--out", WORK / name, "--cluster", name)
+        self.authority = WORK / f"test{self.ports[0]}"
+        self.addresses = {number: f"127.0.0.1:{free_port()}" for number in range(1, size + 1)}
+        run(BINARY, "cert", "ca", "--out", self.authority, "--cluster", self.authority.name)
         for number, node in enumerate(self.nodes, 1):
-            folder = node.data / "cluster"
-            folder.mkdir(parents=True)
-            run(BINARY, "cert", "node", "--ca", WORK / name, "--node", number, "--out", folder)
-            lines = [f"cluster {name}", f"node {number}", f"listen {addresses[number]}"]
-            lines += [f"peer {peer} {address}" for peer, address in addresses.items() if peer != number]
-            lines += ["founder yes"] if number == 1 else []
-            (folder / "node.conf").write_text("\n".join(lines) + "\n")
-            node.start(wait=False)
+            self._start_member(number, node)
         for node in self.nodes:
             wait_until(node.answers, f"{node.data.name} to accept connections")
             node.wait_for("SELECT count(*) FROM aerolith.nodes WHERE role IN ('voter', 'standby')", size)
             node.wait_for(f"SELECT count(*) >= {min(size, 3)} FROM aerolith.nodes WHERE role = 'voter'")
+
+    def _start_member(self, number, node):
+        folder = node.data / "cluster"
+        folder.mkdir(parents=True)
+        run(BINARY, "cert", "node", "--ca", self.authority, "--node", number, "--out", folder)
+        lines = [f"cluster {self.authority.name}", f"node {number}", f"listen {self.addresses[number]}"]
+        lines += [f"peer {peer} {address}" for peer, address in self.addresses.items() if peer != number]
+        lines += ["founder yes"] if number == 1 else []
+        (folder / "node.conf").write_text("\n".join(lines) + "\n")
+        node.start(wait=False)
+
+    def add_node(self, *options):
+        """Starts another node with exactly these options, and returns it without waiting. `conninfo` does not list it."""
+        self.nodes.append(self.node_class(*options, start=False))
+        self.addresses[len(self.nodes)] = f"127.0.0.1:{free_port()}"
+        self._start_member(len(self.nodes), self.nodes[-1])
+        return self.nodes[-1]
 
     def leader(self):
         """Waits until a running node is the leader, and returns that node."""

@@ -34,6 +34,7 @@ Result<bool> DigestScan::advance(std::size_t rows, std::size_t bytes) {
 Status DigestScan::add_current() {
     // Nodes discard consumed changes at different times.
     if (iterator_->key().starts_with(kChangeIndexPrefix)) return {};
+    if (ignored_.contains(iterator_->key())) return {};
     std::string_view version = iterator_->value();
     const VersionHead head = TRY(read_version_head(version));
     if (head.timestamp > at_) {

@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "cluster/digests/digest_plan.h"
+#include "cluster/shards/span_set.h"
 #include "common/assert.h"
 #include "security/set_hash.h"
 #include "storage/mvcc/history_reader.h"
@@ -28,6 +29,9 @@ class DigestScan {
         DEBUG_ASSERT(!started_);
         places_ = std::move(places);
     }
+    /// Leaves the rows with these keys out of the digests. REQUIRES: advance() has not been called.
+    void ignore(SpanSet keys) { ignored_ = std::move(keys); }
+    Timestamp at() const { return at_; }
     BucketPlace place_of(std::size_t bucket) const {
         return places_.empty() ? BucketPlace::kEverywhere : places_[bucket];
     }
@@ -59,6 +63,7 @@ class DigestScan {
     std::uint64_t bucket_rows_ = 0;
     std::vector<BucketPlace> places_;
     std::vector<Digest> bucket_digests_;
+    SpanSet ignored_;
 };
 
 }  // namespace aerolith

@@ -52,9 +52,12 @@ void DigestService::taken(RaftIndex index, Timestamp commit) {
     const Result<bool> found = store_.get_state(state_names::digest_plan(index), bytes);
     Result<DigestPlan> plan = decode_plan(bytes);
     if (!found.ok() || !*found || !plan.ok() || plan->empty()) return;
-    auto walk = std::make_unique<DigestScan>(
-        std::move(*plan), store_.engine().iterate(Family::kRows, {}, {}, Caching::kNoFill));
-    walk->set_places(places_of(walk->plan(), commit));
+    std::unique_ptr<DigestScan> walk;
+    if (!groups_) {
+        walk = std::make_unique<DigestScan>(
+            std::move(*plan), store_.engine().iterate(Family::kRows, {}, {}, Caching::kNoFill));
+        walk->set_places(places_of(walk->plan(), commit));
+    }
     std::lock_guard lock(mutex_);
     seen_.insert(index);
     is_computing_.store(true);
@@ -92,16 +95,25 @@ void DigestService::compute() {
         current_ = std::exchange(next_, std::nullopt);
     }
     if (!current_ || !failpoint("digests.computing", stopping_).ok()) return;
-    const Result<bool> more = current_->walk->advance(kRowsAtOnce, kBytesAtOnce);
+    const Result<bool> more = hash_some(*current_);
     if (!more.ok()) report_corruption(more.error());
     if (!more.ok())
         options_.report(Severity::kWarning,
                         fmt::format("could not compute row digests: {}", more.error().message()));
     else if (*more)
         return;
-    else
+    else if (current_->walk)
         sign(*current_);
     current_.reset();
+}
+
+Result<bool> DigestService::hash_some(Asked& asked) {
+    if (!asked.walk) {
+        asked.walk = TRY(scan_with_groups(asked.index, stopping_));
+        if (!asked.walk) return false;
+        asked.commit = asked.walk->at();
+    }
+    return asked.walk->advance(kRowsAtOnce, kBytesAtOnce);
 }
 
 void DigestService::sign(Asked& asked) {

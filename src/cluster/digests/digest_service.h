@@ -39,6 +39,17 @@ struct DigestOptions {
     std::function<void(const Error&)> on_differs = stop_node;
 };
 
+/// The operations of a node with commit groups that digests need.
+struct DigestGroups {
+    /// Returns a fresh timestamp, up to which this node has applied the system group.
+    std::function<Result<Timestamp>(CancelToken&)> now;
+    /// Waits until the node's own groups have applied all commits up to the timestamp.
+    std::function<Status(Timestamp, CancelToken&)> catch_up;
+    /// Returns `nullopt` unless one local replica has the span's rows as of the timestamp. They have stayed in the store
+    /// between two calls with the same result.
+    std::function<std::optional<std::uint64_t>(const KeySpan&, Timestamp)> local_version;
+};
+
 /// Detects diverging replicas. Computes and signs digests of this node's rows for each TakeDigests entry, submits them
 /// to the log through the leader, and compares them with those of the other nodes. Thread-safe. Its peer protocol:
 ///   one-way message  = an encoded NodeDigests, for the leader to propose
@@ -78,6 +89,15 @@ class DigestService final : public PeerHandler {
     /// passed it.
     Result<std::optional<DigestRound>> comparable_round() const;
 
+    // --- Commit groups
+    /// REQUIRES: no entry has been applied, and start() has not been called.
+    void set_groups(DigestGroups groups);
+    bool has_groups() const { return groups_.has_value(); }
+    /// Starts to hash the local rows as of the round's timestamp. Returns nullptr if those versions may be gone.
+    Result<std::unique_ptr<DigestScan>> scan_with_groups(RaftIndex round, CancelToken& cancel);
+    /// Returns false while the round lacks answers to compare this node's commit groups with.
+    bool covers_own_groups(const DigestRound& round) const;
+
     void received(RaftNode from, std::string_view message) override;
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override;
@@ -97,19 +117,21 @@ class DigestService final : public PeerHandler {
         RaftIndex index = 0;
         std::int64_t at = 0;  ///< monotonic nanoseconds
         Timestamp commit;
-        std::unique_ptr<DigestScan> walk;
+        std::unique_ptr<DigestScan> walk;  ///< with commit groups, compute() creates it
     };
 
     void taken(RaftIndex index, Timestamp commit);
     bool step();
     void compute();
+    /// Returns whether rows remain to be hashed. Leaves `asked.walk` empty if the round is too old.
+    Result<bool> hash_some(Asked& asked);
     void sign(Asked& asked);
     /// Sends this node's digests to the leader, repeatedly until they are in the log.
     void submit();
     /// Verifies that the digests are signed by `from` and match a stored plan.
     Status check(const NodeDigests& digests, RaftNode from) const;
     void put_into_log(RaftNode from, std::string_view digests);
-    Result<std::string> plan_entry() const;
+    Result<std::string> plan_entry(CancelToken& cancel) const;
     void plan_when_due();
     bool has_changed() const;
     void ask_for_witnesses();
@@ -147,6 +169,8 @@ class DigestService final : public PeerHandler {
     std::set<std::pair<RaftIndex, RaftNode>> reported_;
     std::mutex service_mutex_;
     std::unique_ptr<Service> service_;  // under service_mutex_
+    std::optional<DigestGroups> groups_;
+    Timestamp started_at_;
 };
 
 }  // namespace aerolith

@@ -1,5 +1,4 @@
 // Starting digest rounds and evaluating their results.
-#include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/digests/digest_round_monitor.h"
 #include "cluster/digests/digest_service.h"
@@ -39,11 +38,12 @@ bool has_other_rows_since(RaftIndex index, MvccStore& store) {
 
 }  // namespace
 
-Result<std::string> DigestService::plan_entry() const {
+Result<std::string> DigestService::plan_entry(CancelToken& cancel) const {
     const std::vector<DigestRound> rounds = TRY(stored_rounds(store_));
     const DigestQuorum jury = options_.jury();
-    const std::string plan = encode_plan(
+    std::string plan = encode_plan(
         TRY(plan_digests(options_.shards(), options_.placed(), store_, options_.bucket_bytes)));
+    if (groups_) append_little(plan, TRY(groups_->now(cancel)).value);
     std::set<RaftNode> nodes{options_.self};
     for (const RaftMember& member : jury.members) nodes.insert(member.id);
     for (const DigestRound& round : rounds) {
@@ -65,7 +65,7 @@ void DigestService::plan_when_due() {
     if (!(asked_for || is_due) || options_.leadership().leader != options_.self) return;
     planned_at_.store(now);
     if (!asked_for && !has_changed()) return;
-    Result<std::string> entry = plan_entry();
+    Result<std::string> entry = plan_entry(stopping_);
     if (entry.ok()) replica_->propose(std::move(*entry), {}, [](const Status&) {});
 }
 
@@ -79,7 +79,6 @@ bool DigestService::has_changed() const {
 }
 
 Result<RaftIndex> DigestService::begin_round(CancelToken& cancel) {
-    TRY(refuse_with_commit_groups(store_, "taking digests"));
     const RaftNode leader = options_.leadership().leader;
     if (leader != options_.self) {
         if (leader == 0 || !options_.network)
@@ -88,7 +87,7 @@ Result<RaftIndex> DigestService::begin_round(CancelToken& cancel) {
             leader, PeerService::kDigests, {}, Deadline::after(kAnswerWithin), &cancel));
         return ByteReader(answer).get<RaftIndex>();
     }
-    PendingProposal proposal(*replica_, TRY(plan_entry()));
+    PendingProposal proposal(*replica_, TRY(plan_entry(cancel)));
     TRY(proposal.await_or_fail(cancel));
     return proposal.index();
 }
@@ -102,6 +101,7 @@ Result<RaftIndex> DigestService::take(CancelToken& cancel) {
         for (const DigestRound& round : TRY(stored_rounds(store_))) {
             if (round.index > index && round.answers.contains(options_.self)) return index;
             if (round.index != index || !round.answers.contains(options_.self)) continue;
+            if (!covers_own_groups(round)) continue;
             if (round.is_agreed(jury) || round.answers.size() >= jury.members.size()) return index;
         }
         TRY(watch.check(cancel));
@@ -115,8 +115,9 @@ Result<std::optional<DigestRound>> DigestService::comparable_round() const {
     std::vector<DigestRound> rounds = TRY(stored_rounds(store_));
     {
         std::lock_guard lock(mutex_);
-        std::erase_if(rounds,
-                      [this](const DigestRound& round) { return !seen_.contains(round.index); });
+        std::erase_if(rounds, [this](const DigestRound& round) {
+            return !seen_.contains(round.index) || !covers_own_groups(round);
+        });
     }
     const DigestRound* found = last_agreed(rounds, options_.jury());
     return found ? std::optional<DigestRound>(*found) : std::nullopt;

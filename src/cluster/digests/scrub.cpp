@@ -131,7 +131,8 @@ Status Scrub::find_round() {
     if (!requested_ || (round && round->index >= requested_->index())) return request_round();
     // A round can take longer than old versions are kept.
     std::string plan;
-    if (!pinned_ && TRY(store_.get_state(state_names::digest_plan(requested_->index()), plan)))
+    if (!pinned_ && !digests_.has_groups() &&
+        TRY(store_.get_state(state_names::digest_plan(requested_->index()), plan)))
         pinned_ = TRY(pin_rows());
     return requested_->check(asking_);
 }
@@ -176,6 +177,12 @@ Result<Scrub::PinnedRows> Scrub::pin_rows() {
 }
 
 Result<bool> Scrub::walk_from(const DigestRound& round) {
+    if (digests_.has_groups()) {
+        // Since an earlier round, rows may have moved to this node.
+        if (!requested_ || round.index < requested_->index()) return false;
+        walk_ = TRY(digests_.scan_with_groups(round.index, asking_));
+        return walk_ != nullptr;
+    }
     Timestamp commit;
     for (const auto& [node, answer] : round.answers) {
         if (round.differing_buckets(digests_.jury(), node).empty()) commit = answer.commit;

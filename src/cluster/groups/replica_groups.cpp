@@ -57,7 +57,7 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     if (options_.has_commit_groups) options.quiesce_after = 0;  // reads need the leader lease
     options.last_contact = [this](RaftNode node) { return pulse_.part_at(node); };
     if (group == kSystemGroup || !options_.has_commit_groups)  // a GroupCopy polls instead
-    options.need_state = [this] { takeover_->begin(); };
+        options.need_state = [this] { takeover_->begin(); };
     if (group != kSystemGroup && !options_.has_commit_groups)
         options.need_parts = [this, group](RaftIndex last) { parts_->want_all(group, last); };
     options.on_conviction = [this, group](const Evidence& evidence) { share(group, evidence); };
@@ -113,7 +113,9 @@ Status ReplicaGroups::begin(RaftReplica& replica) {
         logs_.erase(found);
     }
     TRY(replica.recover(std::move(log)));
-    if (std::string marker; TRY(store_.get_state(state_names::incomplete_group(replica.group()), marker))) replica.suspend();
+    if (std::string marker;
+        TRY(store_.get_state(state_names::incomplete_group(replica.group()), marker)))
+        replica.suspend();
     if (started_) stepper_of(replica.group()).add(replica);
     return {};
 }

@@ -1,7 +1,7 @@
 // Serving snapshots to other nodes, and installing theirs.
+#include "cluster/commands/group_commit.h"
 #include "cluster/groups/part_transfer.h"
 #include "cluster/groups/replica_groups.h"
-#include "cluster/commands/group_commit.h"
 #include "cluster/snapshots/erased_indexes.h"
 #include "cluster/snapshots/group_copy.h"
 #include "cluster/state/state_names.h"
@@ -22,7 +22,8 @@ void ReplicaGroups::serve_state(RaftNode to, std::string_view request,
         if (!behind.ok()) return respond(behind.error().clone());
         return system_->committed_after(*behind, to, respond);
     }
-    if (request.starts_with(static_cast<char>(kGroupSnapshotTag)) || request.starts_with(static_cast<char>(kGroupPositionTag)))
+    if (request.starts_with(static_cast<char>(kGroupSnapshotTag)) ||
+        request.starts_with(static_cast<char>(kGroupPositionTag)))
         return serve_group(request, respond);
     exports_.serve(
         request, [this, to](const MinAppliedIndexes& least) { return export_state(to, least); },
@@ -39,8 +40,11 @@ void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports:
         return respond(durable_group_position(*replica, store_));
     // Simulations retain little log, and so get snapshots of several chunks.
     const std::size_t chunk_bytes = 4 * kept_bytes_;
-    exports_.serve(reader.rest(),
-        [&](const MinAppliedIndexes& least) { return export_group(*replica, all(), store_, least, chunk_bytes); },
+    exports_.serve(
+        reader.rest(),
+        [&](const MinAppliedIndexes& least) {
+            return export_group(*replica, all(), store_, least, chunk_bytes);
+        },
         [&](Result<std::string> chunk) {
             Result<GroupOwnership> keys = GroupOwnership::read(store_, *group);
             if (!keys.ok()) return respond(keys.take_error());
@@ -52,8 +56,13 @@ void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports:
 
 void ReplicaGroups::start_group_copies(Report report) {
     if (!report) report = [](Severity, const std::string&) {};
-    const GroupCopyHost host{store_, runtime_.clock, fetch_, options_.others, [this] { return all(); },
-                             nanos(3 * options_.replica.raft.election_timeout), std::move(report)};
+    const GroupCopyHost host{store_,
+                             runtime_.clock,
+                             fetch_,
+                             options_.others,
+                             [this] { return all(); },
+                             nanos(3 * options_.replica.raft.election_timeout),
+                             std::move(report)};
     const auto copies = std::make_shared<std::map<std::uint64_t, GroupCopy>>();
     group_services_.push_back(runtime_.scheduler.start_service(
         {"group copies", {}, std::chrono::milliseconds(20)}, [this, host, copies] {
@@ -63,12 +72,13 @@ void ReplicaGroups::start_group_copies(Report report) {
                 // A group's leader needs the system group for timestamps.
                 if (system_->is_suspended() && replica->holds_lease(replica->leadership().term))
                     replica->transfer_leadership(0, [](RaftOutcome) {});
-                has_more |= copies->try_emplace(replica->group(), host, replica).first->second.step();
+                has_more |=
+                    copies->try_emplace(replica->group(), host, replica).first->second.step();
             }
             return has_more;
         }));
-    group_services_.push_back(runtime_.scheduler.start_service(
-        {"index sweep", {}, std::chrono::seconds(30)}, [this] {
+    group_services_.push_back(
+        runtime_.scheduler.start_service({"index sweep", {}, std::chrono::seconds(30)}, [this] {
             (void)sweep_erased_indexes(store_);  // the next round retries
             return false;
         }));
@@ -111,7 +121,7 @@ SnapshotInstallerHost ReplicaGroups::installer_host() {
     host.suspend = [this] {
         system_->suspend();  // from here on no group is created
         if (!options_.has_commit_groups)
-        for (const auto& replica : all()) replica->suspend();
+            for (const auto& replica : all()) replica->suspend();
         if (options_.before_install) options_.before_install();
     };
     host.least = [this] { return min_state(); };

@@ -24,7 +24,9 @@ void promote_one(RaftReplica& replica, const AddressBook& members) {
 
 Status check_joining_groups(RaftNode node, std::uint32_t of_node, std::uint32_t of_cluster) {
     if (of_node == of_cluster) return {};
-    return error(SqlState::kConfigFileError, "node {} has --commit-groups={}, but the cluster has --commit-groups={}", node, of_node, of_cluster)
+    return error(SqlState::kConfigFileError,
+                 "node {} has --commit-groups={}, but the cluster has --commit-groups={}", node,
+                 of_node, of_cluster)
         .hint("Start every node with the same value.");
 }
 
@@ -162,7 +164,8 @@ Status ClusterMembership::join(const AddressBook& members) {
     request.put(MemberRequest::kJoin).put(std::string_view(address));
     request.put(static_cast<std::uint8_t>(!admitted()));
     request.put(std::string_view(to_string(configuration_.labels)));
-    if (const std::uint32_t groups = host_.log_needs().commit_groups; groups > 0) request.put(groups);
+    if (const std::uint32_t groups = host_.log_needs().commit_groups; groups > 0)
+        request.put(groups);
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;

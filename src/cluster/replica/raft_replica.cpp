@@ -286,7 +286,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
 bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
     const auto* vote = std::get_if<RequestVote>(&message.body);
     // The only member with the rows of a commit group may need this vote to catch up.
-    if (is_suspended() && !(vote && lacks_group_rows())) return vote || std::holds_alternative<TimeoutNow>(message.body);
+    if (is_suspended() && !(vote && lacks_group_rows()))
+        return vote || std::holds_alternative<TimeoutNow>(message.body);
     if (!vote || timers_.may_vote(runtime_.clock.monotonic_nanos())) return false;
     return !vote->disrupt_leader || !lease_.leader_released();
 }
@@ -428,7 +429,9 @@ void RaftReplica::publish() {
         !leader_is_sending())
         status.leader = 0;
     const RaftTerm term = status.term;
-    const bool caught_up = lacks_group_rows() ? status.leader != self() : (is_spare || machine_.applied().term == term) && !is_suspended();
+    const bool caught_up = lacks_group_rows()
+                               ? status.leader != self()
+                               : (is_spare || machine_.applied().term == term) && !is_suspended();
     const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
     const bool leads = next.leader == self();
     const ReplicationMode mode = options_.signing.replication.mode;

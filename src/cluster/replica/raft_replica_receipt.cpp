@@ -1,5 +1,6 @@
 // Lookups in the in-memory log: receipts, entries and commits.
 #include "cluster/replica/raft_replica.h"
+#include "cluster/shards/shard_map.h"
 #include "cluster/signing/row_proof.h"
 
 namespace aerolith {
@@ -41,7 +42,7 @@ void RaftReplica::entry(RaftIndex index, std::function<void(Result<RaftBytes>)> 
     });
 }
 
-/// Commit timestamps increase along the log, except in commits that the replicas have rejected.
+/// Commit timestamps increase along the system group's log, except in commits that the replicas have rejected.
 void RaftReplica::find_commit(Timestamp commit, std::function<void(Result<RaftIndex>)> then) {
     enqueue([this, commit, then = std::move(then)] {
         RaftIndex index = machine_.applied().index;
@@ -49,7 +50,7 @@ void RaftReplica::find_commit(Timestamp commit, std::function<void(Result<RaftIn
             if (entry->kind != RaftEntryKind::kCommand) continue;
             const std::optional<Timestamp> found = commit_of(*entry->data);
             if (found && *found == commit) return then(index);
-            if (found && *found < commit) break;
+            if (found && *found < commit && group() == kSystemGroup) break;
         }
         then(not_in_memory("the row's last change"));
     });

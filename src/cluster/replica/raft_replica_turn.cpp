@@ -95,7 +95,8 @@ std::int64_t RaftReplica::next_turn() const {
     if (gate_.signs() && !is_spare()) due = std::min(due, evidence_.next_gossip());
     due = std::min(due, announcer_.due());
     due = std::min(due, thrifty_.due());
-    if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty()) due = std::min(due, now + kAgainNanos);
+    if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty())
+        due = std::min(due, now + kAgainNanos);
     return due <= now ? now + kAgainNanos : due;
 }
 

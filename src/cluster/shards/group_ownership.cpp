@@ -40,9 +40,12 @@ Result<GroupOwnership> GroupOwnership::decode(std::uint64_t group, std::string_v
 
 Result<GroupOwnership> GroupOwnership::read(MvccStore& store, std::uint64_t group) {
     const std::string clock = TRY(read_ownership_record(store, group, HandoverClock::kRecord));
-    GroupOwnership state = TRY(decode(group, TRY(read_ownership_record(store, group, kRecord)), clock));
-    if (std::string horizon; TRY(store.get_state(state_names::group_snapshot_horizon(group), horizon)))
-        state.horizon = std::max(state.horizon, Timestamp{TRY(ByteReader(horizon).get<std::uint64_t>())});
+    GroupOwnership state =
+        TRY(decode(group, TRY(read_ownership_record(store, group, kRecord)), clock));
+    if (std::string horizon;
+        TRY(store.get_state(state_names::group_snapshot_horizon(group), horizon)))
+        state.horizon =
+            std::max(state.horizon, Timestamp{TRY(ByteReader(horizon).get<std::uint64_t>())});
     return state;
 }
 

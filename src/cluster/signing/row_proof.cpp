@@ -11,7 +11,7 @@ Error not_proven(std::string message) {
     return Error(SqlState::kInvalidParameterValue, std::move(message));
 }
 
-/// Returns the WriteTransaction entry without its wrappers.
+/// Returns the WriteTransaction or GroupCommit entry without its wrappers.
 Result<std::string_view> unwrapped(std::string_view entry) {
     for (;;) {
         ByteReader reader(entry);
@@ -26,6 +26,7 @@ Result<std::string_view> unwrapped(std::string_view entry) {
             case CommandKind::kNotify:
                 entry = TRY(Notify::decode(reader)).inner;
                 break;
+            case CommandKind::kGroupCommit:
             case CommandKind::kWriteTransaction:
                 return entry;
             default:
@@ -36,8 +37,12 @@ Result<std::string_view> unwrapped(std::string_view entry) {
 
 Result<WriteTransaction> transaction_in(std::string_view entry) {
     ByteReader reader(TRY(unwrapped(entry)));
-    TRY(reader.get<CommandKind>());
-    return WriteTransaction::decode(reader);
+    if (TRY(reader.get<CommandKind>()) != CommandKind::kGroupCommit)
+        return WriteTransaction::decode(reader);
+    // A vote has its writes in a record. Only the entry that applies them proves a commit.
+    const GroupCommit step = TRY(GroupCommit::decode(reader));
+    if (step.writes.empty()) return not_proven("the log entry does not contain a transaction");
+    return WriteTransaction{step.commit, {}, step.writes};
 }
 
 /// Checks that the proof's writes are a prefix of the group's parts that the entry references.

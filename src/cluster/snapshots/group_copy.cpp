@@ -28,7 +28,9 @@ bool GroupCopy::step() {
     if (more.ok()) return *more;
     const SqlState state = more.error().state();
     if (state != SqlState::kCannotConnectNow && std::exchange(reported_, state) != state)
-        host_.report(Severity::kWarning, fmt::format("could not update the local copy of commit group {}: {}", group_, more.error().message()));
+        host_.report(Severity::kWarning,
+                     fmt::format("could not update the local copy of commit group {}: {}", group_,
+                                 more.error().message()));
     phase_ = Phase::kIdle;
     idle_since_ = host_.clock.monotonic_nanos();
     retry_at_ = idle_since_ + kRetryNanos;
@@ -146,7 +148,8 @@ Status GroupCopy::claim_keys(StoreBatch& batch) {
     };
     replace(GroupOwnership::kRecord, keys_record_);
     replace(HandoverClock::kRecord, clock_record_);
-    batch.put(Family::kState, state_names::group_snapshot_horizon(group_), ByteWriter().put(horizon_.value).take());
+    batch.put(Family::kState, state_names::group_snapshot_horizon(group_),
+              ByteWriter().put(horizon_.value).take());
     return {};
 }
 
@@ -158,7 +161,8 @@ Status GroupCopy::finish_install() {
     batch->erase(Family::kState, state_names::incomplete_group(group_));
     TRY(host_.store.engine().write(*batch));
     TRY(host_.store.engine().flush());
-    host_.report(Severity::kLog, fmt::format("installed a snapshot of commit group {} from node {}", group_, source_));
+    host_.report(Severity::kLog, fmt::format("installed a snapshot of commit group {} from node {}",
+                                             group_, source_));
     attempts_ = 0;
     phase_ = Phase::kResuming;
     response_ = std::make_shared<Response>();
@@ -199,7 +203,9 @@ Status GroupCopy::take_position(std::string_view response) {
         ask_next_successor();
     } else if (replica_->is_spare() && replica_->suspend_unless_past(idle_index_)) {
         TRY(erase());
-        host_.report(Severity::kLog, fmt::format("deleted the rows of commit group {}, which other nodes store", group_));
+        host_.report(
+            Severity::kLog,
+            fmt::format("deleted the rows of commit group {}, which other nodes store", group_));
     }
     return {};
 }
@@ -217,7 +223,8 @@ Status GroupCopy::erase() {
     batch->erase_range(Family::kState, records, prefix_end(records));
     FieldWriter clock;
     clock(ownership.clock);
-    batch->put(Family::kState, state_names::group_record(group_, HandoverClock::kRecord), clock.take());
+    batch->put(Family::kState, state_names::group_record(group_, HandoverClock::kRecord),
+               clock.take());
     batch->put(Family::kState, state_names::incomplete_group(group_), {});
     TRY(host_.store.engine().write(*batch));
     host_.store.garbage().note_unflushed({});

@@ -70,7 +70,7 @@ class GroupCopy {
     std::string keys_record_, clock_record_;  // of the snapshot; see GroupOwnership
     std::optional<GroupOwnership> claimed_;
     Timestamp horizon_;
-    std::string applied_;      // the snapshot's AppliedState, which is written last
+    std::string applied_;  // the snapshot's AppliedState, which is written last
 
     // Leaving
     RaftIndex idle_index_ = 0;

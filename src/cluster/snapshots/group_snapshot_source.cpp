@@ -17,21 +17,25 @@ std::vector<std::unique_lock<std::mutex>> hold_commit_groups(const NodeReplicas&
     return held;
 }
 
-Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const NodeReplicas& all, MvccStore& store,
+Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const NodeReplicas& all,
+                                                     MvccStore& store,
                                                      const MinAppliedIndexes& least,
                                                      std::size_t chunk_bytes) {
     const std::uint64_t group = replica.group();
     SnapshotExport::Sources sources;
     {
         const auto held = hold_commit_groups(all);
-        if (replica.is_suspended() || is_overtaken(TRY(read_handover_clocks(store)), group)) return no_rows_of_group(group);
+        if (replica.is_suspended() || is_overtaken(TRY(read_handover_clocks(store)), group))
+            return no_rows_of_group(group);
         TRY(check_applied(store, least));
         for (const std::string& prefix :
              {state_names::applied(group), state_names::group_record(group, {})})
             sources.emplace_back(Family::kState, store.iterate_state(prefix));
         const SpanSet keys = TRY(GroupOwnership::read(store, group)).held();
         for (const Family family : {Family::kRows, Family::kHistory})
-            for (const KeySpan& span : keys) sources.emplace_back(family, store.engine().iterate(family, span.start, span.end, Caching::kNoFill));
+            for (const KeySpan& span : keys)
+                sources.emplace_back(
+                    family, store.engine().iterate(family, span.start, span.end, Caching::kNoFill));
     }
     // The receiver erases its own rows, so a crash here must not lose them.
     TRY(store.engine().flush());

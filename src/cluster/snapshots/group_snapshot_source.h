@@ -19,7 +19,8 @@ std::vector<std::unique_lock<std::mutex>> hold_commit_groups(const NodeReplicas&
 
 /// Starts a snapshot of the replica's group, in chunks of about `chunk_bytes`. Fails with 57P03 if the replica has no
 /// rows, is behind `least`, or is_overtaken().
-Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const NodeReplicas& all, MvccStore& store,
+Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const NodeReplicas& all,
+                                                     MvccStore& store,
                                                      const MinAppliedIndexes& least,
                                                      std::size_t chunk_bytes);
 /// Returns the replica's encoded AppliedState after making it durable. Fails with 57P03 if the replica has no rows.

@@ -1,8 +1,8 @@
 #include "cluster/state/snapshot_transfer.h"
 
 #include "cluster/commands/group_commit.h"
-#include "cluster/shards/group_ownership.h"
 #include "cluster/placement/placement.h"
+#include "cluster/shards/group_ownership.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/state_names.h"
 #include "common/bytes.h"
@@ -41,7 +41,8 @@ SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commi
 
 }  // namespace
 
-std::string encode_snapshot_request(std::uint64_t transfer, std::uint32_t number, const MinAppliedIndexes& least) {
+std::string encode_snapshot_request(std::uint64_t transfer, std::uint32_t number,
+                                    const MinAppliedIndexes& least) {
     ByteWriter request;
     request.put(kVersion).put(transfer).put(number).put(static_cast<std::uint32_t>(least.size()));
     for (const auto& [group, index] : least) request.put(group).put(index);
@@ -168,15 +169,18 @@ Status SnapshotImport::wipe() {
     std::string had;
     append_little(had, TRY(applied_before_install(store_)));
     auto batch = store_.engine().new_batch();
-    const std::string end = TRY(stored_commit_groups(store_)) > 0 ? data_keys().start : kAboveAllKeys;
+    const std::string end =
+        TRY(stored_commit_groups(store_)) > 0 ? data_keys().start : kAboveAllKeys;
     for (Family family : kFamilies) {
         if (family != Family::kState) batch->erase_range(family, {}, end);
     }
     const std::string first_group = state_names::applied(kSystemGroup);
     std::string from;
     for (const KeySpan& kept :
-         {KeySpan::of_key(state_names::kCommitGroups), KeySpan{first_group + '\0', prefix_end(state_names::kAppliedPrefix)},
-          KeySpan::of_prefix(state_names::kGroupPrefix), KeySpan::of_prefix(state_names::kMemberPrefix),
+         {KeySpan::of_key(state_names::kCommitGroups),
+          KeySpan{first_group + '\0', prefix_end(state_names::kAppliedPrefix)},
+          KeySpan::of_prefix(state_names::kGroupPrefix),
+          KeySpan::of_prefix(state_names::kMemberPrefix),
           KeySpan::of_prefix(state_names::kPartPrefix),
           KeySpan::of_prefix(state_names::kAdminStatePrefix)}) {
         batch->erase_range(Family::kState, from, kept.start);
@@ -194,9 +198,9 @@ void SnapshotImport::stop() {
 }
 
 void SnapshotImport::ask(std::uint64_t transfer) {
-    fetch_(from_, encode_snapshot_request(transfer, part_, least_), [self = shared_from_this()](Result<std::string> answer) {
-        self->take(std::move(answer));
-    });
+    fetch_(
+        from_, encode_snapshot_request(transfer, part_, least_),
+        [self = shared_from_this()](Result<std::string> answer) { self->take(std::move(answer)); });
 }
 
 void SnapshotImport::take(Result<std::string> answer) {

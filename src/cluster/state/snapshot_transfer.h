@@ -24,7 +24,8 @@ using FetchState = std::function<void(RaftNode from, std::string request,
 using MinAppliedIndexes = std::map<std::uint64_t, RaftIndex>;
 
 /// Encodes the request for chunk `number` of a transfer.
-std::string encode_snapshot_request(std::uint64_t transfer, std::uint32_t number, const MinAppliedIndexes& least);
+std::string encode_snapshot_request(std::uint64_t transfer, std::uint32_t number,
+                                    const MinAppliedIndexes& least);
 
 /// A decoded response, which refers to the bytes of the message.
 struct SnapshotChunk {

@@ -39,6 +39,20 @@ void set_digest(RowBuilder& row, SystemViewContext& context, const Digest& diges
     if (agreed) row.set("agrees", digest == *agreed);
 }
 
+/// Combines the digests that `of_bucket` returns for the buckets of a shard. Returns `nullopt` if one is missing.
+std::optional<Digest> combine_buckets(
+    const DigestPlan& plan, ShardId shard,
+    const std::function<std::optional<Digest>(std::size_t)>& of_bucket) {
+    std::string all;
+    for (std::size_t at = 0; at < plan.size(); ++at) {
+        if (plan[at].shard != shard) continue;
+        const Digest digest = of_bucket(at).value_or(kNotHere);
+        if (digest == kNotHere) return std::nullopt;
+        all.append(bytes_of(digest));
+    }
+    return digest_of(all);
+}
+
 }  // namespace
 
 /// Lists each node's digest of each shard, as recorded in the replicated state.
@@ -46,13 +60,26 @@ Status produce_digests(SystemViewContext& context, const VirtualTable::Emit& emi
     RowBuilder row("aerolith", "digests", emit);
     NodeStorage& storage = context.session.storage();
     const DigestQuorum jury = storage.digests().jury();
+    // NodeDigests::shards omits the rows of commit groups.
+    const bool has_groups = storage.digests().has_groups();
     for (const DigestRound& round : TRY(stored_rounds(storage.store()))) {
         const std::vector<ShardId> shards = shards_of(round.plan);
         for (std::size_t at = 0; at < shards.size(); ++at) {
-            const std::optional<Digest> agreed = round.agreed_shard(jury, at);
+            const std::optional<Digest> agreed =
+                has_groups
+                    ? combine_buckets(round.plan, shards[at],
+                                      [&](std::size_t i) { return round.agreed_bucket(jury, i); })
+                    : round.agreed_shard(jury, at);
             for (const auto& [node, answer] : round.answers) {
+                const auto of_bucket = [&buckets = answer.buckets](std::size_t i) {
+                    return buckets[i];
+                };
+                const std::optional<Digest> digest =
+                    has_groups ? combine_buckets(round.plan, shards[at], of_bucket)
+                               : answer.shards[at];
+                if (!digest) continue;
                 row.set("index", round.index).set("shard_id", shards[at].value).set("node", node);
-                set_digest(row, context, answer.shards[at], agreed);
+                set_digest(row, context, *digest, agreed);
                 TRY(row.emit());
             }
         }

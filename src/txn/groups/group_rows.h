@@ -44,6 +44,8 @@ class GroupRows {
                      const RemoteKeyVisitor& visit, CancelToken& cancel);
 
     bool is_member(GroupId group) const;
+    /// Returns whether the local replica has applied all commits of the group up to `snapshot`.
+    bool can_read_here(GroupId group, Timestamp snapshot);
     /// Returns nullopt unless the local store can answer `read`, whose keys are routed to `group`. An answer is valid if
     /// this returns the same number before and after reading it.
     std::optional<std::uint64_t> local_version(GroupId group, const RowReadRequest& read);
@@ -59,10 +61,10 @@ class GroupRows {
         ResolvedTimestamp newest;
         ResolvedTimestamp applied;  ///< an earlier one, which a busy follower has reached
         std::optional<GroupOwnership> ownership;  ///< of the local replica, as last read
-        std::uint64_t rewrites = 0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon
+        std::uint64_t rewrites =
+            0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
-    bool can_read_here(GroupId group, Timestamp snapshot);
     /// Answers the request for the first part of its span that one group owns, and removes that part from the span.
     Result<RowReadResponse> read_piece(RowReadRequest& rest, CancelToken& cancel);
     /// The result omits the groups that do not own the keys.

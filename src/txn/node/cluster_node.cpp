@@ -8,6 +8,7 @@
 #include "runtime/timeout_scale.h"
 #include "storage/mvcc/change_tracker.h"
 #include "txn/groups/commit_groups.h"
+#include "txn/groups/group_digests.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
@@ -202,7 +203,6 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
 
 DigestOptions ClusterNode::digest_options() {
     DigestOptions digests = options_.digests;
-    if (configured_commit_groups > 0) digests.interval = {};
     digests.self = configuration_.node;
     digests.cluster = configuration_.cluster;
     digests.signatures = signatures_;
@@ -314,6 +314,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         network_->serve(PeerService::kReadQuorum, *quorum);
     if (CommitGroups* groups = transactions_->groups()) {
         rows_->set_groups(groups);
+        digests_->set_groups(groups_for_digests(*groups));
         network_->serve(PeerService::kGroups, *groups);
     }
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);

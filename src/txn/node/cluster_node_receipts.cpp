@@ -1,9 +1,10 @@
 // Builds receipts, which prove that an entry is in the replicated log.
-#include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/groups/part_transfer.h"
 #include "runtime/timeout_scale.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "txn/groups/commit_groups.h"
+#include "txn/groups/group_digests.h"
 #include "txn/node/cluster_node.h"
 
 namespace aerolith {
@@ -41,13 +42,11 @@ Error too_large(std::string_view what, std::size_t limit) {
         .detail(fmt::format("There are more than {} bytes in {}.", limit, what));
 }
 
-}  // namespace
-
-Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
+Result<Receipt> receipt_of_entry(RaftReplica& replica, RaftIndex index, CancelToken& cancel) {
     const Deadline deadline = Deadline::after(kReceiptLimit * failure_timeout_scale);
     for (;;) {
         Result<Receipt> receipt = await_answer<Receipt>(
-            [&](auto then) { replica().receipt(index, std::move(then)); }, deadline, cancel);
+            [&](auto then) { replica.receipt(index, std::move(then)); }, deadline, cancel);
         const bool may_come = !receipt.ok() &&
                               receipt.error().state() == SqlState::kCannotConnectNow &&
                               !deadline.passed();
@@ -55,6 +54,63 @@ Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
         Event never;
         (void)wait(never, Deadline::after(kAskAgain), &cancel);
     }
+}
+
+Result<Receipt> receipt_of_commit(RaftReplica& replica, Timestamp commit, CancelToken& cancel) {
+    const auto index = TRY(
+        await_answer<RaftIndex>([&](auto then) { replica.find_commit(commit, std::move(then)); },
+                                Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
+    Receipt receipt = TRY(receipt_of_entry(replica, index, cancel));
+    if (receipt.data.empty()) return too_large("its log entry", Receipt::kMaxData);
+    return receipt;
+}
+
+Status check_proven_row(const Receipt& receipt, bool deleted, std::string_view row) {
+    const Result<RowWrite> written = row_of_receipt(receipt);
+    if (written.ok() && written->deleted == deleted && written->row == row) return {};
+    return Error(SqlState::kDataCorrupted,
+                 "could not build the receipt: the stored row differs from the write in the log");
+}
+
+Error no_row_for_receipt() {
+    return Error(SqlState::kUndefinedObject, "there is no row with this key");
+}
+
+/// The row may have moved since its last change, so the logs of all local groups are searched.
+Result<Receipt> receipt_of_group_row(CommitGroups& groups, const RowProof& proof,
+                                     CancelToken& cancel) {
+    const Timestamp now = TRY(groups.host().snapshots.take(cancel)).timestamp;
+    const RowReadRequest read{RowReadKind::kNewest, now, {}, KeySpan::of_key(proof.key)};
+    const RowReadResponse newest = TRY(groups.rows().read(read, cancel));
+    if (!newest.found) return no_row_for_receipt();
+    TRY(await_own_groups(groups, newest.commit, cancel));
+    const GroupId owner = groups.routes().group_of(proof.key);
+    Error failure =
+        error(SqlState::kObjectNotInPrerequisiteState,
+              "could not build the receipt: this node has no log with the row's last change")
+            .hint(fmt::format(
+                "Request the receipt from a member of commit group {}, soon after the commit.",
+                owner));
+    for (const GroupId group : groups.host().layout.groups()) {
+        if (!groups.rows().is_member(group)) continue;
+        Result<Receipt> receipt =
+            receipt_of_commit(*groups.host().find(group), newest.commit, cancel);
+        TRY(cancel.check());
+        if (!receipt.ok()) {
+            if (group == owner) failure = receipt.take_error();
+        } else if (proven_write(receipt->data, proof).ok()) {
+            receipt->row = proof;
+            TRY(check_proven_row(*receipt, newest.deleted, newest.row));
+            return receipt;
+        }
+    }
+    return failure;
+}
+
+}  // namespace
+
+Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
+    return receipt_of_entry(replica(), index, cancel);
 }
 
 Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartRef& part,
@@ -101,23 +157,16 @@ Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelTok
 
 Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
                                          CancelToken& cancel) {
-    TRY(refuse_with_commit_groups(store_, "a receipt for a row"));
+    if (CommitGroups* groups = transactions_->groups(); groups && GroupLayout::is_data(key))
+        return receipt_of_group_row(*groups, {std::move(table), std::string(key), 0, {}}, cancel);
     RowBuffer row;
     const MvccStore::Version version = TRY(store_.latest(key, row));
-    if (!version.found) return Error(SqlState::kUndefinedObject, "there is no row with this key");
-    const auto index = TRY(await_answer<RaftIndex>(
-        [&](auto then) { replica().find_commit(version.commit, std::move(then)); },
-        Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
-    Receipt receipt = TRY(this->receipt(index, cancel));
-    if (receipt.data.empty()) return too_large("its log entry", Receipt::kMaxData);
+    if (!version.found) return no_row_for_receipt();
+    Receipt receipt = TRY(receipt_of_commit(replica(), version.commit, cancel));
     receipt.row = RowProof{std::move(table), std::string(key), 0, {}};
     if (!proven_write(receipt.data, *receipt.row).ok())
         TRY(add_parts(*receipt.row, receipt.data, cancel));
-    const Result<RowWrite> written = row_of_receipt(receipt);
-    if (!written.ok() || written->deleted != version.deleted || written->row != row.view())
-        return Error(
-            SqlState::kDataCorrupted,
-            "could not build the receipt: the stored row differs from the write in the log");
+    TRY(check_proven_row(receipt, version.deleted, row.view()));
     return receipt;
 }
 

@@ -11,7 +11,8 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled)
       disabled_(disabled),
       groups_(2 + static_cast<std::uint32_t>(random_.below(2))),
       calmness_(1 + random_.below(6)),
-      moves_(seed % 4 != 2), forces_snapshots_(seed % 8 < 5) {
+      moves_(seed % 4 != 2),
+      forces_snapshots_(seed % 8 < 5) {
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
     network_.faults.spike_millis = std::array{0u, 150u, 3000u}[seed % 3];
@@ -37,7 +38,8 @@ void CommitGroupsStory::propose() {
     grow();
     if (!is_split_ || (moves_ && random_.below(4) == 0)) change_shards();
     // A flush lets the node truncate its logs.
-    if (ReplicaNode& some = node(1 + random_.below(count())); forces_snapshots_ && some.up()) some.flush();
+    if (ReplicaNode& some = node(1 + random_.below(count())); forces_snapshots_ && some.up())
+        some.flush();
     if (count() > 3 && random_.below(80) == 0) uses_three_nodes_ = !uses_three_nodes_;
     // The leaders then forget the earlier votes.
     if (random_.below(500) == 0) clock_.set_wall_off(80'000'000);

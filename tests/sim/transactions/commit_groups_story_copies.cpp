@@ -8,11 +8,13 @@ namespace aerolith::sim {
 
 using StoredEntries = std::set<std::string>;
 
-static void add_stored_entries(StoredEntries& entries, MvccStore& store, Family family, const KeySpan& span) {
+static void add_stored_entries(StoredEntries& entries, MvccStore& store, Family family,
+                               const KeySpan& span) {
     const auto each = store.engine().iterate(family, span.start, span.end);
     for (each->seek(span.start); each->valid(); each->next())
         if (family != Family::kRows || !read_version_head(each->value())->deleted)
-        entries.insert(fmt::format("{} {} = {}", static_cast<int>(family), to_hex(each->key()), to_hex(each->value())));
+            entries.insert(fmt::format("{} {} = {}", static_cast<int>(family), to_hex(each->key()),
+                                       to_hex(each->value())));
 }
 
 // A node keeps the handover clock of a group that it has left.
@@ -24,13 +26,15 @@ static void add_stored_records(StoredEntries& entries, MvccStore& store, GroupId
 }
 
 void CommitGroupsStory::grow(ReplicaNode& node, RaftReplica& replica) {
-    if (!uses_three_nodes_ || replica.group() == kSystemGroup) return TransactionStory::grow(node, replica);
+    if (!uses_three_nodes_ || replica.group() == kSystemGroup)
+        return TransactionStory::grow(node, replica);
     LogNeeds needs;
     needs.commit_groups = groups_;
     for (RaftNode id = 1; id <= count(); ++id) needs.nodes.insert(id);
     needs.able = needs.nodes;
     const auto always = [](RaftNode) { return true; };
-    if (const auto change = next_change(replica.status().configuration, node.id(), needs, {1, 2, 3}, always, always))
+    if (const auto change = next_change(replica.status().configuration, node.id(), needs, {1, 2, 3},
+                                        always, always))
         start_member_change(replica, *change, std::make_shared<std::atomic<bool>>());
 }
 
@@ -47,11 +51,13 @@ std::string CommitGroupsStory::find_wrong_copy() {
             if (!is_voter(owner->groups().find(group)->status().configuration, id)) continue;
             add_stored_records(expected, owner->store(), group);
             const SpanSet keys = GroupOwnership::read(owner->store(), group).value().held();
-            for (const KeySpan& span : keys) add_stored_entries(expected, owner->store(), Family::kRows, span);
+            for (const KeySpan& span : keys)
+                add_stored_entries(expected, owner->store(), Family::kRows, span);
             foreign.remove(keys);
         }
         // The members' tombstones and histories differ, because each node collects its own garbage.
-        for (const KeySpan& span : foreign) add_stored_entries(stored, node(id).store(), Family::kHistory, span);
+        for (const KeySpan& span : foreign)
+            add_stored_entries(stored, node(id).store(), Family::kHistory, span);
         for (const std::string& entry : expected)
             if (stored.erase(entry) == 0) return fmt::format("node {} lacks {:.200}", id, entry);
         if (!stored.empty()) return fmt::format("node {} keeps {:.200}", id, *stored.begin());

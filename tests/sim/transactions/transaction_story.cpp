@@ -61,7 +61,8 @@ bool TransactionStory::is_together(RaftReplica& leader) {
         const auto replica = node(id).groups().find(leader.group());
         if (!replica) return false;
         // A node erases the rows of a commit group that it has left.
-        if (replica->is_suspended() && (node(id).commit_groups == 0 || is_voter(members, id))) return false;
+        if (replica->is_suspended() && (node(id).commit_groups == 0 || is_voter(members, id)))
+            return false;
         if (is_voter(members, id) && replica->applied_index() != leader.applied_index())
             return false;
     }
