@@ -10,6 +10,9 @@ namespace aerolith {
 /// Identifies a table in the ledger. Unlike an OID, it stays the same in a copy of the database.
 using LedgerTableId = std::uint64_t;
 
+/// The table ID of the audit log in each database's ledger.
+inline constexpr LedgerTableId kAuditLedgerTable = 0;
+
 /// The option with the last day, in UTC, on which the table's database cannot be dropped.
 inline constexpr std::string_view kLedgerRetainUntil = "ledger_retain_until";
 

@@ -3,13 +3,11 @@
 #include <span>
 #include <string>
 
+#include "catalog/ledger_options.h"
 #include "session/audit/audit_classes.h"
 #include "txn/transaction.h"
 
 namespace aerolith {
-
-/// The table ID of the audit log in each database's ledger.
-inline constexpr std::uint64_t kAuditLedgerTable = 0;
 
 /// One event of the audit log (docs/guides/audit.md). Empty strings and zeros are shown as NULL.
 struct AuditRecord {

@@ -1,6 +1,7 @@
 #include "session/ledger/ledger_functions.h"
 
 #include "ddl/access/authorize.h"
+#include "replication/ledger/audit_index.h"
 #include "replication/ledger/ledger_checkpoint.h"
 #include "security/base64.h"
 #include "session/audit/audit_access.h"
@@ -128,9 +129,12 @@ Status export_ledger(Backend& session, LedgerResult& result) {
     TRY(require_unmasked_ledger(session));
     for (;;) {
         const ProofTarget target = TRY(ProofTarget::of({}, session));
-        LedgerStore ledger(session.transaction(), {session.transaction().visible()},
-                           session.database(), session.cancel_token());
+        const Snapshot snapshot{session.transaction().visible()};
+        LedgerStore ledger(session.transaction(), snapshot, session.database(),
+                           session.cancel_token());
         if (!TRY(is_ledger_exportable(ledger, target.size))) continue;
+        TRY(check_audit_index(session.transaction(), snapshot, session.database(),
+                              session.cancel_token()));
         TRY(result.add({Value::text(target.text)}, target.text.size()));
         for (std::uint64_t position = 0; position < target.size; ++position) {
             const std::string line = "entry " + base64_encode(TRY(ledger.entry(position)).encode());
