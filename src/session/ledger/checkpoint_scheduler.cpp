@@ -12,6 +12,17 @@
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
+namespace {
+
+/// The restored history of a dropped table needs its placement although no rows may have one.
+bool may_have_placed_history(ClusterNode& cluster) {
+    if (!cluster.rows().placement().is_everywhere()) return true;
+    const Result<LabelsOfNodes> labels = cluster.membership().labels();
+    return labels.ok() &&
+           std::ranges::any_of(*labels, [](const auto& node) { return !node.second.empty(); });
+}
+
+}  // namespace
 
 LedgerCheckpointScheduler::LedgerCheckpointScheduler(Instance::Parts& node)
     : node_(node), last_round_(system_clock().monotonic_nanos()) {
@@ -34,7 +45,7 @@ void LedgerCheckpointScheduler::step() {
     if (!node_.has_joined || !node_.leads()) return;
     // The next step retries a failure, and the next checkpoint reports a lasting one.
     if (ClusterNode* cluster = node_.storage->cluster();
-        cluster && !cluster->rows().placement().is_everywhere())
+        cluster && may_have_placed_history(*cluster))
         (void)seal_placed_ledgers();
     const std::int64_t interval =
         node_.setting_files->integer("aerolith.ledger_checkpoint_interval") * 1'000'000'000;
