@@ -17,7 +17,7 @@ create_roles() {
 
 # Loads a file into a new database, and prints "line: error" for each failure. \restrict disables psql's commands.
 load() {
-    psql -Xq -d postgres -c 'SET client_min_messages = error' -c 'DROP DATABASE IF EXISTS checked' \
+    psql -Xq -d postgres -c 'SET client_min_messages = error' -c 'DROP DATABASE IF EXISTS checked WITH (FORCE)' \
         -c 'CREATE DATABASE checked' >&2 || exit 2
     sed -E 's/^\\((un)?restrict|c|connect) .*//; s/^(CREATE|DROP) DATABASE .*;//' "$1" |
         psql -Xq -d checked -c "\\restrict k$SRANDOM" -f - 2>&1 >/dev/null |

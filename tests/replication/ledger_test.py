@@ -281,12 +281,14 @@ def test_protection_from_drop_database(node, _):
     node.sql(force, "CREATE DATABASE kept")
     db.fails("22023", "CREATE TABLE t ()", retain("9999-01-01"))
     db.sql("ALTER TABLE t SET (ledger = append_only, ledger_retain_until = '9999-01-01')")
-    for date in "9999-02-30", "9999-1-001", "infinity":
+    for date in "9999-02-30", "9999-1-001", "infinity", "":
         db.fails("22023", retain(date))
     db.fails("42809", retain("9998-12-31"))
     db.fails("42809", "ALTER TABLE t RESET (ledger_retain_until)")
-    db.sql(retain("9999-01-02"), "DROP TABLE t")
+    db.sql(retain("9999-01-02"))
     assert "retained until 9999-01-02" in node.fails("55000", force)
+    db.sql("CREATE TABLE child () INHERITS (t) WITH (ledger_retain_until = '9999-01-03')", "DROP TABLE t CASCADE")
+    assert "retained until 9999-01-03" in node.fails("55000", force)
 
 
 def test_concurrent_index_statements(node, _):
@@ -415,8 +417,8 @@ def test_placement(*_):
     first.sql("DROP DATABASE placed WITH (FORCE)")
     first.wait_for(holders, [])
     first.sql(f"RESTORE DATABASE placed FROM {place}")
-    check(export(db), ca, since)
     db.wait_for(holders, [(3,)])
+    check(export(db), ca, since)
     cluster.kill()
 
 

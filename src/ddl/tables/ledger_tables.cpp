@@ -125,15 +125,18 @@ class LedgerDefinitions {
     }
 
     Status apply_mode(const RelationDescriptor& table) {
-        for (const Oid oid : table.parents)
-            if (const RelationPtr parent = context_.catalog().relation(oid);
-                parent && ledger_table_id(*parent))
-                TRY(enable(table.oid, parent->option("ledger")));
+        bool inherits_mode = false;
+        for (const Oid oid : table.parents) {
+            const RelationPtr parent = context_.catalog().relation(oid);
+            if (!parent || !ledger_table_id(*parent)) continue;
+            TRY(enable(table.oid, parent->option("ledger")));
+            inherits_mode = true;
+        }
         // The options of a foreign table belong to its wrapper.
         if (table.server) return {};
         if (const std::string_view mode = table.option("ledger"); !mode.empty())
             return enable(table.oid, mode);
-        if (table.option(kLedgerRetainUntil).empty()) return {};
+        if (inherits_mode || table.option(kLedgerRetainUntil).empty()) return {};
         return error(SqlState::kInvalidParameterValue, "option \"{}\" requires option \"ledger\"",
                      kLedgerRetainUntil);
     }

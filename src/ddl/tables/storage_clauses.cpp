@@ -177,8 +177,12 @@ Result<bool> is_standard(const Parameter& parameter, const std::string& text) {
         case Parameter::Kind::kSharding:
         case Parameter::Kind::kExpiry:
         case Parameter::Kind::kTimeZone:
-        case Parameter::Kind::kDate:
             return true;
+        case Parameter::Kind::kDate:
+            // A stored empty value would count as a missing option.
+            if (!text.empty()) return true;
+            return error(SqlState::kInvalidParameterValue, "option \"{}\" requires a date",
+                         parameter.name);
         case Parameter::Kind::kOther:
             return false;
     }
