@@ -302,6 +302,8 @@ class Transaction {
     /// Locks the relations in order, blocking on each. Returns the newest commit timestamp at the time when all were
     /// held, if known. It may be passed as `newest` to a begin_statement() that follows immediately.
     Result<std::optional<Timestamp>> lock_relations(std::span<const RelationToLock> relations);
+    /// Locks a relation as LockManager::acquire_without_snapshot() does.
+    Status lock_relation_without_snapshot(Oid relation, RelationLockMode mode);
     /// Locks an object other than a row or relation, identified by two numbers of the caller's choice.
     /// REQUIRES: `lock_class` is LockClass::kObject.
     Result<LockOutcome> lock_object(LockClass lock_class, std::uint32_t high, std::uint64_t low,

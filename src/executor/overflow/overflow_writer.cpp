@@ -124,9 +124,8 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
 }
 
 Status OverflowWriter::lock_storage() {
-    TRY(context_.transaction.lock_relation(format_.table().overflow,
-                                           RelationLockMode::kRowExclusive));
-    return {};
+    return context_.transaction.lock_relation_without_snapshot(format_.table().overflow,
+                                                               RelationLockMode::kRowExclusive);
 }
 
 Result<Compression> OverflowWriter::compression_of(const ColumnDescriptor& column) {

@@ -37,6 +37,8 @@ class GatewayLocks final : public LockManager {
                                 WaitPolicy policy, CancelToken& cancel) override;
     Result<std::optional<Timestamp>> acquire_all(LockOwner& owner, std::span<const Wanted> wanted,
                                                  CancelToken& cancel) override;
+    Status acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
+                                    CancelToken& cancel) override;
     bool is_remote() const override { return true; }
     std::size_t lock_ahead(LockOwner& owner, std::span<const Wanted> rows,
                            CancelToken& cancel) override;
@@ -98,6 +100,10 @@ class GatewayLocks final : public LockManager {
     Result<std::optional<Timestamp>> lock_tables_under_lease(GatewaySession& session,
                                                              std::span<const LockName> tables,
                                                              CancelToken& cancel);
+    /// Returns the table lease under which the session can take these locks, if any. REQUIRES: session.mutex is held.
+    Result<std::optional<TableLeaseId>> usable_table_lease(GatewaySession& session,
+                                                           const Leadership& leader,
+                                                           std::span<const LockName> tables);
     void end_leases();
     void detect_dropped_advisory_locks();
     /// Requests a batch of locks. `count_held` extracts from the reply how many leading locks of `names` were acquired.

@@ -37,22 +37,48 @@ void GatewayTableLease::confirm_return(TableLeaseId id) {
     returned_ = id;
 }
 
+Result<std::optional<TableLeaseId>> GatewayLocks::usable_table_lease(
+    GatewaySession& session, const Leadership& leader, std::span<const LockName> tables) {
+    const std::optional<TableLeaseId> none, lease = table_lease_.covering(tables);
+    if (!is_enabled(FastPath::kLockLease) || !lease || lease->term != leader.term) return none;
+    // The leader applies the row locks of an index lease first, so they must not alternate with table locks.
+    if (!TRY(prepare(session, leader)) || session.lease.unconfirmed().through != 0 ||
+        session.leased_tables.locks.size() + tables.size() > kMaxLeasedBatch)
+        return none;
+    return lease;
+}
+
+// No reply confirms the lease here. If the leader has revoked it, it rejects the report of the lock.
+Status GatewayLocks::acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
+                                              CancelToken& cancel) {
+    GatewaySession& session = session_of(owner);
+    const LockName table(relation.tag, relation.mode);
+    const Leadership leader = client_.current();
+    {
+        const std::lock_guard lock(session.mutex);
+        if (!session.lost && session.covers(relation.tag, relation.mode)) return {};
+        if (const auto lease = TRY(usable_table_lease(session, leader, {&table, 1}))) {
+            session.record_leased_table(table, lease->number);
+            count_hit(FastPath::kLockLease);
+            return {};
+        }
+    }
+    TRY(acquire_all(owner, {&relation, 1}, cancel));
+    return {};
+}
+
 // The lease covers the tables both before and after the snapshot is taken. So no strong lock was granted in between,
 // and the snapshot is as good as one taken under the locks.
 Result<std::optional<Timestamp>> GatewayLocks::lock_tables_under_lease(
     GatewaySession& session, std::span<const LockName> tables, CancelToken& cancel) {
     using Newest = std::optional<Timestamp>;
-    if (!is_enabled(FastPath::kLockLease)) return Newest();
-    const std::optional<TableLeaseId> lease = table_lease_.covering(tables);
     const Leadership leader = client_.current();
-    if (!lease || lease->term != leader.term) return Newest();
+    std::optional<TableLeaseId> lease;
     {
         const std::lock_guard lock(session.mutex);
-        // The leader applies the row locks of an index lease first, so they must not alternate with table locks.
-        if (!TRY(prepare(session, leader)) || session.lease.unconfirmed().through != 0 ||
-            session.leased_tables.locks.size() + tables.size() > kMaxLeasedBatch)
-            return Newest();
+        lease = TRY(usable_table_lease(session, leader, tables));
     }
+    if (!lease) return Newest();
     const SnapshotBatcher::Answer answer = TRY(snapshots_.take(cancel));
     if (answer.table_lease != *lease) table_lease_.end(*lease);
     // settle() looks at the session after a lease has ended, so the check and the grant must share the mutex.

@@ -87,6 +87,14 @@ class LockManager {
     /// Returns the ids of the processes that block the given process; empty if that process is not waiting.
     virtual std::vector<std::int32_t> blockers(std::int32_t process_id) = 0;
 
+    /// Acquires a relation lock for a caller that does not need to see the commits of earlier holders. Blocks. A weak
+    /// lock then usually needs no message to another node, but its loss may be reported only by the commit.
+    virtual Status acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
+                                            CancelToken& cancel) {
+        TRY(acquire(owner, relation.tag, relation.mode, WaitPolicy::kBlock, cancel));
+        return {};
+    }
+
     /// Returns the lock tag of the row at `key`: its index id and a hash of the key.
     static LockTag row_tag(std::string_view key) {
         return {LockClass::kRow, index_of_key(key), std::hash<std::string_view>{}(key)};
