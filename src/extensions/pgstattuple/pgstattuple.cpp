@@ -24,7 +24,7 @@ BuiltInExtension pgstattuple_extension() {
             END IF;
             EXECUTE format('SELECT count(*), coalesce(sum(pg_column_size(t.*)), 0) FROM ONLY %s t', reloid)
                 INTO tuple_count, tuple_len;
-            table_len := pg_relation_size(reloid);
+            table_len := pg_table_size(reloid);
             tuple_percent := round(100.0 * tuple_len / greatest(table_len, tuple_len, 1), 2);
             free_space := 0;
             free_percent := 0;
