@@ -1,4 +1,5 @@
 #include "catalog/tablespaces.h"
+#include "catalog/toast_tables.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/membership.h"
 #include "executor/rows/table_format.h"
@@ -236,7 +237,6 @@ Result<Value> is_false(CatalogView&, const std::vector<Value>&) {
 }
 Result<Value> setting_flags(Backend& session, const std::vector<Value>& arguments) {
     static constexpr std::pair<std::string_view, std::string_view> kFlags[] = {
-#include "catalog/toast_tables.h"
 #include "postgresql/setting_flags.def"
     };
     const SettingSpec* spec = session.settings().find(arguments[0].as<std::string_view>());
