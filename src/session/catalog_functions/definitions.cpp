@@ -323,9 +323,7 @@ Result<Value> describe_object(StatementContext& session, const std::vector<Value
     if (catalog != kInvalidOid && session.catalog().catalog_of(object) == catalog)
         return Value::text(object_of(object, session).text());
     const ObjectAddress wanted{catalog, object, arguments[2].as<std::int32_t>()};
-    const ObjectAddress address =
-        find_address(session.catalog(), session.database(),
-                     [&](const ObjectAddress& each) { return each.is(wanted); });
+    const ObjectAddress address = complete_address(wanted, session.catalog(), session.database());
     return address.type.empty() ? no_text() : Value::text(describe_address(address, session));
 }
 
@@ -334,9 +332,7 @@ Result<Value> identify_object(CatalogView& session, const std::vector<Value>& ar
     if (arguments.size() == 3) return Value::int8(1);
     const ObjectAddress wanted{oid_at(arguments, 0), oid_at(arguments, 1),
                                arguments[2].as<std::int32_t>()};
-    const ObjectAddress address =
-        find_address(session.catalog(), session.database(),
-                     [&](const ObjectAddress& each) { return each.is(wanted); });
+    const ObjectAddress address = complete_address(wanted, session.catalog(), session.database());
     auto name = [&](const std::string& text) { return text.empty() ? text : quoted_name(text); };
     // A column has the name of its table.
     const std::string row[] = {address.type, name(address.schema),

@@ -74,9 +74,7 @@ Result<Value> identify_as_address(CatalogView& session, const std::vector<Value>
     if (arguments.size() == 3) return Value::int8(1);
     const ObjectAddress wanted{oid_at(arguments, 0), oid_at(arguments, 1),
                                arguments[2].as<std::int32_t>()};
-    const ObjectAddress address =
-        find_address(session.catalog(), session.database(),
-                     [&](const ObjectAddress& each) { return each.is(wanted); });
+    const ObjectAddress address = complete_address(wanted, session.catalog(), session.database());
     if (address.type.empty()) return no_text();
     const std::int64_t column = arguments[4].as<std::int64_t>();
     if (column == 0) return Value::text(address.type);

@@ -101,7 +101,8 @@ std::string describe_address(const ObjectAddress& address, CatalogView& session)
     const Catalog& catalog = session.catalog();
     const CatalogNames names{catalog, session.search_path()};
     if (address.type == "type") return "type " + names.type({address.oid});
-    if (address.type == "index") return "index " + session.eval().relation_name(address.oid);
+    if (address.type == "index" || address.type == "toast table")
+        return address.type + " " + session.eval().relation_name(address.oid);
     if (address.type == "domain constraint") return "constraint " + address.arguments[0];
     if (!address.is_part) return address.type + " " + address.name;
     const RelationDescriptor& table = *catalog.relation(address.whole);

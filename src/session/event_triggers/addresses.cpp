@@ -134,6 +134,13 @@ class AddressList {
         address.names = {object.name};
     }
 
+    void add_toast(const RelationDescriptor& toast) {
+        const IndexDescriptor& index = toast.indexes.front();
+        all.push_back(in_schema(kRelationClass, toast, "toast table"));
+        all.push_back(in_schema(
+            kRelationClass, {index.oid, kToastSchema, index.name, kInvalidOid, {}, {}}, "index"));
+    }
+
     /// Adds the objects that event triggers never report.
     void add_unreported(Oid database) {
         const auto add_named = [&](Oid catalog, const auto& object, const char* type) {
@@ -148,13 +155,7 @@ class AddressList {
         }
         for (const auto& [oid, trigger] : catalog_.objects<EventTriggerDescriptor>())
             add_named(trigger->kCatalog, *trigger, "event trigger");
-        for (const RelationPtr& toast : toast_tables({}, catalog_)) {
-            const IndexDescriptor& index = toast->indexes.front();
-            all.push_back(in_schema(kRelationClass, *toast, "toast table"));
-            all.push_back(in_schema(kRelationClass,
-                                    {index.oid, kToastSchema, index.name, kInvalidOid, {}, {}},
-                                    "index"));
-        }
+        for (const RelationPtr& toast : toast_tables({}, catalog_)) add_toast(*toast);
         for (const char* name : {"internal", "c", "sql", "plpgsql"})
             add_named(kLanguageClass, *find_language(name), "language");
         for (const TypeInfo* type : all_types()) {
@@ -292,6 +293,20 @@ ObjectAddress find_address(const Catalog& catalog, Oid database,
     others.add_unreported(database);
     const auto found = std::ranges::find_if(others.all, matches);
     return found == others.all.end() ? ObjectAddress() : *found;
+}
+
+ObjectAddress complete_address(const ObjectAddress& wanted, const Catalog& catalog, Oid database) {
+    // Tools call this for every row of pg_class, so relations must not need a search of the whole catalog.
+    AddressList nearby(catalog);
+    if (const ToastRelation toast = find_toast(wanted.oid, catalog))
+        nearby.add_toast(*toast.table());
+    else if (const RelationPtr table = catalog.table_of_part(wanted.oid))
+        nearby.add(*table);
+    else
+        nearby.all = addresses_of(wanted.oid, catalog);
+    const auto matches = [&](const ObjectAddress& each) { return each.is(wanted); };
+    const auto found = std::ranges::find_if(nearby.all, matches);
+    return found != nearby.all.end() ? *found : find_address(catalog, database, matches);
 }
 
 }  // namespace aerolith

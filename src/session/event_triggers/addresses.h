@@ -33,5 +33,7 @@ std::vector<ObjectAddress> addresses_of(Oid oid, const Catalog& catalog);
 /// Returns the first object or sub-object that `matches`, or an empty address if there is none.
 ObjectAddress find_address(const Catalog& catalog, Oid database,
                            const std::function<bool(const ObjectAddress&)>& matches);
+/// Returns the address that has the catalog, OID and column of `wanted`, or an empty address if there is none.
+ObjectAddress complete_address(const ObjectAddress& wanted, const Catalog& catalog, Oid database);
 
 }  // namespace aerolith
