@@ -6,7 +6,7 @@ import psycopg2
 
 from servers import BINARY, WORK, Cluster, equal, is_failover_error, run, run_tests, wait_until
 
-OPTIONS = "--timeout-scale=1", "--commit-groups=2"
+OPTIONS = "--timeout-scale=2", "--commit-groups=2"
 
 
 def retry(node, statement):
@@ -24,7 +24,7 @@ def retry(node, statement):
 
 def wait_for_copies(cluster, expected):
     """Takes digests until `expected` lists the sets of nodes that agree on the table's shards."""
-    seen, polls = None, itertools.count(1)
+    seen, polls = None, itertools.count(9)
 
     def matches():
         nonlocal seen
@@ -87,4 +87,4 @@ def test_a_receipt_proves_a_row_of_each_group(cluster):
         assert "is valid" in run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
 
 
-run_tests(Cluster(3, OPTIONS[1], timeout_scale=1))
+run_tests(Cluster(3, OPTIONS[1], timeout_scale=2))

@@ -228,7 +228,12 @@ void ReplicaGroups::keep_alive() {
     for (RaftNode node : pulse_.newly_timed_out(runtime_.clock.monotonic_nanos())) lose(node);
     if (options_.system_quiesces || list().size() > 1) beat();
     for (const auto& replica : all()) {
+        // A former member of a commit group would take a heartbeat for its promotion, and fetch the rows again.
+        const bool skips_spares = options_.has_commit_groups && replica.get() != system_;
+        const auto members = skips_spares ? replica->status().configuration : RaftConfiguration();
         replica->keep_alive([&](RaftNode to, const std::string& frame) {
+            const RaftMember* member = find_member(members, to);
+            if (skips_spares && (!member || member->role == RaftRole::kSpare)) return;
             std::string message;
             append_group_frame(message, replica->group(), frame);
             send_(to, std::move(message));

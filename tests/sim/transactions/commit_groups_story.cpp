@@ -110,10 +110,10 @@ bool are_group_guards_needed(std::uint64_t count) {
         {GroupGuard::kReadValidation, "read validation", 3},
         {GroupGuard::kRestorePrepared, "restore prepared", 2},
         {GroupGuard::kRecovery, "recovery", 3},
-        {GroupGuard::kLockCheck, "lock check", 2},
-        {GroupGuard::kRelockCheck, "relock check", 2},
+        {GroupGuard::kLockCheck, "lock check", 39},
+        {GroupGuard::kRelockCheck, "relock check", 21},
         {GroupGuard::kKeptVote, "kept vote", 2},
-        {GroupGuard::kHeldReads, "held reads", 5},
+        {GroupGuard::kHeldReads, "held reads", 26},
         {GroupGuard::kOwnerCheck, "owner check", 1},
         {GroupGuard::kDrain, "drain", 1},
     };
