@@ -65,7 +65,7 @@ statement
 
 createStatement
     : K_CREATE ( createUserMapping | createTablespace | createPublication | createOperatorClass | createOperatorFamily
-               | createConversion | createLanguage | createSubscription | createChangefeed
+               | createConversion | createAccessMethod | createLanguage | createSubscription | createChangefeed
                | createDatabase | createSchema | createTable | createIndex | createView | createMaterializedView
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
@@ -78,7 +78,7 @@ alterStatement
               | alterDatabase | alterSchema | alterTable | alterSequence | alterRoutine | alterTrigger | alterPolicy | alterRule | alterType
               | alterDomain | alterAggregate | alterOperator | alterEventTrigger | alterRole | alterGroup
               | alterDefaultPrivileges | alterNode | alterShard | alterCluster | alterLargeObject | alterForeignObject
-              | alterSystem | alterTextSearch | alterExtension | alterLanguage | alterStatistics | alterCollation | unsupportedAlter )
+              | alterSystem | alterTextSearch | alterExtension | alterLanguage | alterStatistics | alterCollation )
     ;
 
 dropStatement

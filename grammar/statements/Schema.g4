@@ -12,5 +12,9 @@ createExtension
     ;
 alterSchema : K_SCHEMA word (K_RENAME K_TO word | K_OWNER K_TO roleSpec) ;
 alterLargeObject : K_LARGE K_OBJECT signedNumber K_OWNER K_TO roleSpec ;
-createLanguage : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? K_LANGUAGE colId (K_HANDLER anyTokens)? ;
+createAccessMethod : K_ACCESS K_METHOD colId K_TYPE (K_TABLE | K_INDEX) K_HANDLER name ;
+createLanguage
+    : (K_OR K_REPLACE)? K_TRUSTED? K_PROCEDURAL? K_LANGUAGE colId
+      (K_HANDLER name (K_INLINE name)? (K_VALIDATOR name | K_NO K_VALIDATOR)?)?
+    ;
 alterLanguage : K_PROCEDURAL? K_LANGUAGE colId (K_OWNER K_TO roleSpec | K_RENAME K_TO word) ;

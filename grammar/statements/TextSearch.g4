@@ -1,9 +1,10 @@
 parser grammar TextSearch;
 
-createTextSearch : K_TEXT K_SEARCH (K_DICTIONARY | K_CONFIGURATION) name definition ;
+createTextSearch : K_TEXT K_SEARCH (K_DICTIONARY | K_CONFIGURATION | K_PARSER | K_TEMPLATE) name definition ;
 alterTextSearch
     : K_TEXT K_SEARCH
       ( K_DICTIONARY name (definition | K_RENAME K_TO word | K_OWNER K_TO roleSpec | K_SET K_SCHEMA word)
+      | (K_PARSER | K_TEMPLATE) name (K_RENAME K_TO word | K_SET K_SCHEMA word)
       | K_CONFIGURATION name (mappingChange | K_RENAME K_TO word | K_OWNER K_TO roleSpec | K_SET K_SCHEMA word) )
     ;
 mappingChange

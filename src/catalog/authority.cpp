@@ -154,7 +154,11 @@ Status AccessChecker::require(Oid role, AclKind kind, Oid object) const {
 
 Privileges AccessChecker::on_column(Oid role, const RelationDescriptor& relation,
                                     std::int16_t column) const {
-    if (column <= 0) return 0;  // system columns have only the table's privileges
+    if (column <= 0) {
+        // Only the system columns of system tables can have privileges.
+        const Acl* acl = changed_built_in_acl(catalog_, AclKind::kColumn, relation.oid, column);
+        return acl ? granted(role, *acl, AclKind::kColumn) : Privileges{0};
+    }
     const ColumnDescriptor& found = relation.column(column);
     return found.acl ? granted(role, *found.acl, AclKind::kColumn) : Privileges{0};
 }

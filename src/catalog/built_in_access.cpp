@@ -7,6 +7,7 @@
 
 #include "catalog/plpgsql_oids.h"
 #include "catalog/predefined_roles.h"
+#include "catalog/system_columns.h"
 #include "functions/registry.h"
 #include "types/type_info.h"
 
@@ -187,7 +188,7 @@ std::optional<Acl> built_in_acl(const Catalog& catalog, AclKind kind, Oid object
 std::optional<Acl> initial_system_column_acl(Oid table, std::int16_t column) {
     // PostgreSQL's only initial column privileges. pg_dump needs them unless a superuser runs it.
     constexpr Oid kPgSubscription = 6100;
-    if (table != kPgSubscription ||
+    if (table != kPgSubscription || column < 0 ||
         VirtualTables::find(table)->columns[static_cast<std::size_t>(column) - 1].name ==
             "subconninfo")
         return std::nullopt;
@@ -230,6 +231,8 @@ std::string describe(const BuiltInAcl& entry) {
         fmt::format("{} {}{}", table->is_view ? "view" : "table",
                     table->schema == "pg_catalog" ? "" : table->schema + ".", table->name);
     if (entry.column == 0) return name;
+    if (entry.column < 0)
+        return fmt::format("column {} of {}", system_column(entry.column).name, name);
     return fmt::format("column {} of {}",
                        table->columns[static_cast<std::size_t>(entry.column) - 1].name, name);
 }

@@ -340,6 +340,7 @@ class DescriptorMapper {
         OPTIONAL_MESSAGE(partition_bound), VALUE(detach_pending), TREE(expiry);
         VALUE(replica_identity), VALUE(identity_index), VALUE(of_type), VALUE(tablespace);
         VALUE(unlogged);
+        VALUE(access_method);
     }
 
     void map(LargeObjectDescriptor& d, catalog_proto::LargeObjectDescriptor& m) {

@@ -90,7 +90,7 @@ MEMBERS(RelationDescriptor, static_cast<ObjectHead&>(d), d.kind, d.row_type, d.r
         d.sharding, d.copy, d.was_copied, not_stored, d.replicas, d.placement, d.query, d.populated,
         d.sequence, d.temporary, d.on_commit, d.triggers_disabled, d.next_column, d.parents,
         d.server, d.partition_key, d.partition_bound, d.detach_pending, not_stored,
-        d.replica_identity, d.identity_index, d.of_type, d.tablespace, d.unlogged)
+        d.replica_identity, d.identity_index, d.of_type, d.tablespace, d.unlogged, d.access_method)
 MEMBERS(LargeObjectDescriptor, d.oid, d.owner, d.acl, d.comment)
 MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_value)
 MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d.final_extra,
@@ -98,7 +98,7 @@ MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d
 MEMBERS(AggregateDefinition, d.plain, d.moving, d.combine, d.sort_operator)
 MEMBERS(FunctionDescriptor, static_cast<ObjectHead&>(d), d.kind, d.language, d.parameters, d.result,
         d.returns_set, d.volatility, d.strict, d.security_definer, d.leakproof, d.parallel, d.cost,
-        d.rows, d.settings, d.body, d.standard_body, d.statements, d.aggregate)
+        d.rows, d.settings, d.body, d.standard_body, d.user_language, d.statements, d.aggregate)
 MEMBERS(EnumLabel, d.oid, d.name, d.place)
 MEMBERS(DomainCheck, d.oid, d.name, d.condition, d.validated, d.comment)
 MEMBERS(RangeDefinition, d.range, d.subtype, d.multirange, d.collation, d.difference, d.parts)
@@ -128,12 +128,16 @@ MEMBERS(OperatorClassDescriptor, static_cast<ObjectHead&>(d), d.method, d.family
 MEMBERS(ConversionDescriptor, static_cast<ObjectHead&>(d), d.source, d.target, d.function,
         d.is_default)
 MEMBERS(ParameterAclDescriptor, static_cast<ObjectHead&>(d))
+MEMBERS(AccessMethodDescriptor, static_cast<ObjectHead&>(d), d.handler, d.is_for_tables)
+MEMBERS(LanguageDescriptor, static_cast<ObjectHead&>(d), d.handler, d.inline_handler, d.validator)
+MEMBERS(TextParserDescriptor, static_cast<ObjectHead&>(d), d.has_headline)
+MEMBERS(TextTemplateDescriptor, static_cast<ObjectHead&>(d), d.kind, d.has_init)
 MEMBERS(fts::DictionaryOption, d.name, d.value, d.is_number)
 MEMBERS(fts::DictionaryFile, d.name, d.content)
 MEMBERS(fts::DictionarySource, d.kind, d.options, d.files, d.inner)
-MEMBERS(DictionaryDescriptor, static_cast<ObjectHead&>(d), d.source)
+MEMBERS(DictionaryDescriptor, static_cast<ObjectHead&>(d), d.source, d.user_template)
 MEMBERS(fts::Mapping, d.kind, d.dictionary)
-MEMBERS(ConfigurationDescriptor, static_cast<ObjectHead&>(d), d.mappings)
+MEMBERS(ConfigurationDescriptor, static_cast<ObjectHead&>(d), d.mappings, d.user_parser)
 MEMBERS(StatisticsDescriptor, static_cast<ObjectHead&>(d), d.table, d.columns, d.expressions,
         d.kinds, d.target)
 MEMBERS(CollationDescriptor, static_cast<ObjectHead&>(d), d.provider, d.locale, d.rules, d.version,

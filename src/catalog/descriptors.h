@@ -446,6 +446,7 @@ struct RelationDescriptor : ObjectHead {
     Oid of_type = kInvalidOid;         // the composite type of a typed table
     Oid tablespace = kInvalidOid;      // kInvalidOid: that of the database
     bool unlogged = false;             // only shown and dumped: all changes are logged
+    Oid access_method = kInvalidOid;   // an AccessMethodDescriptor; kInvalidOid: heap
 
     bool has_rows() const {
         return kind == RelationKind::kTable || kind == RelationKind::kMaterializedView;

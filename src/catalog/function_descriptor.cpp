@@ -26,6 +26,7 @@ std::vector<FunctionParameter> FunctionDescriptor::outputs() const {
 }
 
 std::vector<Oid> FunctionDescriptor::needs() const {
+    if (user_language != kInvalidOid) return {user_language};
     if (!aggregate) return {};
     std::vector<Oid> objects{aggregate->combine, aggregate->sort_operator};
     for (const AggregateMethod* method : {&aggregate->plain, &aggregate->moving})

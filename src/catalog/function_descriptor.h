@@ -58,6 +58,8 @@ struct FunctionDescriptor : ObjectHead {
     std::string body;                   // empty for a SQL-standard body
     /// The form of a SQL-standard body: r RETURN, a BEGIN ATOMIC; 0 if the body is a string.
     char standard_body = 0;
+    /// The LanguageDescriptor that the definition names, if any. `language` is then "plpgsql".
+    Oid user_language = kInvalidOid;
     // The statements of a SQL-standard body. RETURN x is stored as SELECT x.
     std::vector<StoredTree> statements;
     std::optional<AggregateDefinition> aggregate;
@@ -72,14 +74,16 @@ struct FunctionDescriptor : ObjectHead {
     std::vector<Oid> needs() const;
     /// Returns the parameter defaults and the statements of a SQL-standard body.
     std::vector<StoredTree> trees() const;
-    void visit_oids(auto&& visit) { visit(parameters, result, statements, aggregate); }
+    void visit_oids(auto&& visit) {
+        visit(parameters, result, statements, aggregate, user_language);
+    }
     void map_fields(auto& mapper) {
         STORED_FIELD(kind), STORED_FIELD(language), STORED_FIELD(parameters);
         STORED_FIELD(result), STORED_FIELD(returns_set), STORED_FIELD(volatility);
         STORED_FIELD(strict), STORED_FIELD(security_definer), STORED_FIELD(leakproof);
         STORED_FIELD(parallel), STORED_FIELD(cost), STORED_FIELD(rows);
         STORED_FIELD(settings), STORED_FIELD(body), STORED_FIELD(standard_body);
-        STORED_FIELD(statements), STORED_FIELD(aggregate);
+        STORED_FIELD(statements), STORED_FIELD(aggregate), STORED_FIELD(user_language);
     }
 };
 

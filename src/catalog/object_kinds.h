@@ -7,6 +7,7 @@
 #include "catalog/conversion_descriptor.h"
 #include "catalog/event_trigger_descriptor.h"
 #include "catalog/foreign_descriptors.h"
+#include "catalog/handler_descriptors.h"
 #include "catalog/object_table.h"
 #include "catalog/operator_descriptor.h"
 #include "catalog/operator_family_descriptors.h"
@@ -40,6 +41,10 @@ namespace aerolith {
     X(OperatorClassDescriptor, OperatorClassDescriptor, operator_class_descriptor)    \
     X(ConversionDescriptor, ConversionDescriptor, conversion_descriptor)              \
     X(ParameterAclDescriptor, ParameterAclDescriptor, parameter_acl_descriptor)       \
+    X(AccessMethodDescriptor, AccessMethodDescriptor, access_method_descriptor)       \
+    X(LanguageDescriptor, LanguageDescriptor, language_descriptor)                    \
+    X(TextParserDescriptor, TextParserDescriptor, text_parser_descriptor)             \
+    X(TextTemplateDescriptor, TextTemplateDescriptor, text_template_descriptor)       \
     X(UserDictionary, DictionaryDescriptor, dictionary_descriptor)                    \
     X(ConfigurationDescriptor, ConfigurationDescriptor, configuration_descriptor)     \
     X(StatisticsDescriptor, StatisticsDescriptor, statistics_descriptor)              \

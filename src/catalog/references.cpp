@@ -31,7 +31,7 @@ void add_tree_uses(const StoredTree& tree, References& to) {
 References references_of(Oid object, const Catalog& catalog) {
     References found;
     if (const RelationPtr relation = catalog.relation(object)) {
-        found.required.insert(relation->schema);
+        found.required.insert({relation->schema, relation->access_method});
         add_referenced_columns(relation->columns, found);
         add_referenced_type(relation->of_type, found);
         found.others.insert(relation->parents.begin(), relation->parents.end());

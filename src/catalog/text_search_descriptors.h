@@ -16,10 +16,11 @@ struct DictionaryDescriptor : ObjectHead {
     static constexpr std::string_view kWords = "text search dictionary";
 
     fts::DictionarySource source;
+    Oid user_template = kInvalidOid;  ///< a TextTemplateDescriptor that stands for `source.kind`
 
-    std::vector<Oid> needs() const { return {source.inner}; }
-    void visit_oids(auto&& visit) { visit(source.inner); }
-    void map_fields(auto& mapper) { STORED_FIELD(source); }
+    std::vector<Oid> needs() const { return {source.inner, user_template}; }
+    void visit_oids(auto&& visit) { visit(source.inner, user_template); }
+    void map_fields(auto& mapper) { STORED_FIELD(source), STORED_FIELD(user_template); }
 };
 
 /// A user-defined text search dictionary, which is built on first use. Thread-safe.
@@ -46,15 +47,15 @@ struct ConfigurationDescriptor : ObjectHead {
     static constexpr std::string_view kWords = "text search configuration";
 
     std::vector<fts::Mapping> mappings;
+    Oid user_parser = kInvalidOid;  ///< a TextParserDescriptor; kInvalidOid: the default parser
 
     std::vector<Oid> needs() const {
-        std::vector<Oid> all;
-        all.reserve(mappings.size());
+        std::vector<Oid> all{user_parser};
         for (const fts::Mapping& mapping : mappings) all.push_back(mapping.dictionary);
         return all;
     }
-    void visit_oids(auto&& visit) { visit(mappings); }
-    void map_fields(auto& mapper) { STORED_FIELD(mappings); }
+    void visit_oids(auto&& visit) { visit(mappings, user_parser); }
+    void map_fields(auto& mapper) { STORED_FIELD(mappings), STORED_FIELD(user_parser); }
 };
 
 }  // namespace aerolith

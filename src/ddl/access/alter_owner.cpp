@@ -73,9 +73,7 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
         TRY(LargeObjectStore(context).put(object));
         return std::string("ALTER LARGE OBJECT");
     }
-    if (statement.object_type == ast::ObjectType::kLanguage) {
-        if (!find_language(name))
-            return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", name);
+    if (statement.object_type == ast::ObjectType::kLanguage && find_language(name)) {
         if (wanted != kBootstrapRole) return not_supported("changing the owner of a language");
         return std::string("ALTER LANGUAGE");
     }

@@ -87,6 +87,9 @@ Status require_new_owner_can_create(Oid owner, Oid schema, StatementContext& con
 
 Status require_language(std::string_view name, CatalogView& context) {
     const Language* language = find_language(name);
+    if (context.catalog().objects<LanguageDescriptor>().find(kInvalidOid, name) &&
+        !authority_of(context).is_superuser(context.current_role()))
+        return error(SqlState::kInsufficientPrivilege, "permission denied for language {}", name);
     if (!language) return {};
     return authority_of(context).require(context.current_role(), AclKind::kLanguage, language->oid);
 }

@@ -50,10 +50,11 @@ Result<MaybeBuiltIn> built_in_type_named(const ast::ObjectReference& reference) 
     return MaybeBuiltIn({AclKind::kType, type->oid, "type", format_type({type->oid})});
 }
 
-Result<MaybeBuiltIn> language_named(std::string_view name) {
+Result<MaybeBuiltIn> language_named(std::string_view name, const Catalog& catalog) {
     const Language* language = find_language(name);
-    if (!language) return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", name);
-    if (!language->is_trusted)
+    if (!language && !catalog.objects<LanguageDescriptor>().find(kInvalidOid, name))
+        return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", name);
+    if (!language || !language->is_trusted)
         return error(SqlState::kWrongObjectType, "language \"{}\" is not trusted", name)
             .detail(
                 "GRANT and REVOKE are not allowed on untrusted languages, because only superusers "
@@ -65,7 +66,8 @@ Result<MaybeBuiltIn> language_named(std::string_view name) {
 
 Result<MaybeBuiltIn> find_built_in(ast::ObjectType type, const ast::ObjectReference& reference,
                                    StatementContext& context) {
-    if (type == ast::ObjectType::kLanguage) return language_named(reference.name.base());
+    if (type == ast::ObjectType::kLanguage)
+        return language_named(reference.name.base(), context.catalog());
     if (type == ast::ObjectType::kType) return built_in_type_named(reference);
     if (type != ast::ObjectType::kFunction && type != ast::ObjectType::kRoutine)
         return MaybeBuiltIn();

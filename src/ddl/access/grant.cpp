@@ -338,6 +338,17 @@ class Grant {
         return context_.catalog_changed();
     }
 
+    /// Appends the system columns to those of a system table. pg_dump reads `tableoid`, so a role that has only column
+    /// privileges on a catalog needs one for that column too.
+    void add_system_columns(RelationDescriptor& table) const {
+        for (const SystemColumn& each : kSystemColumns) {
+            ColumnDescriptor& column = table.columns.emplace_back();
+            column.number = each.number;
+            column.name = each.name;
+            column.acl = system_column_acl(context_.catalog(), table.oid, each.number);
+        }
+    }
+
     Status put_system_relation(const RelationDescriptor& relation) {
         SchemaDescriptor holder = *context_.catalog().schema(kPgCatalogSchema);
         set_built_in_acl(holder, AclKind::kTable, relation.oid, 0, relation.acl);
@@ -363,6 +374,7 @@ class Grant {
         Privileges wanted =
             TRY(whole_privileges(kind, kind == AclKind::kSequence ? "sequence" : "table"));
         RelationDescriptor changed = relation;
+        if (relation.oid < kFirstUserOid && relation.has_rows()) add_system_columns(changed);
         Acl before = effective_acl(relation.acl, kind, relation.owner);
         TRY(change_acl(changed.acl, kind, relation.owner, before, wanted, relation.name,
                        permission_denied(relation)));
@@ -400,7 +412,8 @@ class Grant {
                 by_column[column.number] |= wanted & for_columns;
         }
         for (const auto& [number, privileges] : by_column) {
-            ColumnDescriptor& column = changed.columns[static_cast<std::size_t>(number) - 1];
+            ColumnDescriptor& column =
+                *std::ranges::find(changed.columns, number, &ColumnDescriptor::number);
             Acl options = before;
             if (column.acl) options.insert(options.end(), column.acl->begin(), column.acl->end());
             TRY(change_acl(

@@ -1,5 +1,6 @@
 // ALTER TABLE commands that change only how the relation is described: its type, tablespace, logging and OPTIONS.
 #include "ddl/alter_table/table_alteration.h"
+#include "ddl/objects/access_method.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/objects/tablespace.h"
 #include "ddl/objects/wrapper_functions.h"
@@ -43,6 +44,15 @@ Status TableAlteration::set_table_type(const ast::AlterTableCommand& command) {
 Status TableAlteration::set_tablespace(const ast::AlterTableCommand& command) {
     RelationDescriptor changed = *table_;
     changed.tablespace = TRY(choose_tablespace(command.name, context_));
+    return save(changed);
+}
+
+Status TableAlteration::set_access_method(const ast::AlterTableCommand& command) {
+    RelationDescriptor changed = *table_;
+    changed.access_method = TRY(table_access_method(command.name, context_));
+    if (changed.access_method && changed.partition_key)
+        return Error(SqlState::kWrongObjectType,
+                     "cannot change access method of a partitioned table");
     return save(changed);
 }
 

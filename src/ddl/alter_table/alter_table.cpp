@@ -309,11 +309,9 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
         case ast::AlterTableKind::kSetLogged:
         case ast::AlterTableKind::kSetUnlogged:
             return set_logged(command);
-        // No table has OIDs, and there is one access method.
         case ast::AlterTableKind::kSetAccessMethod:
-            TRY(table_storage({{}, {}, command.name}, context_));
-            return {};
-        case ast::AlterTableKind::kSetWithoutOids:
+            return set_access_method(command);
+        case ast::AlterTableKind::kSetWithoutOids:  // no table has OIDs
             return {};
         default:
             break;

@@ -145,6 +145,7 @@ class TableAlteration {
     Status set_tablespace(const ast::AlterTableCommand& command);
     /// Implements SET LOGGED and SET UNLOGGED, for the relation and the sequences that it owns.
     Status set_logged(const ast::AlterTableCommand& command);
+    Status set_access_method(const ast::AlterTableCommand& command);
     Status set_foreign_options(const ast::AlterTableCommand& command);
     Status set_clustered(const ast::AlterTableCommand& command);
     Status enable_rule(const ast::AlterTableCommand& command);

@@ -309,7 +309,7 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     for (const auto& [number, relation] : catalog.relations()) {
         find_parts(relation, object, found);
         if (object.object_class == ObjectClass::kCollation) find_collated(relation, object, found);
-        if (relation->server == oid || relation->of_type == oid)
+        if (relation->server == oid || relation->of_type == oid || relation->access_method == oid)
             found.push_back({relation, 0, number, false, describe(*relation), on});
     }
     if (const TypePtr type = catalog.types().find(oid))

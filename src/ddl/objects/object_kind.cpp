@@ -12,11 +12,7 @@ Status reject_drop_of_kind(const ObjectLookup& lookup, bool) {
 /// PostgreSQL's kinds that cannot be created here, or that are stored outside the catalog (ddl/subscriptions).
 /// DROP IF EXISTS and the filters of event triggers can name them.
 constexpr ObjectKind kUnimplementedKinds[] = {
-    {ast::ObjectType::kAccessMethod, "ACCESS METHOD", "access method"},
-    {ast::ObjectType::kLanguage, "LANGUAGE", "language"},
     {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription"},
-    {ast::ObjectType::kTextSearchParser, "TEXT SEARCH PARSER", "text search parser"},
-    {ast::ObjectType::kTextSearchTemplate, "TEXT SEARCH TEMPLATE", "text search template"},
     {ast::ObjectType::kTransform, "TRANSFORM", "transform", nullptr, missing_by_name,
      reject_drop_of_kind},
 };

@@ -3,6 +3,7 @@
 #include "catalog/index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/handlers.h"
+#include "ddl/objects/access_method.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/family_members.h"
 #include "ddl/objects/object_kind.h"
@@ -12,9 +13,9 @@
 namespace aerolith {
 namespace {
 
-Status check_index_method(std::string_view method) {
+Status check_index_method(std::string_view method, StatementContext& context) {
     if (find_index_method(method)) return {};
-    return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist", method);
+    return unusable_index_method(method, context.catalog());
 }
 
 template <class Descriptor>
@@ -35,14 +36,14 @@ std::shared_ptr<const Descriptor> find_for_method(const QualifiedName& name,
 
 template <class Descriptor>
 FoundObject find_class_or_family(const ObjectLookup& lookup) {
-    TRY(check_index_method(lookup.reference.method));
+    TRY(check_index_method(lookup.reference.method, lookup.context));
     const auto found = find_for_method<Descriptor>(QualifiedName(lookup.reference.name),
                                                    lookup.reference.method, lookup.context);
     return found ? std::optional(object_of(*found, lookup.context)) : std::nullopt;
 }
 
 Error missing_class_or_family(const ObjectLookup& lookup) {
-    if (Status known = check_index_method(lookup.reference.method); !known.ok())
+    if (Status known = check_index_method(lookup.reference.method, lookup.context); !known.ok())
         return known.take_error();
     return error(SqlState::kUndefinedObject, "{} \"{}\" does not exist for access method \"{}\"",
                  lookup.kind.words, written_name(lookup.reference.name), lookup.reference.method);
@@ -64,7 +65,7 @@ Result<Descriptor> new_class_or_family(const ast::ObjectReference& name,
                                        StatementContext& context) {
     Descriptor object;
     object.schema = TRY(creation_schema(relation_name(name.name), context));
-    TRY(check_index_method(name.method));
+    TRY(check_index_method(name.method, context));
     if (!authority_of(context).is_superuser(context.current_role()))
         return error(SqlState::kInsufficientPrivilege, "must be superuser to create an {}",
                      Descriptor::kWords);

@@ -53,6 +53,7 @@ Status invalid(std::string message) {
 
 /// Rejects the pseudo-types that the routine's language cannot represent.
 Status check_pseudo_types(const FunctionDescriptor& function) {
+    if (library_symbol_of(function)) return {};
     const bool is_sql = function.language == "sql";
     const auto is_unusable = [](Oid type) {
         return type_info(type).kind == 'p' && !is_polymorphic(type) && type != type_oid::kRecord;
@@ -113,6 +114,11 @@ class RoutineMaker {
         }
         if (function_.language.empty()) return invalid("no language specified").take_error();
         TRY(require_language(function_.language, context_));
+        if (const auto language = context_.catalog().objects<LanguageDescriptor>().find(
+                kInvalidOid, function_.language)) {
+            function_.user_language = language->oid;
+            function_.language = "plpgsql";
+        }
         const bool is_linked = is_function_alias(function_) || TRY(link_library_symbol());
         if (!is_linked && find_language(function_.language) &&
             !find_language(function_.language)->is_trusted)
@@ -488,8 +494,11 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
         return without_position(bound.take_error());
     const RoutinePtr replaced = same_signature(function, context);
     TRY(put_routine(function, statement.replace, context));
+    const auto language =
+        context.catalog().objects<LanguageDescriptor>().find(function.user_language);
     // Validate the body after storing the routine, because it may be recursive.
-    if (Status checked = library_symbol_of(function) || aliased_support_function(function)
+    if (Status checked = library_symbol_of(function) || aliased_support_function(function) ||
+                                 (language && !language->validator)
                              ? Status()
                              : context.check_routine(function);
         !checked.ok())

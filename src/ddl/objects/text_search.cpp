@@ -28,12 +28,36 @@ SchemaObject text_search_object(const Descriptor& object, StatementContext& cont
             object.name};
 }
 
+/// Returns the user-defined parser or template that an option names, or kInvalidOid.
+Result<Oid> user_handler_named(ast::ObjectType type, const ast::Option& option,
+                               StatementContext& context) {
+    const QualifiedName name = TRY(option_name(option));
+    std::vector<std::string_view> parts{name.name};
+    if (!name.schema.empty()) parts.insert(parts.begin(), name.schema);
+    ast::ObjectReference reference;
+    reference.name = {parts, option.location};
+    const std::optional<SchemaObject> found = TRY(find_object(type, reference, context));
+    return found ? found->head.oid : kInvalidOid;
+}
+
+Status set_template(DictionaryDescriptor& dictionary, const ast::Option& option,
+                    StatementContext& context) {
+    dictionary.user_template =
+        TRY(user_handler_named(ast::ObjectType::kTextSearchTemplate, option, context));
+    const auto found =
+        context.catalog().objects<TextTemplateDescriptor>().find(dictionary.user_template);
+    if (found && !found->has_init)
+        return not_supported("a dictionary whose template has no init method");
+    dictionary.source.kind = found ? found->kind : TRY(dictionary_template(option, context));
+    return {};
+}
+
 Status define(DictionaryDescriptor& dictionary, ast::List<ast::Option> given,
               StatementContext& context) {
     std::vector<ast::Option> options;
     for (const ast::Option& option : given) {
         if (option.name == "template")
-            dictionary.source.kind = TRY(dictionary_template(option, context));
+            TRY(set_template(dictionary, option, context));
         else
             options.push_back(option);
     }
@@ -51,11 +75,15 @@ Status define(ConfigurationDescriptor& configuration, ast::List<ast::Option> opt
             return error(SqlState::kSyntaxError,
                          "text search configuration parameter \"{}\" not recognized", option.name);
         const QualifiedName name = TRY(option_name(option));
-        if (option.name == "copy")
+        if (option.name == "copy") {
             copied = TRY(text_search_named(fts::kRegconfig, name, context));
-        else if (name.text() == "default" || name.text() == "pg_catalog.default")
-            has_parser = true;
-        else
+            continue;
+        }
+        has_parser = true;
+        configuration.user_parser =
+            TRY(user_handler_named(ast::ObjectType::kTextSearchParser, option, context));
+        if (!configuration.user_parser && name.text() != "default" &&
+            name.text() != "pg_catalog.default")
             return error(SqlState::kUndefinedObject, "text search parser \"{}\" does not exist",
                          name.text());
     }
@@ -63,6 +91,7 @@ Status define(ConfigurationDescriptor& configuration, ast::List<ast::Option> opt
         return Error(SqlState::kSyntaxError, "cannot specify both PARSER and COPY options");
     if (!copied) return {};
     const auto own = context.catalog().objects<ConfigurationDescriptor>().find(copied);
+    if (own) configuration.user_parser = own->user_parser;
     configuration.mappings =
         own ? own->mappings : fts::mappings_of(*TRY(fts::find_language(copied)));
     return {};
@@ -199,6 +228,10 @@ Result<std::string> execute_text_search(const ast::Statement& syntax, StatementC
     const auto& statement = syntax.as<ast::TextSearchStatement>();
     if (statement.change != TextSearchChange::kCreate)
         TRY(alter_text_search(statement, context));
+    else if (statement.object_type == ast::ObjectType::kTextSearchParser)
+        TRY(create_text_parser(statement, context));
+    else if (statement.object_type == ast::ObjectType::kTextSearchTemplate)
+        TRY(create_text_template(statement, context));
     else if (statement.object_type == ast::ObjectType::kTextSearchDictionary)
         TRY(create_text_search<DictionaryDescriptor>(statement, context));
     else

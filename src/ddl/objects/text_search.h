@@ -13,4 +13,8 @@ Status set_dictionary_options(fts::DictionarySource& source, std::span<const ast
 /// Resolves the value of the TEMPLATE option. Fails with 42704 for an unknown template.
 Result<Oid> dictionary_template(const ast::Option& option, StatementContext& context);
 
+/// Execute CREATE TEXT SEARCH PARSER and CREATE TEXT SEARCH TEMPLATE. Fail with 42501 unless a superuser runs them.
+Status create_text_parser(const ast::TextSearchStatement& statement, StatementContext& context);
+Status create_text_template(const ast::TextSearchStatement& statement, StatementContext& context);
+
 }  // namespace aerolith

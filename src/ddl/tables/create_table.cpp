@@ -5,6 +5,7 @@
 #include "ddl/handlers.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
+#include "ddl/objects/access_method.h"
 #include "ddl/objects/foreign_data.h"
 #include "ddl/objects/tablespace.h"
 #include "ddl/sharding/replica_placement.h"
@@ -31,6 +32,10 @@ Status refuse_unsupported(const ast::CreateTableStatement& statement) {
     if (statement.partition_by && !statement.inherits.empty())
         return Error(SqlState::kInvalidObjectDefinition,
                      "cannot create partitioned table as inheritance child");
+    if (statement.partition_by && !statement.access_method.empty() &&
+        statement.access_method != "heap")
+        return Error(SqlState::kFeatureNotSupported,
+                     "specifying a table access method is not supported on a partitioned table");
     return {};
 }
 
@@ -109,6 +114,8 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     if (!is_foreign && !table.tablespace)
         table.tablespace = TRY(
             initial_tablespace(statement.tablespace, statement.partition_by != nullptr, context));
+    if (!is_foreign && !statement.partition_by)
+        table.access_method = TRY(table_access_method(statement.access_method, context));
     if (statement.partition_by) table.partition_key.emplace();  // completed once the columns exist
     if (statement.bound) TRY(check_column_options(statement));
     if (statement.of_type) TRY(make_typed_table(table, builder, statement, context));
@@ -179,6 +186,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     RelationDescriptor table = TRY(new_table(into.relation, schema, context));
     TRY(set_persistence(table, into.persistence, into.on_commit, context));
     table.tablespace = TRY(choose_tablespace(into.tablespace, context));
+    table.access_method = TRY(table_access_method(into.access_method, context));
     table.sharding = TRY(table_sharding(into.options, table.temporary, context));
     TRY(choose_replica_placement(into.options, table, context));
     table.options = std::move(parameters);

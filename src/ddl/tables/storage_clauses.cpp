@@ -11,6 +11,7 @@
 #include "common/qualified_name.h"
 #include "ddl/catalog/retention_option.h"
 #include "ddl/extensions/extension.h"
+#include "ddl/objects/access_method.h"
 #include "ddl/objects/tablespace.h"
 #include "types/boolean/boolean.h"
 #include "types/type_info.h"
@@ -281,10 +282,7 @@ Result<std::vector<std::string>> table_storage(const StorageClauses& clauses,
                                                StatementContext& context) {
     if (clauses.persistence == ast::Persistence::kUnlogged)
         context.notice(Severity::kWarning, "UNLOGGED has no effect: every table is logged");
-    if (!clauses.access_method.empty() && clauses.access_method != "heap") {
-        return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist",
-                     clauses.access_method);
-    }
+    if (!clauses.access_method.empty()) TRY(table_access_method(clauses.access_method, context));
     if (!clauses.tablespace.empty()) TRY(usable_tablespace(clauses.tablespace, context));
     std::vector<ast::Option> parameters;
     for (const ast::Option& option : clauses.parameters) {
@@ -314,10 +312,8 @@ Result<std::vector<std::string>> index_storage(const StorageClauses& clauses,
         return read_parameters(clauses.parameters, kHnswParameters, context);
     if (clauses.access_method == "ivfflat" && has_extension("vector", context))
         return read_parameters(clauses.parameters, kIvfflatParameters, context);
-    if (!clauses.access_method.empty() && clauses.access_method != "btree") {
-        return error(SqlState::kUndefinedObject, "access method \"{}\" does not exist",
-                     clauses.access_method);
-    }
+    if (!clauses.access_method.empty() && clauses.access_method != "btree")
+        return unusable_index_method(clauses.access_method, context.catalog());
     return read_parameters(clauses.parameters, kBtreeParameters, context);
 }
 

@@ -42,4 +42,17 @@ struct CreateConversionStatement : StatementOf<StatementKind::kCreateConversion>
     bool is_default = false;
 };
 
+struct CreateAccessMethodStatement : StatementOf<StatementKind::kCreateAccessMethod> {
+    std::string_view name;
+    bool is_for_tables = false;
+    ObjectName handler;
+};
+
+/// CREATE LANGUAGE with a handler. The other two functions have no parts if they are omitted.
+struct CreateLanguageStatement : StatementOf<StatementKind::kCreateLanguage> {
+    std::string_view name;
+    bool replace = false, is_trusted = false;
+    ObjectName handler, inline_handler, validator;
+};
+
 }  // namespace aerolith::ast

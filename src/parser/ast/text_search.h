@@ -5,7 +5,7 @@
 
 namespace aerolith::ast {
 
-/// CREATE and ALTER of a text search dictionary or configuration.
+/// CREATE and ALTER of a text search dictionary or configuration, and CREATE of a parser or template.
 struct TextSearchStatement : StatementOf<StatementKind::kTextSearch> {
     enum class Change : std::uint8_t {
         kCreate,

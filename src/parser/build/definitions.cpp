@@ -117,6 +117,19 @@ const ast::Statement* create_conversion(BuildContext& b, Cursor c) {
     return create;
 }
 
+const ast::Statement* create_access_method(BuildContext& b, Cursor c) {
+    auto* create = b.make<ast::CreateAccessMethodStatement>(b.verb_place(c));
+    c.accept(sql::K_ACCESS);
+    c.accept(sql::K_METHOD);
+    create->name = ident(b, c);
+    c.accept(sql::K_TYPE);
+    create->is_for_tables = c.is(sql::K_TABLE);
+    c.skip();
+    c.accept(sql::K_HANDLER);
+    create->handler = object_name(b, c.enter());
+    return create;
+}
+
 const ast::Statement* alter_conversion(BuildContext& b, Cursor c) {
     const int location = b.verb_place(c);
     const ast::ObjectType type = object_type(c);

@@ -301,13 +301,7 @@ const ast::Statement* unsupported(BuildContext& b, std::string_view verb, Cursor
         if (!name.empty()) name.push_back(' ');
         name += upper(b.raw(token));
     };
-    for (; !c.done() && !c.is_rule(sql::RuleAnyTokens); c.skip()) {
-        if (!c.is_rule()) {
-            add(c.token());
-        } else {
-            for (Cursor words = c.peek(); !words.done(); words.skip()) add(words.token());
-        }
-    }
+    for (; !c.done() && !c.is_rule(); c.skip()) add(c.token());
     auto* statement = b.make<ast::UnsupportedStatement>(location);
     statement->name = b.arena().copy(name);
     return statement;

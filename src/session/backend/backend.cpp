@@ -4,6 +4,7 @@
 #include "catalog/tablespaces.h"
 #include "catalog/text_search.h"
 #include "common/qualified_name.h"
+#include "ddl/objects/access_method.h"
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
 #include "session/audit/audit_access.h"
@@ -121,6 +122,9 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
                      spec.name, value)
             .detail(fmt::format("Tablespace \"{}\" does not exist.", value));
+    if (spec.name == "default_table_access_method" && transaction_.is_open() &&
+        catalog_.current() && !settings_.is_restoring())
+        TRY(check_default_access_method(value, *this));
     if (spec.name.starts_with("transaction_") && transaction_.is_open()) {
         TransactionOptions options = transaction().options();
         if (spec.name == "transaction_read_only") options.read_only = value == "on";

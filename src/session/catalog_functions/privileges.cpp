@@ -2,6 +2,7 @@
 #include "catalog/maintain_privilege.h"
 #include "catalog/parameter_acl.h"
 #include "catalog/row_security.h"
+#include "catalog/system_columns.h"
 #include "catalog/tablespaces.h"
 #include "catalog/toast_tables.h"
 #include "common/name_list.h"
@@ -135,6 +136,23 @@ Result<Value> has_sequence_privilege(CatalogView& session, const std::vector<Val
     return has_relation_privilege(session, arguments, all_privileges(AclKind::kSequence));
 }
 
+/// Returns the attnum of a column given by number or by name. Returns 0 for an unknown number, and fails with 42703
+/// for an unknown name.
+Result<std::int16_t> column_number_in(const RelationDescriptor& relation, const Value& wanted) {
+    const bool by_number = wanted.type().oid == type_oid::kInt2;
+    const auto matches = [&](const auto& column) {
+        return by_number ? column.number == wanted.as<std::int16_t>()
+                         : column.name == wanted.as<std::string_view>();
+    };
+    for (const ColumnDescriptor& column : relation.columns)
+        if (!column.dropped && matches(column)) return column.number;
+    for (const SystemColumn& column : kSystemColumns)
+        if (relation.has_rows() && matches(column)) return column.number;
+    if (by_number) return std::int16_t{0};
+    return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
+                 wanted.as<std::string_view>(), relation.name);
+}
+
 Result<Value> has_column_privilege(CatalogView& session, const std::vector<Value>& arguments) {
     Arguments split = TRY(split_arguments(session, arguments, 3));
     Oid oid = TRY(relation_of(session, split.rest[0]));
@@ -142,23 +160,13 @@ Result<Value> has_column_privilege(CatalogView& session, const std::vector<Value
         parse_questions(split.rest[2].as<std::string_view>(), all_privileges(AclKind::kColumn)));
     const RelationPtr relation = relation_with_acl(session, oid);
     if (!relation) return Value::null({type_oid::kBool});
-    const ColumnDescriptor* column = nullptr;
-    if (split.rest[1].type().oid == type_oid::kInt2) {
-        std::int16_t number = split.rest[1].as<std::int16_t>();
-        if (number < 1 || static_cast<std::size_t>(number) > relation->columns.size())
-            return Value::null({type_oid::kBool});
-        column = &relation->column(number);
-        if (column->dropped) return Value::null({type_oid::kBool});
-    } else {
-        column = relation->find_column(split.rest[1].as<std::string_view>());
-        if (!column) {
-            return error(SqlState::kUndefinedColumn,
-                         "column \"{}\" of relation \"{}\" does not exist",
-                         split.rest[1].as<std::string_view>(), relation->name);
-        }
-    }
+    const std::int16_t number = TRY(column_number_in(*relation, split.rest[1]));
+    if (number == 0) return Value::null({type_oid::kBool});
     Acl acl = effective_acl(relation->acl, acl_kind(*relation), relation->owner);
-    if (column->acl) acl.insert(acl.end(), column->acl->begin(), column->acl->end());
+    if (const std::optional<Acl> more = number > 0
+                                            ? relation->column(number).acl
+                                            : system_column_acl(session.catalog(), oid, number))
+        acl.insert(acl.end(), more->begin(), more->end());
     return Value::boolean(
         answer_for(session, questions, split.role, acl, relation->owner, AclKind::kTable));
 }
@@ -272,23 +280,26 @@ Result<Value> has_type_privilege(CatalogView& session, const std::vector<Value>&
     return answer_on(type, AclKind::kType, "type", SqlState::kUndefinedObject, session, split);
 }
 
-Result<Value> has_language_privilege(CatalogView& session, const std::vector<Value>& arguments) {
-    const Arguments split = TRY(split_arguments(session, arguments, 2));
-    const Value& name = split.rest[0];
-    const Language* language =
-        is_oid(name) ? find_language(oid_of(name)) : find_language(name.as<std::string_view>());
-    const ObjectHead head =
-        head_of_built_in(session, AclKind::kLanguage, language ? language->oid : kInvalidOid);
-    return answer_on(language ? &head : nullptr, AclKind::kLanguage, "language",
-                     SqlState::kUndefinedObject, session, split);
-}
-
 /// Returns the object that an OID or an unqualified name denotes, or null.
 template <class Descriptor>
 std::shared_ptr<const Descriptor> schemaless_object(const Value& name, const Catalog& catalog) {
     const auto& objects = catalog.objects<Descriptor>();
     return is_oid(name) ? objects.find(oid_of(name))
                         : objects.find(kInvalidOid, name.as<std::string_view>());
+}
+
+Result<Value> has_language_privilege(CatalogView& session, const std::vector<Value>& arguments) {
+    const Arguments split = TRY(split_arguments(session, arguments, 2));
+    const Value& name = split.rest[0];
+    if (const auto found = schemaless_object<LanguageDescriptor>(name, session.catalog()))
+        return answer_on(found.get(), AclKind::kLanguage, "language", SqlState::kUndefinedObject,
+                         session, split);
+    const Language* language =
+        is_oid(name) ? find_language(oid_of(name)) : find_language(name.as<std::string_view>());
+    const ObjectHead head =
+        head_of_built_in(session, AclKind::kLanguage, language ? language->oid : kInvalidOid);
+    return answer_on(language ? &head : nullptr, AclKind::kLanguage, "language",
+                     SqlState::kUndefinedObject, session, split);
 }
 
 template <class Descriptor, AclKind kind>

@@ -123,7 +123,9 @@ Result<Value> get_function_definition(CatalogView& session, const std::vector<Va
                     quoted_name(session.catalog().schema(function.schema)->name),
                     quoted_name(function.name), TRY(parameter_list(session, function, true)));
     if (function.kind != 'p') text += " RETURNS " + result_text(session, function) + "\n";
-    text += " LANGUAGE " + quoted_name(function.language) + "\n";
+    const auto language =
+        session.catalog().objects<LanguageDescriptor>().find(function.user_language);
+    text += " LANGUAGE " + quoted_name(language ? language->name : function.language) + "\n";
     if (const std::string more = attributes(function); !more.empty()) text += more + "\n";
     for (const std::string& setting : function.settings) text += setting_text(setting);
     if (function.standard_body)

@@ -4,6 +4,7 @@
 #include "catalog/object_lookup.h"
 #include "catalog/text_search.h"
 #include "catalog/virtual_table.h"
+#include "ddl/access/authorize.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/function.h"
 #include "session/catalog_functions/list.h"
@@ -73,7 +74,23 @@ Result<Value> is_visible(CatalogView& session, const std::vector<Value>& argumen
         !is_hidden(oid_at(arguments, 0), session.search_path(), session.catalog()));
 }
 
+/// Returns whether a user-defined text search parser exists. Takes its OID, or its schema (possibly empty) and name.
+Result<Value> is_user_parser(CatalogView& session, const std::vector<Value>& arguments) {
+    const Catalog& catalog = session.catalog();
+    const auto& parsers = catalog.objects<TextParserDescriptor>();
+    if (arguments.size() == 1) return Value::boolean(parsers.find(oid_at(arguments, 0)) != nullptr);
+    const auto qualifier = arguments[0].as<std::string_view>();
+    const auto name = arguments[1].as<std::string_view>();
+    if (qualifier.empty())
+        return Value::boolean(
+            find_on_path<TextParserDescriptor>(name, session.search_path(), catalog) != nullptr);
+    const SchemaDescriptor* schema = catalog.find_schema(qualifier);
+    if (schema) TRY(require_schema_usage(qualifier, session));
+    return Value::boolean(schema && parsers.find(schema->oid, name));
+}
+
 constexpr CatalogFunction kVisibilityFunctions[] = {
+    {"is_user_parser", is_user_parser},
     {"pg_table_is_visible", table_is_visible},
     {"pg_type_is_visible", type_is_visible},
     {"pg_function_is_visible", function_is_visible},

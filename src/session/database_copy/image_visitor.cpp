@@ -142,7 +142,8 @@ class ImageWalker {
         head(d);
         walk(d.row_type, d.row_array, d.columns, d.indexes, d.constraints, d.triggers, d.policies,
              d.rules, d.storage, d.overflow, d.sharding.colocated_with, d.copy, d.query, d.expiry,
-             d.sequence, d.parents, d.server, d.partition_key, d.identity_index, d.of_type);
+             d.sequence, d.parents, d.server, d.partition_key, d.identity_index, d.of_type,
+             d.access_method);
         if (IndexId state = view_state_storage(d)) {
             walk(state);
             set_view_state_storage(d, state);

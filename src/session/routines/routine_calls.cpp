@@ -1,5 +1,6 @@
 #include "session/routines/routine_calls.h"
 
+#include "catalog/library_symbols.h"
 #include "catalog/native_code.h"
 #include "common/scoped_value.h"
 #include "executor/spill/row_spool.h"
@@ -112,9 +113,11 @@ class ReturnedRows final : public SetSource {
 Result<RoutineCalls::ProgramPtr> RoutineCalls::program_of(const Routine& routine,
                                                           std::span<const Value> arguments) {
     const FunctionDescriptor& function = routine.descriptor;
-    if (function.language == kNativeLanguage)
+    if (function.language == kNativeLanguage) {
+        if (library_symbol_of(function)) return not_supported("calling a language handler");
         return error(SqlState::kUndefinedFunction,
                      "could not find function \"{}\" in this server version", function.body);
+    }
     const std::uint64_t catalog = sql_.catalog().number();
     auto type_of = [](const Value& argument) { return argument.type().oid; };
     const bool is_silent = concealment_.is_silent();

@@ -42,8 +42,13 @@ Result<std::string> execute_do(const ast::Statement& syntax, std::string_view, B
                                Client&) {
     const auto& statement = syntax.as<ast::DoStatement>();
     TRY(require_language(statement.language.empty() ? "plpgsql" : statement.language, session));
+    const auto language =
+        session.catalog().objects<LanguageDescriptor>().find(kInvalidOid, statement.language);
+    if (language && !language->inline_handler)
+        return error(SqlState::kFeatureNotSupported,
+                     "language \"{}\" does not support inline code execution", language->name);
     TRY(session.transaction().begin_statement());
-    TRY(session.routines().run_block(statement.language, statement.body));
+    TRY(session.routines().run_block(language ? "plpgsql" : statement.language, statement.body));
     return std::string("DO");
 }
 

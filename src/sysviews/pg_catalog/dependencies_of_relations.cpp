@@ -73,6 +73,8 @@ class RelationDependencies {
             TRY(rows_.add(whole_, {kClassOfRelations, parent},
                           table_->partition_bound ? 'a' : 'n'));
         TRY(rows_.on_type(whole_, table_->of_type));
+        if (table_->access_method)
+            TRY(rows_.add(whole_, {AccessMethodDescriptor::kCatalog, table_->access_method}));
         if (table_->server)
             TRY(rows_.add(whole_, {ForeignServerDescriptor::kCatalog, table_->server}));
         // Makes pg_dump create the other table first.

@@ -71,6 +71,11 @@ Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit&
     TRY(language(12, "internal", 2246).emit());
     TRY(language(13, "c", 2247).emit());
     TRY(language(14, "sql", 2248).set("lanpltrusted", true).emit());
+    for (const auto& [oid, each] : context.session.catalog().objects<LanguageDescriptor>()) {
+        row.set("oid", oid).set("lanname", each->name).set("lanowner", each->owner);
+        row.set("lanispl", true).set("lanplcallfoid", each->handler);
+        TRY(row.set("laninline", each->inline_handler).set("lanvalidator", each->validator).emit());
+    }
     if (!has_plpgsql(context.session)) return {};
     language(kPlpgsqlLanguage, "plpgsql", kPlpgsqlValidator)
         .set("lanispl", true)

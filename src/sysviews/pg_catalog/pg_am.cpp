@@ -16,6 +16,10 @@ Status produce_pg_am(SystemViewContext& context, const VirtualTable::Emit& emit)
         row.set("oid", method.oid).set("amname", method.name).set("amhandler", kInvalidOid);
         TRY(row.set("amtype", "i").emit());
     }
+    for (const auto& [oid, method] : context.session.catalog().objects<AccessMethodDescriptor>()) {
+        row.set("oid", oid).set("amname", method->name).set("amhandler", method->handler);
+        TRY(row.set("amtype", method->is_for_tables ? 't' : 'i').emit());
+    }
     return {};
 }
 

@@ -64,6 +64,7 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     if (is_table) row.set("relfilenode", file_node(relation));
     row.set("relispopulated", relation.populated);
     row.set("reltype", relation.row_type).set("relam", is_table ? kHeapMethod : kInvalidOid);
+    if (relation.access_method) row.set("relam", relation.access_method);
     row.set("relnatts", relation.sequence ? 3 : static_cast<std::int64_t>(relation.columns.size()))
         .set("relchecks", checks);
     bool foreign_keys = std::ranges::any_of(

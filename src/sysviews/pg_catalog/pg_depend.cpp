@@ -38,7 +38,7 @@ Status add_dependencies(DependencyRows& rows, const FunctionDescriptor& function
     std::set<Oid> types{function.result};
     for (const FunctionParameter& parameter : function.parameters) types.insert(parameter.type);
     for (Oid type : types) TRY(rows.on_type(self, type));
-    if (function.language == "plpgsql" && has_plpgsql(rows.session))
+    if (function.language == "plpgsql" && !function.user_language && has_plpgsql(rows.session))
         TRY(rows.add(self, {kClassOfLanguages, kPlpgsqlLanguage}));
     return rows.on_trees(self, function.trees());
 }

@@ -56,6 +56,7 @@ Oid language_of(const FunctionDescriptor& function) {
     constexpr Oid kC = 13, kSql = 14;
     if (function.language == kNativeLanguage) return kC;
     if (function.language == "internal") return kInternalLanguage;
+    if (function.user_language) return function.user_language;
     return function.language == "sql" ? kSql : kPlpgsqlLanguage;
 }
 

@@ -1,7 +1,9 @@
 #include "catalog/catalog.h"
 #include "functions/full_text/dictionaries/templates.h"
 #include "functions/text/text_functions.h"
+#include "functions/type_functions.h"
 #include "session/system_view_context.h"
+#include "sysviews/fixed_rows.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -21,10 +23,11 @@ std::vector<ConfigurationDescriptor> all_configurations(const Catalog& catalog) 
     return all;
 }
 
-Status emit_dictionary(RowBuilder& row, const ObjectHead& head,
-                       const fts::DictionarySource& source) {
+Status emit_dictionary(RowBuilder& row, const ObjectHead& head, const fts::DictionarySource& source,
+                       Oid user_template = kInvalidOid) {
     row.set("oid", head.oid).set("dictname", head.name).set("dictnamespace", head.schema);
-    row.set("dictowner", head.owner).set("dicttemplate", source.kind);
+    row.set("dictowner", head.owner)
+        .set("dicttemplate", user_template ? user_template : source.kind);
     std::string options;
     for (const fts::DictionaryOption& option : source.options) {
         options += (options.empty() ? "" : ", ") + quoted_name(option.name) + " = ";
@@ -43,7 +46,9 @@ Status produce_pg_ts_config(SystemViewContext& context, const VirtualTable::Emit
     RowBuilder row("pg_catalog", "pg_ts_config", emit);
     for (const ConfigurationDescriptor& each : all_configurations(context.session.catalog())) {
         row.set("oid", each.oid).set("cfgname", each.name).set("cfgnamespace", each.schema);
-        TRY(row.set("cfgowner", each.owner).set("cfgparser", fts::kDefaultParser).emit());
+        TRY(row.set("cfgowner", each.owner)
+                .set("cfgparser", each.user_parser ? each.user_parser : fts::kDefaultParser)
+                .emit());
     }
     return {};
 }
@@ -66,7 +71,22 @@ Status produce_pg_ts_dict(SystemViewContext& context, const VirtualTable::Emit& 
         TRY(emit_dictionary(row, built_in_head(language.dictionary, language.dictionary_name()),
                             fts::source_of(language)));
     for (const auto& [oid, own] : context.session.catalog().objects<UserDictionary>())
-        TRY(emit_dictionary(row, own->descriptor, own->descriptor.source));
+        TRY(emit_dictionary(row, own->descriptor, own->descriptor.source,
+                            own->descriptor.user_template));
+    return {};
+}
+
+Status produce_pg_ts_parser(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    TRY(fixed_rows_of("pg_catalog", "pg_ts_parser")(context, emit));
+    RowBuilder row("pg_catalog", "pg_ts_parser", emit);
+    const auto method = [](std::string_view name) { return find_type_function(name)->oid; };
+    for (const auto& [oid, parser] : context.session.catalog().objects<TextParserDescriptor>()) {
+        row.set("oid", oid).set("prsname", parser->name).set("prsnamespace", parser->schema);
+        row.set("prsstart", method("prsd_start")).set("prstoken", method("prsd_nexttoken"));
+        row.set("prsend", method("prsd_end")).set("prslextype", method("prsd_lextype"));
+        row.set("prsheadline", parser->has_headline ? method("prsd_headline") : kInvalidOid);
+        TRY(row.emit());
+    }
     return {};
 }
 
@@ -82,6 +102,13 @@ Status produce_pg_ts_template(SystemViewContext& context, const VirtualTable::Em
             .set("tmplname", kind->name)
             .set("tmplnamespace", kPgCatalogSchema);
         TRY(row.set("tmplinit", kind->init).set("tmpllexize", kind->lexize).emit());
+    }
+    for (const auto& [oid, each] : context.session.catalog().objects<TextTemplateDescriptor>()) {
+        const fts::Template& kind =
+            **std::ranges::find(fts::templates(), each->kind, &fts::Template::oid);
+        row.set("oid", oid).set("tmplname", each->name).set("tmplnamespace", each->schema);
+        row.set("tmplinit", each->has_init ? kind.init : kInvalidOid);
+        TRY(row.set("tmpllexize", kind.lexize).emit());
     }
     return {};
 }
