@@ -1,5 +1,8 @@
 #include "catalog/column_masks.h"
 
+#include <array>
+#include <atomic>
+
 #include "catalog/inheritance.h"
 #include "catalog/tree_codec.h"
 #include "parser/ast/expressions.h"
@@ -119,12 +122,28 @@ bool defines_masks(const RelationDescriptor& table) {
 }
 
 bool defines_masks(const Catalog& catalog) {
-    return std::ranges::any_of(catalog.relations(),
-                               [](const auto& entry) { return defines_masks(*entry.second); });
+    // Every write asks, so recent answers are cached. An entry has the catalog's key, with the answer in the lowest bit.
+    static std::array<std::atomic<std::uint64_t>, 64> answers;
+    const std::uint64_t key = catalog.number() + 1;
+    std::atomic<std::uint64_t>& cached = answers[key % answers.size()];
+    if (const std::uint64_t known = cached.load(); known / 2 == key) return known % 2 != 0;
+    const bool found = std::ranges::any_of(
+        catalog.relations(), [](const auto& entry) { return defines_masks(*entry.second); });
+    cached.store(2 * key + (found ? 1 : 0));
+    return found;
 }
 
 bool has_masks(const RelationDescriptor& table, Oid role, const AccessChecker& authority) {
     return !masked_columns(table, role, authority).empty();
+}
+
+bool could_create_in(const SchemaDescriptor& schema, Oid role, const AccessChecker& authority) {
+    const auto grants_create = [&](const AclItem& item) {
+        return (item.granted & privilege::kCreate) &&
+               (item.grantee == kInvalidOid || authority.belongs_to(role, item.grantee));
+    };
+    return authority.belongs_to(role, schema.owner) ||
+           (schema.acl && std::ranges::any_of(*schema.acl, grants_create));
 }
 
 std::int16_t first_masked(std::span<const std::int16_t> columns, const MaskedColumns& masks) {

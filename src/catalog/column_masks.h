@@ -35,11 +35,16 @@ MaskedColumns masked_columns(const RelationDescriptor& table, Oid role,
 MaskedColumns masked_for_any_role(const RelationDescriptor& table, const Catalog& catalog);
 
 /// Returns whether `table` itself, or any table of `catalog`, has a policy that is a mask.
+/// REQUIRES: `catalog` is published.
 bool defines_masks(const RelationDescriptor& table);
 bool defines_masks(const Catalog& catalog);
 
 /// Returns whether any column of `table` is masked for `role`.
 bool has_masks(const RelationDescriptor& table, Oid role, const AccessChecker& authority);
+
+/// Returns whether `role` can create objects in `schema`, possibly after SET ROLE. Code that receives values that are
+/// masked for the role must not look up names there.
+bool could_create_in(const SchemaDescriptor& schema, Oid role, const AccessChecker& authority);
 
 /// Returns the attnum of the first of `columns` that is masked, or 0.
 std::int16_t first_masked(std::span<const std::int16_t> columns, const MaskedColumns& masks);

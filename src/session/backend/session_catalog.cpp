@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/authority.h"
+#include "catalog/column_masks.h"
 #include "catalog/published_types.h"
 #include "ddl/catalog/past_catalog.h"
 
@@ -111,13 +112,8 @@ Result<CatalogPtr> SessionCatalog::at(Timestamp moment) {
 bool SessionCatalog::is_distrusted(const SchemaDescriptor& schema) const {
     if (distrusted_ == kInvalidOid) return false;
     const AccessChecker authority(*catalog_, process_.database);
-    const auto grants_create = [&](const AclItem& item) {
-        return (item.granted & privilege::kCreate) &&
-               (item.grantee == kInvalidOid || authority.belongs_to(distrusted_, item.grantee));
-    };
     return schema.name.starts_with(kTemporarySchema) ||
-           authority.belongs_to(distrusted_, schema.owner) ||
-           (schema.acl && std::ranges::any_of(*schema.acl, grants_create));
+           could_create_in(schema, distrusted_, authority);
 }
 
 void SessionCatalog::resolve_search_path() {

@@ -1,6 +1,7 @@
 #include "session/routines/concealment.h"
 
 #include "catalog/column_masks.h"
+#include "catalog/inheritance.h"
 #include "ddl/access/maintenance_access.h"
 #include "executor/expression/concealed_errors.h"
 #include "functions/text/text_functions.h"
@@ -41,6 +42,24 @@ class TrustedPathScope {
     bool is_set_ = false;
 };
 
+bool defines_or_inherits_masks(const RelationDescriptor& table, const Catalog& catalog) {
+    return defines_masks(table) ||
+           std::ranges::any_of(all_ancestors(table, catalog), [](const RelationPtr& ancestor) {
+               return defines_masks(*ancestor);
+           });
+}
+
+/// Returns whether a maintenance command on the table or index `name`, in any schema, can process `table`.
+bool is_maintained_as(std::string_view name, const RelationPtr& table, const Catalog& catalog) {
+    const auto has_name = [&](const RelationPtr& each) {
+        return each->name == name ||
+               std::ranges::any_of(
+                   each->indexes, [&](const IndexDescriptor& index) { return index.name == name; });
+    };
+    return name.starts_with("pg_toast") || has_name(table) ||
+           std::ranges::any_of(all_ancestors(*table, catalog), has_name);
+}
+
 }  // namespace
 
 Concealment::NameScope Concealment::silent_name_scope() const {
@@ -66,39 +85,44 @@ Error Concealment::conceal(const Error& failure) {
         .hint("The server log has the message.");
 }
 
-bool Concealment::note_table(const RelationPtr& table, std::span<const Oid> others) {
+void Concealment::keep_nearest(std::optional<Subject>& kept, const Subject& other) {
+    if (!kept || other.distance < kept->distance) kept = other;
+}
+
+void Concealment::note_table(const RelationPtr& table, std::span<const Oid> others) {
     const AccessChecker authority = authority_of(session_);
     const SessionRoles& roles = session_.roles();
     std::vector<Oid> audience{roles.outer_role(), roles.viewer(), session_.current_role()};
     audience.insert(audience.end(), others.begin(), others.end());
+    int distance = 0;
     for (const Oid role : audience) {
+        ++distance;
         if (role == kInvalidOid || !has_masks(*table, role, authority)) continue;
         // The login role can have prepared objects before SET ROLE.
         const Oid login = roles.session_role();
         const bool is_login_masked =
             authority.belongs_to(login, role) && has_masks(*table, login, authority);
-        subject_ = {table, is_login_masked ? login : role};
-        return true;
+        keep_nearest(subject_,
+                     is_login_masked ? Subject{table, login, 0} : Subject{table, role, distance});
+        return;
     }
-    return false;
 }
 
 void Concealment::note_plan(const PhysicalPlan& plan) {
     if (plan.maskable_targets.empty() || !is_running_) return;
     const Catalog& catalog = session_.catalog();
-    if (!has_masks_ || has_masks_->first != catalog.number())
-        has_masks_.emplace(catalog.number(), defines_masks(catalog));
-    if (!has_masks_->second) return;
+    if (!defines_masks(catalog)) return;
     for (const Oid oid : plan.maskable_targets)
         if (const RelationPtr table = catalog.relation(oid);
-            table && note_table(table, plan.rewriting_roles))
-            return;
+            table && defines_or_inherits_masks(*table, catalog))
+            note_table(table, plan.rewriting_roles);
 }
 
 void Concealment::note_deferred() {
     if (!subject_) return;
-    deferred_ = subject_;
-    deferred_in_ = session_.transaction_state().count();
+    const std::uint64_t transaction = session_.transaction_state().count();
+    if (std::exchange(deferred_in_, transaction) != transaction) deferred_.reset();
+    keep_nearest(deferred_, *subject_);
 }
 
 Status Concealment::run_change(const PhysicalPlan& plan, const Work& work) {
@@ -111,12 +135,18 @@ Status Concealment::run_change(const PhysicalPlan& plan, const Work& work) {
 
 Status Concealment::run_deferred(const Work& work) {
     return run([&] {
-        if (deferred_ && deferred_in_ == session_.transaction_state().count()) subject_ = deferred_;
+        if (deferred_ && deferred_in_ == session_.transaction_state().count())
+            keep_nearest(subject_, *deferred_);
         return work();
     });
 }
 
-Status Concealment::run_maintenance(const Work& work) {
+Status Concealment::run_maintenance(std::span<const std::string_view> names, const Work& work) {
+    const auto is_named = [&](const RelationPtr& table) {
+        return names.empty() || std::ranges::any_of(names, [&](std::string_view name) {
+                   return is_maintained_as(name, table, session_.catalog());
+               });
+    };
     const auto is_reachable = [&](const RelationDescriptor& table) {
         const Catalog& catalog = session_.catalog();
         const auto owns = [&](const auto& object) {
@@ -128,7 +158,7 @@ Status Concealment::run_maintenance(const Work& work) {
     return run([&] {
         if (defines_masks(session_.catalog()))
             for (const auto& [oid, table] : session_.catalog().relations())
-                if (is_reachable(*table) && note_table(table, {})) break;
+                if (is_named(table) && is_reachable(*table)) note_table(table, {});
         return work();
     });
 }
@@ -137,7 +167,10 @@ Status Concealment::with_trusted_path(const RelationDescriptor& table, const Wor
     const SchemaDescriptor* schema = session_.catalog().schema(table.schema);
     TrustedPathScope scope(session_, subject_->role);
     TRY(scope.set(schema ? quoted_name(schema->name) + ", public" : "public"));
-    return work();
+    const std::uint64_t last_portal = session_.portals().last_number();
+    Status done = work();
+    session_.portals().close_after(last_portal);
+    return done;
 }
 
 }  // namespace aerolith

@@ -35,8 +35,9 @@ class Concealment {
 
     /// Runs `work`, which executes `plan` and its queued events. REQUIRES: `work` is not suspended like a cursor.
     Status run_change(const PhysicalPlan& plan, const Work& work);
-    /// Runs `work`, a command such as ANALYZE or REINDEX that evaluates the expressions of other roles' tables.
-    Status run_maintenance(const Work& work);
+    /// Runs `work`, a command such as ANALYZE or REINDEX that evaluates the expressions of other roles' tables. `names` has
+    /// the unqualified names of its tables or indexes, and is empty if it can read any table.
+    Status run_maintenance(std::span<const std::string_view> names, const Work& work);
     /// Runs `work`, which processes deferred events, concealed if note_deferred() was in this transaction.
     Status run_deferred(const Work& work);
     /// Conceals the rest of the enclosing run if `plan`, such as that of a foreign key action, changes masked rows.
@@ -45,26 +46,29 @@ class Concealment {
     void note_deferred();
 
     /// Runs `work` with the schema of `table` and "public" as the search path. That path and the SET clauses of functions
-    /// skip the schemas in which the masked role can create objects. REQUIRES: is_active().
+    /// skip the schemas in which the masked role can create objects. Closes the cursors that `work` leaves open.
+    /// REQUIRES: is_active().
     Status with_trusted_path(const RelationDescriptor& table, const Work& work);
 
   private:
     struct Subject {
         RelationPtr table;
         Oid role = kInvalidOid;  // a role for which `table` has masks
+        int distance = 0;  // 0 for the login role; greater for roles that the client controls less
     };
+    /// Keeps the subject that is nearest to the client, who could otherwise displace it by also changing a table of its
+    /// own that has a mask for another role.
+    static void keep_nearest(std::optional<Subject>& kept, const Subject& other);
     NameScope silent_name_scope() const;
     Status run(const Work& work);
-    /// Returns whether the table has masks for a role that receives errors or for one of `others`, and activates if so.
-    bool note_table(const RelationPtr& table, std::span<const Oid> others);
+    /// Activates if the table has masks for a role that receives errors, or for one of `others`.
+    void note_table(const RelationPtr& table, std::span<const Oid> others);
     Error conceal(const Error& failure);
 
     Backend& session_;
     std::optional<Subject> subject_, deferred_;
     std::uint64_t deferred_in_ = 0;  // the SessionTransaction::count() of `deferred_`
     bool is_running_ = false, muted_ = false;
-    /// Whether the catalog with this Catalog::number() has any mask.
-    std::optional<std::pair<std::uint64_t, bool>> has_masks_;
 };
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include "ddl/tables/ledger_tables.h"
 #include "parser/ast/create_table.h"
 #include "parser/ast/cursor.h"
+#include "parser/ast/maintenance.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/unsupported.h"
 #include "planner/bind/variables.h"
@@ -128,10 +129,25 @@ bool is_table_maintenance(ast::StatementKind kind) {
            kind == kRefreshMaterializedView;
 }
 
+/// Returns the names of the tables or indexes to which the command is limited, if it is.
+std::vector<std::string_view> maintained_names(const ast::Statement& statement) {
+    std::vector<std::string_view> names;
+    if (const auto* vacuum = statement.try_as<ast::VacuumStatement>())
+        for (const ast::VacuumRelation& each : vacuum->relations)
+            names.push_back(each.relation.name);
+    if (const auto* reindex = statement.try_as<ast::ReindexStatement>())
+        names.push_back(reindex->relation.name);
+    if (const auto* clustering = statement.try_as<ast::ClusterStatement>())
+        names.push_back(clustering->relation.name);
+    std::erase(names, std::string_view());
+    return names;
+}
+
 Result<std::string> maintain_tables(const ast::Statement& statement, UtilityHandler handler,
                                     Backend& backend) {
     std::string tag;
-    TRY(backend.routines().concealment().run_maintenance([&]() -> Status {
+    const std::vector<std::string_view> names = maintained_names(statement);
+    TRY(backend.routines().concealment().run_maintenance(names, [&]() -> Status {
         tag = TRY(define(statement, handler, {}, backend));
         return {};
     }));

@@ -142,7 +142,7 @@ Status ColumnMasker::read_stored(ExprPtr& expr, const BoundTree& policy,
     expose(expr);
     if (!masked) return {};
     return require_fixed_paths(policy.uses, *rows_.at(masked->id)->table, masked->number,
-                               context_.environment.catalog);
+                               context_.environment);
 }
 
 Result<ExprPtr> ColumnMasker::bind_value(ColumnId id, Type type) {
@@ -157,6 +157,7 @@ Result<ExprPtr> ColumnMasker::bind_value(ColumnId id, Type type) {
                 "masked values.");
     const StoredTree& mask = row.masks.at(column.number);
     if (!mask) return make_constant(Value::null(type));
+    TRY(require_trusted_schemas(mask->uses, *row.table, column.number, context_.environment));
     ExprPtr value = TRY(bind_mask_value(context_, *mask, *row.table, row.columns, type));
     value = with_concealed_errors(
         std::move(value), fmt::format("the mask of column {}.{}", row.table->name, column.name));

@@ -109,7 +109,7 @@ Status check_stored_row_functions(const BindContext& context, const RelationDesc
         if (masked == 0) continue;
         std::vector<ObjectUse> uses = tree->uses;
         uses.push_back({tree->target});  // the domain of a generated column
-        TRY(require_fixed_paths(std::move(uses), table, masked, context.environment.catalog));
+        TRY(require_fixed_paths(std::move(uses), table, masked, context.environment));
     }
     return {};
 }
