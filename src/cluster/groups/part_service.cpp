@@ -111,9 +111,10 @@ PartService::AttemptPtr PartService::attempt(const Part& part, bool sync) {
 
 Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
                              const std::function<bool()>& go_on) {
-    const Deadline end = Deadline::after(kPartTimeout);
+    const Deadline end = Deadline::after(kPartTimeout * failure_timeout_scale);
     Deadline leaderless = Deadline::after(kLeaderTimeout * failure_timeout_scale);
-    Deadline answer_deadline = Deadline::after(kAnswerTimeout);
+    std::chrono::seconds answer_timeout = kAnswerTimeout * failure_timeout_scale;
+    Deadline answer_deadline = Deadline::after(answer_timeout);
     for (;;) {
         if (current && current->index != 0) {
             if (is_staged(part.group, *current, go_on)) return {};
@@ -121,18 +122,26 @@ Status PartService::complete(const Part& part, AttemptPtr& current, bool sync,
         }
         if (leadership(part.group).leader != 0)
             leaderless = Deadline::after(kLeaderTimeout * failure_timeout_scale);
-        if (!go_on() || leaderless.passed() || end.passed()) return no_group_leader(part.group);
+        if (!go_on() || leaderless.passed()) return no_group_leader(part.group);
+        if (end.passed())
+            return error(SqlState::kCannotConnectNow,
+                         "timed out replicating writes in consensus group {}", part.group)
+                .hint(
+                    "Check the load and the connections of its members. The transaction might "
+                    "succeed if retried.");
         Event never;
         Event& answered = current ? current->answered : never;
         const bool done = wait(answered, Deadline::after(kLookAtLeader)) == WaitResult::kReady;
         if (done && current->index != 0) continue;
         const bool same = current && leadership(part.group) == current->asked;
         if (same && !done && !answer_deadline.passed()) continue;
+        // A retry queues behind the earlier attempts, so a slow group would never answer within a fixed timeout.
+        if (same && !done) answer_timeout *= 3;
         if (same && done)
             (void)wait(never, Deadline::after(kLookAtLeader));  // leadership is changing
         give_up(current);
         current = attempt(part, sync);
-        answer_deadline = Deadline::after(kAnswerTimeout);
+        answer_deadline = Deadline::after(answer_timeout);
     }
 }
 
@@ -141,7 +150,7 @@ bool PartService::is_staged(std::uint64_t group, const Attempt& attempt,
                             const std::function<bool()>& go_on) {
     if (!attempt.digest) return true;
     const std::shared_ptr<RaftReplica> replica = state_->find(group);
-    const Deadline answer_deadline = Deadline::after(kAnswerTimeout);
+    const Deadline answer_deadline = Deadline::after(kAnswerTimeout * failure_timeout_scale);
     while (replica->applied_index() < attempt.index) {
         if (!go_on() || answer_deadline.passed()) return false;
         Event never;
