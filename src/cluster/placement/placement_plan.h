@@ -17,6 +17,8 @@ struct PlacementMembers {
     std::set<RaftNode> behind{};
     /// Approximate size of each range, by start key. Ranges that are not listed count as small.
     std::map<std::string, std::uint64_t> bytes{};
+    /// The lagging nodes that are eligible and connected, and thus likely to catch up soon.
+    std::set<RaftNode> catching_up{};
 };
 
 /// Computes the leader's changes to row placement. To move a range, the new holder is backfilled first, and the old

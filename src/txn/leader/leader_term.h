@@ -164,8 +164,10 @@ class LeaderTerm {
     void split_large_shards();
     /// Assigns at most one shard to another commit group; see balance_groups().
     void balance_commit_groups();
-    /// Changes the row placement and waits until the change has been applied on this node.
-    Status change_places(const std::function<Status(PlacementPlan&)>& change);
+    /// Changes the row placement and waits until the change has been applied on this node. With `awaits_nodes`, first
+    /// gives lagging nodes a moment to catch up.
+    Status change_places(const std::function<Status(PlacementPlan&)>& change,
+                         bool awaits_nodes = false);
     Status check_order(const PlacementChange& order) const;
     void rebalance_placement();
     /// Refreshes the size estimates of the key ranges that are stored on only some nodes, at most once a minute.

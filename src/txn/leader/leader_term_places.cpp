@@ -1,6 +1,7 @@
 // The leader's management of row placement: which nodes store which rows.
 #include "cluster/commands/list.h"
 #include "runtime/statement_cancel.h"
+#include "runtime/timeout_scale.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
@@ -38,13 +39,33 @@ Status carry_out(const PlacementChange& order, PlacementPlan& plan) {
     return {};
 }
 
+/// Polls `current` for up to a second, until each lagging node has caught up once. Busy nodes often lag for a moment,
+/// and a new table that avoided them would start with too few replicas, or on the wrong nodes.
+void await_lagging_nodes(PlacementMembers& members,
+                         const std::function<PlacementMembers()>& current) {
+    constexpr std::chrono::milliseconds kPollInterval{20}, kTimeout{1000};
+    const Deadline deadline = Deadline::after(kTimeout * failure_timeout_scale);
+    while (!members.catching_up.empty() && !deadline.passed()) {
+        Event never;
+        (void)wait(never, Deadline::after(kPollInterval));
+        const PlacementMembers earlier = std::exchange(members, current());
+        const auto has_caught_up = [&](RaftNode node) {
+            return earlier.all.contains(node) && !earlier.behind.contains(node);
+        };
+        std::erase_if(members.behind, has_caught_up);
+        std::erase_if(members.catching_up, has_caught_up);
+    }
+}
+
 }  // namespace
 
-Status LeaderTerm::change_places(const std::function<Status(PlacementPlan&)>& change) {
+Status LeaderTerm::change_places(const std::function<Status(PlacementPlan&)>& change,
+                                 bool awaits_nodes) {
     TRY(changing_map_.lock(statement_cancel_token()));
     std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
     TRY(check_last_change());
     PlacementMembers members = parts_.placement_members();
+    if (awaits_nodes) await_lagging_nodes(members, parts_.placement_members);
     members.bytes = placed_bytes_;
     PlacementPlan plan(*parts_.placement->ranges(), std::move(members), *parts_.map.shards());
     TRY(change(plan));
@@ -74,7 +95,8 @@ std::string LeaderTerm::take(RaftNode, const PlaceRowsRequest& request, CancelTo
     Status sound = check_order(order);
     if (!sound.ok()) return failure(sound.error());
     const Status changed =
-        change_places([&order](PlacementPlan& plan) { return carry_out(order, plan); });
+        change_places([&order](PlacementPlan& plan) { return carry_out(order, plan); },
+                      order.kind == PlacementChange::Kind::kPlace);
     if (ended_.load()) return stale();
     return changed.ok() ? done() : failure(changed.error());
 }

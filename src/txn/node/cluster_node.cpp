@@ -389,6 +389,9 @@ PlacementMembers ClusterNode::placement_members() const {
     std::set<RaftNode> able = groups_->members_of_all();
     std::erase_if(able, [this](RaftNode node) { return !membership_->may_lead(node); });
     PlacementMembers members = rows_->members(std::move(all), std::move(able));
+    for (const RaftNode node : members.behind)
+        if (members.take.contains(node) && (node == configuration_.node || connected(node)))
+            members.catching_up.insert(node);
     // During a failover, no snapshot protects the versions that the archiver has yet to read.
     members.oldest_snapshot = std::min(members.oldest_snapshot, store_.watch().archive_horizon());
     if (Result<LabelsOfNodes> labels = membership_->labels(); labels.ok())
