@@ -241,6 +241,18 @@ void check_backups(const Release& older, const Release& newer, const std::string
     execute(target, 1, "RESTORE CLUSTER FROM " + after, "55000", "into a cluster at version");
 }
 
+/// The stopped node has the whole log, but must not be chosen as the successor.
+void stop_leader_after_follower(Cluster& cluster) {
+    const int leader = cluster.await_leader(1);
+    const int stopped = leader == 1 ? 2 : 1;
+    const int remaining = 1 + 2 + 3 - leader - stopped;
+    cluster.signal(stopped, SIGTERM);
+    await(cluster, leader, "SELECT count(*) FROM aerolith.nodes WHERE connected", "2");
+    cluster.signal(leader, SIGTERM);
+    expect(has_logged(cluster, leader, fmt::format("transferred leadership to node {}", remaining)),
+           "the leader did not transfer leadership to the remaining node");
+}
+
 void run(const Release& older, const Release& newer, int rounds) {
     const TemporaryDirectory backups;
     const std::string before = fmt::format("'file://{}/before'", backups.path());
@@ -268,6 +280,7 @@ void run(const Release& older, const Release& newer, int rounds) {
         restart(cluster, load, cluster.await_leader(1), newer);
     }
     load.finish();
+    stop_leader_after_follower(cluster);
     check_backups(older, newer, before, after);
 }
 

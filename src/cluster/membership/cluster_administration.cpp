@@ -152,9 +152,10 @@ RaftNode ClusterAdministration::step_down() {
         if (replica->leadership().leader != replica->self()) continue;
         handovers.push_back({std::move(replica)});
         const Handover& handover = handovers.back();
-        handover.replica->transfer_leadership(0, [refused = handover.refused](RaftOutcome outcome) {
-            if (outcome != RaftOutcome::kOk) *refused = true;
-        });
+        handover.replica->transfer_leadership(membership_.successor(*handover.replica),
+                                              [refused = handover.refused](RaftOutcome outcome) {
+                                                  if (outcome != RaftOutcome::kOk) *refused = true;
+                                              });
     }
     Deadline again = Deadline::after(kStepDownAgain);
     while (!std::ranges::all_of(handovers, &Handover::is_over) && !deadline.passed()) {
@@ -162,7 +163,9 @@ RaftNode ClusterAdministration::step_down() {
         if (!again.passed()) continue;
         again = Deadline::after(kStepDownAgain);
         for (const Handover& handover : handovers)
-            if (!handover.is_over()) handover.replica->transfer_leadership(0, [](RaftOutcome) {});
+            if (!handover.is_over())
+                handover.replica->transfer_leadership(membership_.successor(*handover.replica),
+                                                      [](RaftOutcome) {});
     }
     const RaftNode leader = replica_.leadership().leader;
     const bool led = !handovers.empty() && handovers.front().replica->group() == kSystemGroup;

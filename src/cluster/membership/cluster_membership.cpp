@@ -208,6 +208,20 @@ Status ClusterMembership::write_down(RaftNode node, const std::string& address) 
     return replica_.propose_and_wait(encode_entry(command));
 }
 
+// On its own, libraft can choose a node that has just stopped, or one that is draining.
+RaftNode ClusterMembership::successor(const RaftReplica& replica) const {
+    RaftNode eligible = 0;
+    bool all_are_eligible = true;
+    for (const RaftMember& member : replica.status().configuration) {
+        if (member.role != RaftRole::kVoter || member.id == replica.self()) continue;
+        if (network_.connected(member.id) && may_lead(member.id))
+            eligible = member.id;
+        else
+            all_are_eligible = false;
+    }
+    return all_are_eligible ? 0 : eligible;
+}
+
 void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
     if (replica.group() == kSystemGroup &&
         uses_standbys(replica.replication(), needs.nodes.size(), replica.status().configuration))
@@ -215,7 +229,8 @@ void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
     if (needs.nodes.contains(configuration_.node))
         return changes_.advance(replica, needs, replica_.applied_index());
     // This node was removed, or has not recorded itself as a member yet.
-    if (replica.group() != kSystemGroup) replica.transfer_leadership(0, [](RaftOutcome) {});
+    if (replica.group() != kSystemGroup)
+        replica.transfer_leadership(successor(replica), [](RaftOutcome) {});
 }
 
 /// A removed node leaves the system group last, because that group tells it to transfer its other leaderships.

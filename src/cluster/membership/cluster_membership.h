@@ -121,6 +121,8 @@ class ClusterMembership final : public PeerHandler {
     void record_contact(const Replication& others);
     /// Returns false if the node is draining, quarantined or proven faulty, and so should not be a leader.
     bool may_lead(RaftNode node) const;
+    /// Returns a connected voter that may take over the leadership of `replica`, or 0 to leave the choice to Raft.
+    RaftNode successor(const RaftReplica& replica) const;
     /// Returns the peers whose connections this node rejects, with the reason for each.
     PeerRefusals refusals() const;
     /// Sends one snapshot transfer request to a node and returns the response; see snapshot_transfer.h.
