@@ -30,8 +30,11 @@ aerolith_suite(oracle.function_examples sql_runner --server postgres ${examples}
 # The whole corpus on three nodes, except the files whose results hold only in single-node mode.
 file(GLOB_RECURSE replicated CONFIGURE_DEPENDS *.slt)
 list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts|transaction_counts|transaction_status|vector_search).slt$")
-aerolith_suite(cluster.sql sql_runner --server cluster --binary ${server} ${replicated} COST 300 LABELS package
-  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
+# As one suite, it would come close to the time limit.
+foreach(third 0 1 2)
+  aerolith_suite(cluster.sql.${third} sql_runner --server cluster --binary ${server} --sample ${third}/3 ${replicated}
+    COST 100 LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
+endforeach()
 
 # Writes, locks and queued events on disk, in each way of committing.
 foreach(kind aerolith cluster byzantine)
