@@ -2,6 +2,7 @@
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/replica/raft_replica.h"
+#include "runtime/timeout_scale.h"
 #include "txn/commit/read_spans.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term.h"
@@ -19,7 +20,7 @@ constexpr std::chrono::milliseconds kLookAgain{5};
 
 std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
     const std::int64_t asked = parts_.clock.monotonic_nanos();
-    const Deadline deadline = Deadline::after(kConfirmation);
+    const Deadline deadline = Deadline::after(kConfirmation * failure_timeout_scale);
     for (;;) {
         // Read the timestamp first, so that the leadership check proves that no later commit existed at that time.
         const Timestamp visible = parts_.replica.visible();

@@ -4,6 +4,7 @@
 
 #include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
+#include "runtime/timeout_scale.h"
 #include "txn/groups/commit_groups.h"
 
 namespace aerolith {
@@ -39,8 +40,9 @@ class RemoteKeyReader {
                 requests.push_back({node, encode_rows_message(request_)});
                 keys = std::move(request_.keys);
             }
-            auto responses = sources_.network.call_all(PeerService::kRows, std::move(requests),
-                                                       Deadline::after(kRowReplyTimeout), &cancel);
+            auto responses = sources_.network.call_all(
+                PeerService::kRows, std::move(requests),
+                Deadline::after(kRowReplyTimeout * failure_timeout_scale), &cancel);
             std::vector<std::string> unread;
             for (auto response = responses.begin(); auto& [node, keys] : batches) {
                 const Result<RowReadResponse> reply = decode(std::move(*response++));

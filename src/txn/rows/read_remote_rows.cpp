@@ -1,5 +1,6 @@
 #include "cluster/replica/replica.h"
 #include "cluster/rpc/peer_network.h"
+#include "runtime/timeout_scale.h"
 #include "txn/rows/committed_rows.h"
 
 namespace aerolith {
@@ -43,7 +44,8 @@ Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& source
     const std::string request = encode_rows_message(asked);
     // An estimate is not worth waiting for.
     const bool waits = question.kind != RowReadKind::kSize;
-    const Deadline timeouts = Deadline::after(waits ? kTimeout : std::chrono::seconds(0));
+    const Deadline timeouts =
+        Deadline::after(waits ? kTimeout * failure_timeout_scale : std::chrono::seconds(0));
     const Direction direction = question.reverse ? Direction::kReverse : Direction::kForward;
     Event never;
     for (;;) {
@@ -56,7 +58,8 @@ Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& source
             const RaftNode node = piece.elsewhere[next];
             if (!sources.network.connected(node)) continue;
             Result<std::string> answer = sources.network.call(
-                node, PeerService::kRows, request, Deadline::after(kRowReplyTimeout), &cancel);
+                node, PeerService::kRows, request,
+                Deadline::after(kRowReplyTimeout * failure_timeout_scale), &cancel);
             if (answer.ok())
                 return std::optional(TRY(decode_rows_message<RowReadResponse>(*answer)));
             TRY(cancel.check());
