@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 28;
+constexpr std::uint32_t kNewestClusterVersion = 29;
 bool simulates_next_release = false;
 
 }  // namespace
