@@ -30,10 +30,10 @@ aerolith_suite(oracle.function_examples sql_runner --server postgres ${examples}
 # The whole corpus on three nodes, except the files whose results hold only in single-node mode.
 file(GLOB_RECURSE replicated CONFIGURE_DEPENDS *.slt)
 list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts|transaction_counts|transaction_status|vector_search).slt$")
-# As one suite, it would come close to the time limit.
+# As one suite, it would come close to the time limit. An unplanned election would skip sequence values.
 foreach(third 0 1 2)
   aerolith_suite(cluster.sql.${third} sql_runner --server cluster --binary ${server} --sample ${third}/3 ${replicated}
-    COST 100 LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
+    COST 100 LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=10)
 endforeach()
 
 # Writes, locks and queued events on disk, in each way of committing.
