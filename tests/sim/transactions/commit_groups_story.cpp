@@ -6,12 +6,13 @@
 namespace aerolith::sim {
 
 // With six nodes, each group has only three members.
-CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled)
-    : TransactionStory(seed, seed % 5 == 0 ? 6 : 3),
+CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Focus focus)
+    : TransactionStory(seed, seed % 5 == 0 && focus == Focus::kNone ? 6 : 3),
       disabled_(disabled),
+      focus_(focus),
       groups_(2 + static_cast<std::uint32_t>(random_.below(2))),
       calmness_(1 + random_.below(6)),
-      moves_(seed % 4 != 2),
+      moves_(focus == Focus::kNone ? seed % 4 != 2 : focus == Focus::kMoves),
       forces_snapshots_(seed % 8 < 5) {
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
@@ -19,6 +20,12 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled)
     world_.is_serializable = seed % 7 >= 5;
     world_.splits = world_.places = false;
     world_.has_commit_groups = true;
+    if (focus == Focus::kNone) return;
+    network_.faults = {};
+    network_.faults.delay_millis = 8;
+    world_.uses_all_requests = false;
+    world_.is_serializable = focus == Focus::kWriteSkew;
+    world_.holds_locks = focus == Focus::kLostLocks;
 }
 
 std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
@@ -30,7 +37,7 @@ std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
 }
 
 bool CommitGroupsStory::skips_fault() {
-    return random_.below(calmness_) != 0;
+    return focus_ != Focus::kNone || random_.below(calmness_) != 0;
 }
 
 void CommitGroupsStory::propose() {
@@ -44,13 +51,16 @@ void CommitGroupsStory::propose() {
     // The leaders then forget the earlier votes.
     if (random_.below(500) == 0) clock_.set_wall_off(80'000'000);
     const GroupId group = kSystemGroup + 1 + random_.below(groups_);
-    if (ReplicaNode* from = random_.below(10) == 0 ? leader(group) : nullptr)
+    const bool fails_over = focus_ == Focus::kLostLocks || focus_ == Focus::kFailovers;
+    if (ReplicaNode* from = random_.below(fails_over ? 3 : 10) == 0 ? leader(group) : nullptr)
         from->groups().find(group)->transfer_leadership(1 + random_.below(count()),
                                                         [](RaftOutcome) {});
 }
 
 void CommitGroupsStory::change_shards() {
-    auto& gateway = static_cast<TransactionNode&>(node(1 + random_.below(count())));
+    // The other nodes may not have joined yet.
+    const RaftNode id = focus_ != Focus::kNone ? 1 : 1 + random_.below(count());
+    auto& gateway = static_cast<TransactionNode&>(node(id));
     if (!gateway.up() || !gateway.alive() || std::exchange(is_changing_shards_, true)) return;
     gateway.run([this, &gateway] {
         using Group = ShardStart::Group;
@@ -99,30 +109,32 @@ void CommitGroupsStory::check_content() {
 }
 
 bool are_group_guards_needed(std::uint64_t count) {
+    using Focus = CommitGroupsStory::Focus;
     struct Needed {
         GroupGuard guard;
         std::string_view name;
-        std::uint64_t first;  // where to look first
+        Focus focus;
     };
     // No failing seeds are known yet for the other guards.
     constexpr Needed kGuards[] = {
-        {GroupGuard::kReadWait, "read wait", 1},
-        {GroupGuard::kReadValidation, "read validation", 3},
-        {GroupGuard::kRestorePrepared, "restore prepared", 2},
-        {GroupGuard::kRecovery, "recovery", 3},
-        {GroupGuard::kLockCheck, "lock check", 39},
-        {GroupGuard::kRelockCheck, "relock check", 21},
-        {GroupGuard::kKeptVote, "kept vote", 2},
-        {GroupGuard::kHeldReads, "held reads", 26},
-        {GroupGuard::kOwnerCheck, "owner check", 1},
-        {GroupGuard::kDrain, "drain", 1},
+        {GroupGuard::kReadWait, "read wait", Focus::kFailovers},
+        {GroupGuard::kReadValidation, "read validation", Focus::kWriteSkew},
+        {GroupGuard::kRestorePrepared, "restore prepared", Focus::kFailovers},
+        {GroupGuard::kRecovery, "recovery", Focus::kFailovers},
+        {GroupGuard::kLockCheck, "lock check", Focus::kLostLocks},
+        {GroupGuard::kRelockCheck, "relock check", Focus::kLostLocks},
+        {GroupGuard::kKeptVote, "kept vote", Focus::kFailovers},
+        {GroupGuard::kHeldReads, "held reads", Focus::kWriteSkew},
+        {GroupGuard::kOwnerCheck, "owner check", Focus::kMoves},
+        {GroupGuard::kDrain, "drain", Focus::kMoves},
     };
     const auto is_needed = [&](const Needed& needed) {
         std::fflush(stdout);
-        for (std::uint64_t seed = needed.first; seed < needed.first + count; ++seed) {
-            const std::string wrong = CommitGroupsStory(seed, needed.guard).run();
+        for (std::uint64_t seed = 1; seed <= count; ++seed) {
+            const std::string wrong = CommitGroupsStory(seed, needed.guard, needed.focus).run();
             if (wrong.empty()) continue;
-            const bool passes = CommitGroupsStory(seed).run().empty();
+            const bool passes =
+                CommitGroupsStory(seed, GroupGuard::kNone, needed.focus).run().empty();
             fmt::print("without {}: seed {} fails ({:.80}), and {} with the guard\n", needed.name,
                        seed, wrong, passes ? "passes" : "FAILS");
             return passes;

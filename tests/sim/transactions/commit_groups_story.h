@@ -7,7 +7,11 @@ namespace aerolith::sim {
 /// A TransactionStory in which commit groups lock and commit the rows.
 class CommitGroupsStory final : public TransactionStory {
   public:
-    explicit CommitGroupsStory(std::uint64_t seed, GroupGuard disabled = GroupGuard::kNone);
+    /// Replaces the random faults by a workload in which one kind of race is frequent.
+    enum class Focus : std::uint8_t { kNone, kWriteSkew, kLostLocks, kFailovers, kMoves };
+
+    explicit CommitGroupsStory(std::uint64_t seed, GroupGuard disabled = GroupGuard::kNone,
+                               Focus focus = Focus::kNone);
     ~CommitGroupsStory() override { crash_all(); }
 
   private:
@@ -26,6 +30,7 @@ class CommitGroupsStory final : public TransactionStory {
     bool have_shards_arrived();
 
     const GroupGuard disabled_;
+    const Focus focus_;
     const std::uint32_t groups_;
     const std::uint64_t calmness_;  // one in so many faults happens
     const bool moves_;

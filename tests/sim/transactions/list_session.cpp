@@ -186,6 +186,11 @@ Status ListSession::attempt_write_skew(Transaction& transaction, history::Transa
 Status ListSession::work(Transaction& transaction, history::Transaction& record) {
     if (world_.has_commit_groups && world_.is_serializable && random_.below(3) != 0)
         return attempt_write_skew(transaction, record);
+    if (world_.holds_locks) {
+        TRY(append(transaction, record, static_cast<history::Key>(random_.below(4))));
+        if (random_.below(4) == 0) sleep_up_to(1500);
+        return {};
+    }
     for (auto left = 1 + random_.below(3); left > 0; --left) {
         const bool reads = random_.below(2) != 0;
         const auto key = static_cast<history::Key>(random_.below(ListWorld::kKeys));

@@ -26,6 +26,7 @@ struct ListWorld {
     /// Sessions also scan, write system keys, and guard some lists with other keys' locks.
     bool has_commit_groups = false;
     bool is_serializable = false;  ///< sessions use no lower isolation level
+    bool holds_locks = false;      ///< sessions lock one list each, some for a long time
     /// Sessions also run long read-only transactions, and check for conflicts after some statements.
     bool stresses_ssi = false;
     std::vector<std::pair<std::string, std::string>> inserted;  ///< acknowledged keys and rows
