@@ -155,6 +155,8 @@ Result<Snapshot> Transaction::snapshot_as_of(Timestamp timestamp, HistoryScope r
             "cannot read at a past timestamp in a transaction that has already written data");
     }
     TRY(protect_past(timestamp, reach));
+    // Reads of the past conflict with nothing, but earlier reads and open cursors must still be validated.
+    if (ssi_ && pinned_.empty() && read_spans_->settled_copy()->spans().empty()) ssi_.reset();
     snapshot_.timestamp = timestamp;
     has_snapshot_ = true;
     snapshot_fixed_ = options_.isolation != IsolationLevel::kReadCommitted;

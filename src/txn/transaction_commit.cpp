@@ -45,8 +45,7 @@ Status Transaction::commit(const CommitOptions& options) {
 
 Status Transaction::commit_reads() {
     if (group_locks_) TRY(group_locks_->confirm());
-    // Reads AS OF SYSTEM TIME conflict with nothing.
-    return ssi_ && snapshot_.timestamp == serializable_since_ ? ssi_->commit_reads() : Status();
+    return ssi_ ? ssi_->commit_reads() : Status();
 }
 
 Result<bool> Transaction::precheck_commit() {
@@ -141,11 +140,15 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     // Notifications need not survive a crash, which also ends the sessions that listen.
     request.sync = options.synchronous && has_effects;
     request.lends_thread = options.lends_thread && !is_large;
-    request.snapshot = snapshot_.timestamp;
+    request.snapshot = ssi_ ? ssi_->snapshot() : snapshot_.timestamp;
     request.cancel = &session_.cancel_;
     request.log_index = &log_index_;
     request.prepares = prepares_;
     request.ends_prepared = ends_prepared_;
+    // Validation assumes that all reads used one snapshot.
+    if (has_effects && serializable_since_ && snapshot_.timestamp != *serializable_since_)
+        return not_supported("writing in a serializable transaction after AS OF SYSTEM TIME")
+            .hint("Read the past in a separate transaction.");
     if (read_spans_) {
         read_spans_->settle();
         request.read_spans = read_spans_.get();

@@ -144,6 +144,7 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
         stop = true;
     }
     history::History seen = recorder.take_history();
+    // Every run starts in crash mode, even if a fault later switches to byzantine mode.
     seen.uses_ssi = !has_commit_groups();
     report(recorder);
     if (seconds >= kSecondsWithJobs) jobs.check_end();
