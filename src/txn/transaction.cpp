@@ -65,12 +65,12 @@ Result<Timestamp> Transaction::begin_serializable() {
     if (!commits.uses_ssi()) {
         const Timestamp snapshot =
             TRY(commits.begin_serializable(session_.locks_, session_.cancel_));
-        if (!options_.read_only) read_spans_ = std::move(reads);
+        if (!stays_read_only()) read_spans_ = std::move(reads);
         return snapshot;
     }
-    const SsiMode mode = is_deferrable()      ? SsiMode::kDeferrable
-                         : options_.read_only ? SsiMode::kReadOnly
-                                              : SsiMode::kReadWrite;
+    const SsiMode mode = is_deferrable()     ? SsiMode::kDeferrable
+                         : stays_read_only() ? SsiMode::kReadOnly
+                                             : SsiMode::kReadWrite;
     auto ssi = TRY(commits.begin_ssi(session_.locks_, mode, *reads, session_.cancel_));
     if (is_deferrable()) return ssi->snapshot();
     read_spans_ = std::move(reads);
@@ -525,7 +525,7 @@ void Transaction::unregister_reads() {
 }
 
 bool Transaction::must_track_reads() const {
-    return read_spans_ && !(ssi_ && ssi_->is_safe() && options_.read_only);
+    return read_spans_ && !(ssi_ && ssi_->is_safe() && stays_read_only());
 }
 
 void Transaction::finish() {

@@ -394,7 +394,11 @@ class Transaction {
     Status protect_past(Timestamp moment, HistoryScope reach);
     Status check_kept(const Snapshot& snapshot, std::string_view key) const;
     void finish();
-    bool is_deferrable() const { return options_.read_only && options_.deferrable; }
+    /// READ ONLY ends with the savepoint in which it was set.
+    bool stays_read_only() const {
+        return options_.read_only && (savepoints_.empty() || savepoints_.front().read_only);
+    }
+    bool is_deferrable() const { return stays_read_only() && options_.deferrable; }
     Status commit_reads();
     /// Returns the writes encoded as a WriteTransaction: all of them if `with_rows`, otherwise only the catalog writes.
     Result<std::string> effects(bool with_rows);
