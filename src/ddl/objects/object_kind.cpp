@@ -54,7 +54,8 @@ Error missing_by_name(const ObjectLookup& lookup) {
 
 Status drop_missing_object(const ObjectLookup& lookup, bool if_exists) {
     Error missing = lookup.kind.missing(lookup);
-    if (!if_exists) return missing;
+    // 0A000 reports a built-in object. It exists, so IF EXISTS must not skip it.
+    if (!if_exists || missing.state() == SqlState::kFeatureNotSupported) return missing;
     lookup.context.notice(Severity::kNotice, missing.diagnostic().message + ", skipping");
     return {};
 }
