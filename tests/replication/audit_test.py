@@ -243,7 +243,10 @@ def test_ldap_outage_is_not_throttled(node):
             if self.request.recv(1000) and result is not None:
                 self.request.sendall(bytes.fromhex(f"300c 020101 6107 0a01{result:02x} 0400 0400"))
 
-    threading.Thread(target=socketserver.TCPServer(("127.0.0.1", LDAP_PORT), Directory).serve_forever, daemon=True).start()
+    class Listener(socketserver.TCPServer):
+        allow_reuse_address = True  # free_port() can return a port with connections in TIME_WAIT.
+
+    threading.Thread(target=Listener(("127.0.0.1", LDAP_PORT), Directory).serve_forever, daemon=True).start()
     node.sql("CREATE USER listed", "ALTER SYSTEM SET aerolith.failed_login_window = '1h'", "SELECT pg_reload_conf()")
     node.wait_for("SHOW aerolith.failed_login_window", "1h")
     for result, times, expected in ((None, 10, "could not check"), (52, 10, "could not check"), (0, 1, "admitted"),
