@@ -13,6 +13,7 @@
 #include <stdexcept>
 
 #include "harness/cluster.h"
+#include "harness/cluster_queries.h"
 #include "harness/connection.h"
 #include "harness/leader_killer.h"
 
@@ -170,6 +171,7 @@ class ClusterServer final : public Server {
           cluster_(choice.binary, nodes_, choice.options, nullptr,
                    choice.server == "byzantine" ? "replication byzantine\n" : ""),
           entrances_(choice.kill_leader > 0 ? nodes_ - 1 : nodes_) {
+        if (std::getenv("AEROLITH_COMMIT_GROUPS")) await_balanced_leaders();
         if (choice.kill_leader > 0)
             killer_ = std::make_unique<LeaderKiller>(
                 cluster_, nodes_,
@@ -207,6 +209,15 @@ class ClusterServer final : public Server {
     std::string log_tail() override { return cluster_.log_tail(1); }
 
   private:
+    /// A new cluster transfers the leadership of commit groups, which drops the row locks of idle transactions.
+    void await_balanced_leaders() {
+        await(cluster_, 1,
+              "SELECT max(led) - min(led) <= 1 AND sum(led) = (SELECT count(*) FROM "
+              "aerolith.raft_groups) FROM (SELECT count(g.leader) AS led FROM aerolith.nodes n "
+              "LEFT JOIN aerolith.raft_groups g ON g.leader = n.node GROUP BY n.node) AS counts",
+              "t");
+    }
+
     const int nodes_;
     Cluster cluster_;
     const int entrances_;

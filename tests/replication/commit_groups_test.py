@@ -7,10 +7,17 @@ import psycopg2
 from servers import HANG_TIMEOUT, WORK, Cluster, equal, is_failover_error, run, run_tests, wait_until
 
 
+def wait_for_balanced_leaders(cluster):
+    """Waits for the leadership transfers that follow a start. During a shard move, a transfer can cause 40001."""
+    for node in cluster.nodes:
+        node.wait_for("SELECT count(*) - count(leader), count(DISTINCT leader) FROM aerolith.raft_groups", [(0, 3)])
+
+
 def test_scans_cross_the_groups(cluster):
     one, two, three = cluster.nodes
-    one.sql("CREATE TABLE account AS SELECT n AS id, 100 AS balance FROM generate_series(1, 3000) n",
-            "ALTER TABLE account ADD PRIMARY KEY (id)", "ALTER TABLE account SPLIT AT VALUES (2), (5), (10), (1000)")
+    one.sql("CREATE TABLE account AS SELECT n AS id, 100 AS balance FROM generate_series(1, 3000) n")
+    wait_for_balanced_leaders(cluster)
+    one.sql("ALTER TABLE account ADD PRIMARY KEY (id)", "ALTER TABLE account SPLIT AT VALUES (2), (5), (10), (1000)")
     equal(two.sql("SELECT id FROM account ORDER BY id DESC"), [(n,) for n in range(3000, 0, -1)])
     two.sql("DELETE FROM account WHERE id > 20")
     equal(three.sql("SELECT id FROM account ORDER BY id"), [(n,) for n in range(1, 21)])
@@ -126,6 +133,7 @@ def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(clust
         node.start(wait=False)
     for node in cluster.nodes:
         node.wait_for("SELECT min(balance) FROM account", 100)
+    wait_for_balanced_leaders(cluster)
     equal(three.value(free), 13)
     three.fails("40001", overwrite)
     equal(three.value("ROLLBACK PREPARED 'b'", free), 7)
@@ -203,4 +211,4 @@ def test_the_setting_cannot_change(cluster):
     assert "created with --commit-groups=3" in run(*node.command[:-1], status=1)
 
 
-run_tests(Cluster(3, "--commit-groups=3", timeout_scale=3))
+run_tests(Cluster(3, "--commit-groups=3"))
