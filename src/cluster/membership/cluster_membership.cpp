@@ -281,7 +281,8 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             TRY(parse_node_address(address));
             const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
             const std::uint32_t groups = reader.at_end() ? 0 : TRY(reader.get<std::uint32_t>());
-            if (leads()) TRY(check_joining_groups(from, groups, host_.log_needs().commit_groups));
+            if (!leads()) return not_leader_error();
+            TRY(check_joining_groups(from, groups, host_.log_needs().commit_groups));
             TRY(take_in(from, address, begins_empty, labels));
             return std::string();
         }
