@@ -3,6 +3,7 @@
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/spatial/spatial_key.h"
 #include "functions/text/collation_key.h"
+#include "types/range/user_range.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -17,7 +18,8 @@ bool has_term_class(IndexColumn column) {
 }
 
 std::string version_of(const IndexColumn& column) {
-    return has_collated_keys(column) ? KeyRule::parse(column.sort_collation).version() : "";
+    return KeyRule::parse(column.sort_collation).version() +
+           range_collation_versions(column.type.oid);
 }
 
 }  // namespace
@@ -56,12 +58,14 @@ void refresh_collation_versions(IndexDescriptor& index) {
 
 Status check_collation_versions(const IndexDescriptor& index) {
     for (const IndexColumn& column : index.columns) {
-        if (!has_collated_keys(column)) continue;
+        if (!has_collated_keys(column) && column.collation_version.empty()) continue;
         const std::string version = version_of(column);
         if (version == column.collation_version && !version.empty()) continue;
         return error(SqlState::kObjectNotInPrerequisiteState,
-                     "index \"{}\" was built with another version of collation \"{}\"", index.name,
-                     column.sort_collation)
+                     "index \"{}\" was built with another version of {}", index.name,
+                     column.sort_collation.empty()
+                         ? "the collation of type " + format_type(column.type)
+                         : fmt::format("collation \"{}\"", column.sort_collation))
             .detail(fmt::format("The index has version {}, and this server has {}.",
                                 column.collation_version, version.empty() ? "none" : version))
             .hint("Rebuild the index with REINDEX, or drop it.");
@@ -73,6 +77,8 @@ void append_formed_key(const IndexColumn& column, Datum value, std::string& out)
     if (column.form == KeyForm::kSpatial)
         return SpatialKey::of(extent_of(column.type.oid, value)).append_to(out);
     const Oid type = column.type.oid;
+    // A range type applies its own collation.
+    if (column.sort_collation.empty()) return type_info(type).encode_key(value, out);
     const auto bytes = value.as<std::string_view>();
     std::string buffer;
     if (column.form == KeyForm::kCollated && is_collatable_string(type)) {

@@ -5,6 +5,7 @@
 #include <unordered_map>
 
 #include "catalog/native_code.h"
+#include "functions/text/collation_key.h"
 #include "types/range/user_range.h"
 #include "types/text/collation.h"
 #include "types/user_defined/alias_type.h"
@@ -37,6 +38,12 @@ std::vector<RowTypeField> fields_of(const std::vector<ColumnDescriptor>& columns
         if (!column.dropped)
             fields.push_back({column.name, column.type, find_collation(column.collation)});
     return fields;
+}
+
+RangeCollation bound_collation(const TypeDescriptor& range) {
+    const Collation* collation = find_collation(range.collation);
+    if (!collation || collation->locale.empty()) return {};
+    return {collation, sorted_text};
 }
 
 class TypePublisher {
@@ -97,7 +104,8 @@ class TypePublisher {
             type.kind == 'e' ? make_enum_type(type.oid, type.name, type.array, now.labels)
             : type.range
                 ? make_range_type(type.oid, type.name, type.array,
-                                  {type.range->range, type.range->subtype, type.range->multirange})
+                                  {type.range->range, type.range->subtype, type.range->multirange},
+                                  bound_collation(type))
             : type.is_shell() || !type.io_functions.empty()
                 ? make_alias_type(type.oid, type.name, type.array, type.base.oid)
             : type.kind == 'b'

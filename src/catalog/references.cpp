@@ -51,6 +51,7 @@ References references_of(Oid object, const Catalog& catalog) {
         found.required.insert(descriptor.schema);
         for (Oid needed : descriptor.needs()) found.others.insert(needed);
         if constexpr (std::is_same_v<Descriptor, TypeDescriptor>) {
+            if (descriptor.range) found.required.insert(user_collation_oid(descriptor.collation));
             add_referenced_type(descriptor.base.oid, found);
             add_referenced_columns(descriptor.attributes, found);
         }

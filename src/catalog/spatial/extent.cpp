@@ -2,9 +2,11 @@
 
 #include <bit>
 
+#include "catalog/spatial/operand_extent.h"
 #include "common/bytes.h"
 #include "types/geometry/shapes.h"
 #include "types/network/network_address.h"
+#include "types/range/bound_order.h"
 #include "types/range/multirange.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -34,9 +36,9 @@ Coordinate numeric_coordinate(Datum value) {
 }
 
 /// Maps a value to the first bytes of its index key, which preserves order. Different values may share a coordinate.
-Coordinate key_coordinate(Oid type, Datum value) {
+Coordinate key_coordinate(const auto& order, Datum value) {
     std::string key;
-    type_info(type).encode_key(value, key);
+    order.encode_key(value, key);
     key.resize(sizeof(std::uint64_t));
     return load_big<std::uint64_t>(key.data());
 }
@@ -46,18 +48,23 @@ Coordinate element_coordinate(Oid type, Datum value) {
     if (type == kNumeric) return numeric_coordinate(value);
     if (type != kInt4 && type != kInt8 && type != kDate && type != kTimestamp &&
         type != kTimestamptz)
-        return key_coordinate(type, value);
+        return key_coordinate(type_info(type), value);
     return signed_coordinate(physical_of_type(type) == Physical::kInt32 ? value.as<std::int32_t>()
                                                                         : value.as<std::int64_t>());
+}
+
+Coordinate bound_coordinate(const RangeTypeInfo& range, Datum value) {
+    const BoundOrder order(range);
+    return order.collation() ? key_coordinate(order, value)
+                             : element_coordinate(range.element, value);
 }
 
 Extent range_extent(std::string_view stored) {
     const Multirange all = ranges_of(stored);
     if (all.ranges.empty() || all.ranges.front().is_empty) return {.is_empty = true};
     const RangeBound &lower = all.ranges.front().lower, &upper = all.ranges.back().upper;
-    const Oid element = all.facts->element;
-    return {.low = {lower.is_infinite ? 0 : element_coordinate(element, lower.value)},
-            .high = {upper.is_infinite ? UINT64_MAX : element_coordinate(element, upper.value)}};
+    return {.low = {lower.is_infinite ? 0 : bound_coordinate(*all.facts, lower.value)},
+            .high = {upper.is_infinite ? UINT64_MAX : bound_coordinate(*all.facts, upper.value)}};
 }
 
 /// IPv6 addresses follow all IPv4 addresses, and lose their last bit.
@@ -152,6 +159,13 @@ Extent extent_of(Oid type, Datum value) {
     return family == SpatialFamily::kRange     ? range_extent(stored)
            : family == SpatialFamily::kNetwork ? network_extent(stored)
                                                : shape_extent(type, stored);
+}
+
+Extent operand_extent(Oid indexed, Oid type, Datum value) {
+    const RangeTypeInfo* range = find_range_type(base_type({indexed}).oid);
+    if (!range || spatial_family(type)) return extent_of(type, value);
+    const Coordinate at = bound_coordinate(*range, value);
+    return {.low = {at}, .high = {at}};
 }
 
 double plane_position(Coordinate coordinate) {

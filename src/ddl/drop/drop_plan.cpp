@@ -293,7 +293,8 @@ void DropPlan::find_users_of_type(Oid type, Oid array, const std::string& on,
                                          CatalogNames{catalog, {}}.type({other->oid}), name),
                              other->owner});
         }
-        if (!is_used(other->base.oid)) continue;
+        if (!is_used(other->range ? user_collation_oid(other->collation) : other->base.oid))
+            continue;
         found.push_back(object_item(object_of(*other, context_), on));
     }
 }

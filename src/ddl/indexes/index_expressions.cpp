@@ -74,6 +74,7 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
     }
     TRY(check_none_virtual(table_, read, "indexes"));
     choose_key_forms(index, excluding);
+    refresh_collation_versions(index);
     if (kind_of(index) != IndexKind::kOrdered) return {};
     for (IndexColumn& column : index.columns) {
         if (column.form != IndexColumn::Form::kPlain) continue;
@@ -86,6 +87,9 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
         use_key_rule(column, rules,
                      index.method == "btree" && !index.primary && column.operator_class.empty() &&
                          is_collatable_string(column.type.oid));
+        // The keys of a range type with a collation depend on ICU, so they must not become row keys.
+        if (!has_collated_keys(column) && !column.collation_version.empty())
+            column.form = IndexColumn::Form::kCollated;
     }
     return {};
 }

@@ -7,6 +7,8 @@
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/operator_family.h"
+#include "ddl/tables/table_builder.h"
+#include "functions/text/collation_key.h"
 #include "planner/bind/collation/keys.h"
 #include "types/text/collation.h"
 
@@ -51,21 +53,20 @@ Result<Oid> range_subtype(const ast::Option& option, StatementContext& context) 
     return type.oid;
 }
 
-Result<Oid> range_collation(const ast::Option& option, Oid subtype) {
+Result<const Collation*> range_collation(const ast::Option& option, Oid subtype,
+                                         StatementContext& context) {
     if (type_info(subtype).collation == kInvalidOid)
         return Error(SqlState::kWrongObjectType,
                      "range collation specified but subtype does not support collation");
     const QualifiedName name = TRY(option_name(option));
-    if (name.schema.empty() || name.schema == "pg_catalog")
-        for (const std::string_view bytewise : {"default", "C", "POSIX", "ucs_basic"})
-            if (const Collation* found = find_collation(bytewise); found && name.name == bytewise)
-                return found->oid;
-    return not_supported("a linguistic collation in a range type", option.location);
+    std::vector<std::string_view> parts{name.name};
+    if (!name.schema.empty()) parts.insert(parts.begin(), name.schema);
+    return find_collation(TRY(key_collation({parts, option.location}, {subtype}, context)));
 }
 
-/// Applies subtype_opclass. A pattern class has the order of the collation "C", which is stored in its place.
-Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
-                           StatementContext& context) {
+/// Applies subtype_opclass. A pattern class has the order of the collation "C", which replaces `collation`.
+Status apply_subtype_class(const ast::Option& option, const RangeDefinition& range,
+                           const Collation*& collation, StatementContext& context) {
     const QualifiedName name = TRY(option_name(option));
     std::vector<std::string_view> parts{name.name};
     if (!name.schema.empty()) parts.insert(parts.begin(), name.schema);
@@ -78,7 +79,7 @@ Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
             return {};
         if ((is_text && (name.name == "text_pattern_ops" || name.name == "varchar_pattern_ops")) ||
             (own == "bpchar_ops" && name.name == "bpchar_pattern_ops")) {
-            range.collation = find_collation("C")->oid;
+            collation = find_collation("C");
             return {};
         }
     }
@@ -87,16 +88,22 @@ Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
                          option.location);
 }
 
-/// Ranges compare their bounds by bytes, so they cannot inherit a locale from the database or from their subtype.
-Status check_bytewise(const RangeDefinition& range, const Catalog& catalog) {
-    DerivedCollation bounds = DerivedCollation::of_type(range.subtype);
-    if (range.collation != type_info(range.subtype).collation)
-        bounds = {
-            DerivedCollation::Strength::kExplicit,
-            range.collation == find_collation("default")->oid ? nullptr : find_collation("C")};
-    if (TRY(CollationKeys(catalog).rule(bounds, KeyUse::kOrder)).empty()) return {};
-    return not_supported("a linguistic collation in a range type")
-        .hint("Add collation = \"C\" to the definition of the type.");
+/// Returns the TypeDescriptor::collation of a range type. `declared` is null if the definition has no collation. The
+/// collation of the database is resolved here, because values are compared without a catalog.
+Result<std::string> stored_range_collation(const Collation* declared, Oid subtype,
+                                           const Catalog& catalog) {
+    const CollationKeys keys(catalog);
+    const DerivedCollation bounds = DerivedCollation::of_declaration(declared, subtype);
+    if (!TRY(keys.rule(bounds, KeyUse::kEquality)).empty())
+        return not_supported("a nondeterministic collation in a range type");
+    std::string rule = TRY(keys.rule(bounds, KeyUse::kOrder));
+    if (!rule.empty() && !is_collatable_string(subtype))
+        return not_supported(
+                   "a linguistic collation in a range type over arrays or composite types")
+            .hint(has_record_values(subtype)
+                      ? "Declare the string attributes of the subtype with COLLATE \"C\"."
+                      : "Add collation = \"C\" to the definition of the type.");
+    return bounds.collation ? bounds.collation->name : rule;
 }
 
 Result<Oid> range_difference(const ast::Option& option, Oid subtype, StatementContext& context) {
@@ -189,12 +196,13 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
     RangeOptions options = TRY(read_range_options(statement.options));
     RangeDefinition definition;
     definition.subtype = TRY(range_subtype(*options["subtype"], context));
-    definition.collation = type_info(definition.subtype).collation;
+    const Collation* collation = nullptr;
     if (const ast::Option* option = options["collation"])
-        definition.collation = TRY(range_collation(*option, definition.subtype));
+        collation = TRY(range_collation(*option, definition.subtype, context));
     if (const ast::Option* option = options["subtype_opclass"])
-        TRY(apply_subtype_class(*option, definition, context));
-    TRY(check_bytewise(definition, context.catalog()));
+        TRY(apply_subtype_class(*option, definition, collation, context));
+    definition.collation = collation ? collation->oid : type_info(definition.subtype).collation;
+    range.collation = TRY(stored_range_collation(collation, definition.subtype, context.catalog()));
     if (const ast::Option* option = options["subtype_diff"])
         definition.difference = TRY(range_difference(*option, definition.subtype, context));
     std::string name = default_multirange_name(range.name);

@@ -1,5 +1,6 @@
 #include "executor/operators/key_range.h"
 
+#include "catalog/spatial/operand_extent.h"
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_conversion.h"
 #include "executor/operators/spatial_spans.h"
@@ -113,12 +114,13 @@ Result<bool> evaluate_end(const Expr& expr, const std::vector<ExprPtr>& rest,
     return true;
 }
 
-Status add_spatial_ranges(const IndexRange& range, const std::vector<std::string>& prefixes,
-                          ExecContext& context, std::vector<KeySpan>& spans) {
+Status add_spatial_ranges(const IndexRange& range, Oid indexed,
+                          const std::vector<std::string>& prefixes, ExecContext& context,
+                          std::vector<KeySpan>& spans) {
     const Value shape = TRY(evaluate_scalar(*range.shape, context));
     if (shape.is_null()) return {};
-    const SpatialQuery query =
-        spatial_query(*range.spatial_test, extent_of(range.shape->type.oid, shape.datum()));
+    const SpatialQuery query = spatial_query(
+        *range.spatial_test, operand_extent(indexed, range.shape->type.oid, shape.datum()));
     for (const std::string& prefix : prefixes)
         TRY(SpatialEntries(prefix, context).add_spans(query, spans));
     return {};
@@ -129,7 +131,7 @@ Status add_ranges(const IndexRange& range, std::span<const KeyPart> parts,
                   const std::vector<std::string>& prefixes, ExecContext& context,
                   std::vector<KeySpan>& spans) {
     if (!parts.empty() && range.spatial_test)
-        return add_spatial_ranges(range, prefixes, context, spans);
+        return add_spatial_ranges(range, parts[0].type.oid, prefixes, context, spans);
     if (parts.empty() || !range.next_not_null) {
         for (const std::string& prefix : prefixes) spans.push_back(KeySpan::of_prefix(prefix));
         return {};

@@ -86,8 +86,9 @@ bool IndexKeys::is_parallel_safe(const IndexDescriptor& index) {
 Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const Chunk& rows,
                                              std::size_t row) {
     Values out;
+    const auto has_version = [](const IndexColumn& key) { return !key.collation_version.empty(); };
     // Every writer of an entry passes here first.
-    if (std::ranges::any_of(index.columns, has_collated_keys) &&
+    if (std::ranges::any_of(index.columns, has_version) &&
         std::ranges::count(checked_versions_, index.oid) == 0) {
         TRY(check_collation_versions(index));
         checked_versions_.push_back(index.oid);

@@ -8,7 +8,9 @@
 #include "common/bytes.h"
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
+#include "functions/misc/extended_hash.h"
 #include "functions/spec.h"
+#include "types/range/user_range.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -85,6 +87,9 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
         return error(SqlState::kUndefinedFunction,
                      "could not identify an extended hash function for type {}",
                      format_type({type}));
+    // The placement of a row must not depend on the ICU version, as the key of such a range does.
+    if (info.physical == Physical::kBytes && !range_collation_versions(type).empty())
+        return extended_hash_of(type, value, kPartitionHashSeed);
     std::string key;  // for a uuid, the key is its bytes
     info.encode_key(value, key);
     return Lookup3::of(key);

@@ -6,6 +6,7 @@
 #include "common/bytes.h"
 #include "common/stop_point.h"
 #include "functions/families.h"
+#include "functions/misc/extended_hash.h"
 #include "functions/spec.h"
 #include "functions/text/text_functions.h"
 #include "functions/vectorise.h"
@@ -308,6 +309,10 @@ constexpr FunctionSpec kTypeHashFunctions[] = {
 #undef TYPE_HASH
 
 }  // namespace
+
+Result<std::uint64_t> extended_hash_of(Oid type, Datum value, std::uint64_t seed) {
+    return SeededHasher{static_cast<std::int64_t>(seed), true}.of(type, value);
+}
 
 std::span<const FunctionSpec> type_hash_functions() {
     return kTypeHashFunctions;

@@ -3,6 +3,7 @@
 #include "functions/typed_order.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
+#include "types/range/bound_order.h"
 #include "types/range/multirange.h"
 
 namespace aerolith {
@@ -116,14 +117,14 @@ bool compare_spans(std::string_view left, std::string_view right) {
     return !a.is_empty && !b.is_empty && is(a, b);
 }
 constexpr auto kBefore = [](const Range& a, const Range& b) {
-    return compare_bounds(a.element(), a.upper, b.lower) < 0;
+    return BoundOrder(*a.facts).compare(a.upper, b.lower) < 0;
 };
 constexpr auto kAfter = [](const Range& a, const Range& b) { return kBefore(b, a); };
 constexpr auto kNotRight = [](const Range& a, const Range& b) {
-    return compare_bounds(a.element(), a.upper, b.upper) <= 0;
+    return BoundOrder(*a.facts).compare(a.upper, b.upper) <= 0;
 };
 constexpr auto kNotLeft = [](const Range& a, const Range& b) {
-    return compare_bounds(a.element(), a.lower, b.lower) >= 0;
+    return BoundOrder(*a.facts).compare(a.lower, b.lower) >= 0;
 };
 
 Status union_ranges(std::string_view left, std::string_view right, std::string& out) {

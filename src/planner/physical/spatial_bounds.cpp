@@ -1,5 +1,6 @@
 #include "planner/physical/spatial_bounds.h"
 
+#include "catalog/spatial/operand_extent.h"
 #include "planner/logical/comparisons.h"
 
 namespace aerolith {
@@ -33,8 +34,8 @@ double spatial_selectivity(const LogicalScan& scan, const KeyColumn& key, Spatia
     if (column == scan.statistics->columns.end()) return assumed;
     const std::vector<Value>& sample = column->second.histogram;
     if (sample.empty() || sample.front().type().oid != key.type.oid) return assumed;
-    const SpatialQuery query =
-        spatial_query(test, extent_of(operand.type.oid, operand.value().datum()));
+    const SpatialQuery query = spatial_query(
+        test, operand_extent(key.type.oid, operand.type.oid, operand.value().datum()));
     const auto count = std::ranges::count_if(sample, [&](const Value& value) {
         return meets(query, extent_of(key.type.oid, value.datum()));
     });

@@ -47,6 +47,8 @@ Status add_dependencies(DependencyRows& rows, const TypeDescriptor& type) {
     const DependencyRows::End self{kClassOfTypes, type.oid};
     TRY(rows.add({kClassOfTypes, type.array}, self, 'i'));
     if (type.kind == 'd') TRY(rows.on_type(self, type.base.oid));
+    if (const Oid collation = user_collation_oid(type.collation); collation && type.range)
+        TRY(rows.add(self, {CollationDescriptor::kCatalog, collation}));
     if (type.range)
         for (Oid part : type.range->parts)
             TRY(rows.add({rows.catalog.catalog_of(part), part}, self, 'i'));

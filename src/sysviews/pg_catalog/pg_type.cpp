@@ -193,7 +193,10 @@ Status produce_pg_range(SystemViewContext& context, const VirtualTable::Emit& em
         row.set("rngtypid", oid)
             .set("rngsubtype", range.subtype)
             .set("rngmultitypid", range.multirange);
-        row.set("rngcollation", range.collation).set("rngcanonical", kInvalidOid);
+        // The collation of the database has no OID of its own.
+        const Collation* named = find_collation(type->collation);
+        row.set("rngcollation", named && named->oid ? named->oid : range.collation)
+            .set("rngcanonical", kInvalidOid);
         row.set("rngsubopc", listed_class({.type = {range.subtype}}, "btree"));
         TRY(row.set("rngsubdiff", range.difference).emit());
     }

@@ -4,6 +4,7 @@
 
 #include "common/assert.h"
 #include "common/bytes.h"
+#include "types/range/bound_order.h"
 
 namespace aerolith {
 
@@ -57,7 +58,7 @@ Multirange multirange_intersection(const Multirange& a, const Multirange& b) {
     while (left != a.ranges.end() && right != b.ranges.end()) {
         const Range both = range_intersection(*left, *right);
         if (!both.is_empty) common.ranges.push_back(both);
-        ++(compare_bounds(left->element(), left->upper, right->upper) < 0 ? left : right);
+        ++(BoundOrder(*left->facts).compare(left->upper, right->upper) < 0 ? left : right);
     }
     return common;
 }

@@ -4,7 +4,9 @@
 
 #include "common/assert.h"
 #include "common/bytes.h"
-#include "types/range/user_range.h"
+#include "common/clip_text.h"
+#include "types/range/bound_order.h"
+#include "types/text/collation.h"
 
 namespace aerolith {
 namespace {
@@ -130,17 +132,27 @@ int compare_bounds(const TypeInfo& element, const RangeBound& a, const RangeBoun
     return 0;
 }
 
+std::string BoundOrder::sort_key(Datum value) const {
+    // A comparison cannot fail, but ICU does if a key exceeds 2 GB. The rest of a longer string compares by bytes.
+    constexpr std::size_t kMaxCollatedBytes = 1 << 20;
+    std::string buffer, key;
+    const std::string_view text =
+        strings_.sorted_text(element_.oid, value.as<std::string_view>(), buffer);
+    append_binary_sort_key(*collation(), clip_text(text, kMaxCollatedBytes), key).value();
+    return key;
+}
+
 int compare_ranges(const Range& a, const Range& b) {
     if (a.is_empty || b.is_empty)
         return static_cast<int>(b.is_empty) - static_cast<int>(a.is_empty);
-    const int order = compare_bounds(a.element(), a.lower, b.lower);
-    return order ? order : compare_bounds(a.element(), a.upper, b.upper);
+    const int order = BoundOrder(*a.facts).compare(a.lower, b.lower);
+    return order ? order : BoundOrder(*a.facts).compare(a.upper, b.upper);
 }
 
 Result<Range> make_range(const RangeTypeInfo& facts, RangeBound lower, RangeBound upper) {
     const TypeInfo& element = type_info(facts.element);
     if (!lower.is_infinite && !upper.is_infinite) {
-        const int order = element.compare(lower.value, upper.value);
+        const int order = BoundOrder(facts).compare(lower.value, upper.value);
         if (order > 0)
             return Error(SqlState::kDataException,
                          "range lower bound must be less than or equal to range upper bound");
@@ -164,19 +176,19 @@ Result<Range> make_range(const RangeTypeInfo& facts, RangeBound lower, RangeBoun
 bool contains_range(const Range& outer, const Range& inner) {
     if (inner.is_empty) return true;
     if (outer.is_empty) return false;
-    return compare_bounds(outer.element(), outer.lower, inner.lower) <= 0 &&
-           compare_bounds(outer.element(), outer.upper, inner.upper) >= 0;
+    return BoundOrder(*outer.facts).compare(outer.lower, inner.lower) <= 0 &&
+           BoundOrder(*outer.facts).compare(outer.upper, inner.upper) >= 0;
 }
 
 bool do_ranges_overlap(const Range& a, const Range& b) {
     if (a.is_empty || b.is_empty) return false;
-    return compare_bounds(a.element(), a.lower, b.upper) <= 0 &&
-           compare_bounds(a.element(), b.lower, a.upper) <= 0;
+    return BoundOrder(*a.facts).compare(a.lower, b.upper) <= 0 &&
+           BoundOrder(*a.facts).compare(b.lower, a.upper) <= 0;
 }
 
 bool are_bounds_adjacent(const Range& of, RangeBound upper, RangeBound lower) {
     if (upper.is_infinite || lower.is_infinite) return false;
-    const int order = of.element().compare(upper.value, lower.value);
+    const int order = BoundOrder(*of.facts).compare(upper.value, lower.value);
     if (order == 0) return upper.is_inclusive != lower.is_inclusive;
     if (order > 0) return false;
     // Build the range between the two bounds. It is empty if no discrete value lies in it.
@@ -201,16 +213,16 @@ Range enclosing_range(const Range& a, const Range& b) {
     if (a.is_empty) return b;
     if (b.is_empty) return a;
     Range around = a;
-    if (compare_bounds(a.element(), b.lower, a.lower) < 0) around.lower = b.lower;
-    if (compare_bounds(a.element(), b.upper, a.upper) > 0) around.upper = b.upper;
+    if (BoundOrder(*a.facts).compare(b.lower, a.lower) < 0) around.lower = b.lower;
+    if (BoundOrder(*a.facts).compare(b.upper, a.upper) > 0) around.upper = b.upper;
     return around;
 }
 
 Range range_intersection(const Range& a, const Range& b) {
     if (!do_ranges_overlap(a, b)) return empty_range(*a.facts);
     Range common = a;
-    if (compare_bounds(a.element(), b.lower, a.lower) > 0) common.lower = b.lower;
-    if (compare_bounds(a.element(), b.upper, a.upper) < 0) common.upper = b.upper;
+    if (BoundOrder(*a.facts).compare(b.lower, a.lower) > 0) common.lower = b.lower;
+    if (BoundOrder(*a.facts).compare(b.upper, a.upper) < 0) common.upper = b.upper;
     return common;
 }
 

@@ -1,5 +1,6 @@
 #include "common/bytes.h"
 #include "types/behaviours.h"
+#include "types/range/bound_order.h"
 #include "types/range/multirange.h"
 #include "types/range/user_range.h"
 #include "types/type_parts.h"
@@ -27,23 +28,24 @@ std::uint64_t hash_range(const Range& range) {
     return hash;
 }
 
-/// Encodes a bound so that memcmp() order matches compare_bounds(), including for exclusive bounds.
-void encode_bound_key(const TypeInfo& element, const RangeBound& bound, std::string& out) {
+/// Encodes a bound so that memcmp() order matches `order`, including for exclusive bounds.
+void encode_bound_key(const BoundOrder& order, const RangeBound& bound, std::string& out) {
     constexpr char kFirst = 0, kFinite = 1, kLast = 2;
     if (bound.is_infinite) {
         out += bound.is_lower ? kFirst : kLast;
         return;
     }
     out += kFinite;
-    element.encode_key(bound.value, out);
+    order.encode_key(bound.value, out);
     out += static_cast<char>(bound.is_lower != bound.is_inclusive);
 }
 
 void encode_range_key(const Range& range, std::string& out) {
     out += static_cast<char>(!range.is_empty);
     if (range.is_empty) return;
-    encode_bound_key(range.element(), range.lower, out);
-    encode_bound_key(range.element(), range.upper, out);
+    const BoundOrder order(*range.facts);
+    encode_bound_key(order, range.lower, out);
+    encode_bound_key(order, range.upper, out);
 }
 
 struct RangeType {
@@ -225,10 +227,11 @@ void describe_multirange(TypeInfo& type) {
     MultirangeType::describe(type);
 }
 
-std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array,
-                                          RangeTypeInfo facts) {
+std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array, RangeTypeInfo facts,
+                                          RangeCollation strings) {
     auto type = std::make_unique<UserRangeType>(oid, std::move(name), array);
     type->facts = facts;
+    type->strings = strings;
     type->kind = oid == facts.range ? 'r' : 'm';
     type->category = 'R';
     type->storage = 'x';

@@ -5,15 +5,27 @@
 
 namespace aerolith {
 
+/// The collation of a range type over strings.
+struct RangeCollation {
+    const Collation* collation = nullptr;  ///< deterministic and with a locale; null for byte order
+    /// Returns the part of a string of `type` that the collation applies to. The result may point into `buffer`.
+    std::string_view (*sorted_text)(Oid type, std::string_view text, std::string& buffer) = nullptr;
+};
+
 /// A user-defined range or multirange type.
 struct UserRangeType final : UserDefinedType {
     using UserDefinedType::UserDefinedType;
     RangeTypeInfo facts{};
+    RangeCollation strings;  ///< not set for a multirange; see BoundOrder
 };
 
 /// Creates the type `oid`, which is `facts.range` or `facts.multirange`. Its ranges are continuous: they are not
 /// converted to a canonical form. REQUIRES: the subtype has an order, a hash and a key encoding.
-std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array,
-                                          RangeTypeInfo facts);
+std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array, RangeTypeInfo facts,
+                                          RangeCollation strings);
+
+/// Returns the concatenated collation_version() of each range type that `type` is or contains. The result is empty if
+/// the key encoding of `type` does not depend on ICU.
+std::string range_collation_versions(Oid type);
 
 }  // namespace aerolith

@@ -2,19 +2,22 @@
 
 #include <set>
 
-#include "types/range/range_type_info.h"
+#include "types/range/bound_order.h"
+#include "types/text/collation.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
+namespace {
 
-bool type_contains(Oid type, Oid part) {
-    if (type < kFirstCatalogType) return type == part;
+/// Returns whether `matches` returns true for `type` or for a type that it contains.
+bool any_nested_type(Oid type, const auto& matches) {
+    if (type < kFirstCatalogType) return matches(type);
     // Visit each type only once, because two concurrent transactions may together have created a cycle.
     std::set<Oid> seen;
     for (std::vector<Oid> open{type}; !open.empty();) {
         const Oid oid = open.back();
         open.pop_back();
-        if (oid == part) return true;
+        if (matches(oid)) return true;
         const TypeInfo* info = oid < kFirstCatalogType ? nullptr : find_type(oid);
         if (!info || !seen.insert(oid).second) continue;
         if (info->kind == 'd') open.push_back(base_type({oid}).oid);
@@ -23,6 +26,23 @@ bool type_contains(Oid type, Oid part) {
         for (const RowTypeField& field : row_type_fields(*info)) open.push_back(field.type.oid);
     }
     return false;
+}
+
+}  // namespace
+
+bool type_contains(Oid type, Oid part) {
+    return any_nested_type(type, [&](Oid nested) { return nested == part; });
+}
+
+std::string range_collation_versions(Oid type) {
+    std::string versions;
+    any_nested_type(type, [&](Oid nested) {
+        if (const RangeTypeInfo* range = find_range_type(nested))
+            if (const Collation* collation = BoundOrder(*range).collation())
+                versions += collation_version(*collation);
+        return false;
+    });
+    return versions;
 }
 
 }  // namespace aerolith
