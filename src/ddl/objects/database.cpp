@@ -21,7 +21,7 @@
 #include "txn/node/cluster_node.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/transaction_manager.h"
-#include "types/text/utf8.h"
+#include "types/text/encoding.h"
 
 namespace aerolith {
 namespace {
@@ -80,6 +80,27 @@ Status await_no_sessions(const DatabaseDescriptor& database, StatementContext& c
         return context.sessions_in(database.oid);
     };
     return await_unused(database, "database", count_sessions, context);
+}
+
+/// Another encoding is not treated as UTF8, because lengths, byte order and the set of valid strings would differ.
+Status check_database_encoding(const ast::Option& option) {
+    const bool is_code = option.type == ast::Option::Type::kInteger;
+    const Encoding* encoding = !is_code ? find_encoding(option.text)
+                               : std::in_range<std::int32_t>(option.integer)
+                                   ? find_encoding(static_cast<std::int32_t>(option.integer))
+                                   : nullptr;
+    if (!encoding)
+        return error(SqlState::kUndefinedObject, "{} is not a valid encoding {}",
+                     option_text(option), is_code ? "code" : "name")
+            .at(option.location);
+    if (encoding->number == Encoding::kUtf8) return {};
+    return not_supported(fmt::format("the database encoding {}", encoding->name), option.location)
+        .hint(fmt::format("Create the database with ENCODING 'UTF8', and restore a dump made "
+                          "without --create into it. {}",
+                          encoding->number == Encoding::kSqlAscii
+                              ? "If the text is not UTF-8, give its actual encoding to pg_dump, as "
+                                "in --encoding=LATIN1."
+                              : "The restore converts the text."));
 }
 
 /// Both PostgreSQL strategies produce the same database, so the option is validated and ignored.
@@ -145,8 +166,7 @@ Result<NewDatabase> check_create_database(const ast::CreateDatabaseStatement& st
         } else if (option.name == "strategy") {
             TRY(check_strategy(option));
         } else if (option.name == "encoding") {
-            if (!is_utf8_name(option.text) && option.integer != 6)
-                return not_supported("an encoding other than UTF8", option.location);
+            TRY(check_database_encoding(option));
         } else if (option.name == "tablespace") {
             database.tablespace = TRY(usable_tablespace(option_text(option), context));
         } else {
