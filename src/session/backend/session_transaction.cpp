@@ -10,6 +10,7 @@
 #include "session/run/queries.h"
 #include "session/subscriptions/replay_state.h"
 #include "txn/commit/xid_registry.h"
+#include "txn/node/find_xid_source.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {
@@ -45,7 +46,7 @@ Status SessionTransaction::ensure() {
 
 Result<std::int64_t> SessionTransaction::durable_id() {
     if (durable_id_ != 0) return durable_id_;
-    if (XidRegistry* xids = backend_.storage().xids()) {
+    if (XidSource* xids = find_xid_source(backend_.storage())) {
         durable_id_ =
             static_cast<std::int64_t>(TRY(xids->allocate(backend_.process().slot->locks())));
     } else {
@@ -86,7 +87,7 @@ Status SessionTransaction::set_options(const TransactionOptions& options,
 }
 
 void SessionTransaction::release_durable_id(bool committed) {
-    if (XidRegistry* xids = durable_id_ != 0 ? backend_.storage().xids() : nullptr)
+    if (XidSource* xids = durable_id_ != 0 ? find_xid_source(backend_.storage()) : nullptr)
         xids->release(backend_.process().slot->locks(), committed);
 }
 

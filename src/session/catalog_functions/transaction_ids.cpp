@@ -2,7 +2,7 @@
 #include "common/bytes.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
-#include "txn/commit/xid_registry.h"
+#include "txn/node/find_xid_source.h"
 
 namespace aerolith {
 namespace {
@@ -17,11 +17,13 @@ Result<Value> assigned_xid(Backend& session, const std::vector<Value>& arguments
 }
 
 Result<Value> current_xid_snapshot(Backend& session, const std::vector<Value>&) {
-    XidRegistry* xids = session.storage().xids();
-    if (!xids) return not_supported("a snapshot of transaction IDs in a cluster");
+    XidSource* xids = find_xid_source(session.storage());
+    if (!xids)
+        return not_supported(
+            "a snapshot of transaction IDs with commit groups or in byzantine mode");
     const Transaction& transaction = session.transaction();
     const bool is_fixed = transaction.isolation() != IsolationLevel::kReadCommitted;
-    const XidRegistry::IdSnapshot snapshot =
+    const XidSource::IdSnapshot snapshot =
         TRY(xids->snapshot(session.process().slot->locks(),
                            session.frame().snapshot.value_or(transaction.snapshot()).timestamp,
                            is_fixed ? transaction.start_wall_micros() : INT64_MAX));
@@ -33,16 +35,18 @@ Result<Value> current_xid_snapshot(Backend& session, const std::vector<Value>&) 
 }
 
 Result<Value> xid_status(Backend& session, const std::vector<Value>& arguments) {
-    XidRegistry* xids = session.storage().xids();
-    if (!xids) return not_supported("the status of a transaction ID in a cluster");
+    XidSource* xids = find_xid_source(session.storage());
+    if (!xids)
+        return not_supported(
+            "the status of a transaction ID with commit groups or in byzantine mode");
     switch (TRY(xids->state(static_cast<Xid>(arguments[0].as<std::int64_t>())))) {
-        case XidRegistry::State::kRunning:
+        case XidSource::State::kRunning:
             return Value::text("in progress");
-        case XidRegistry::State::kCommitted:
+        case XidSource::State::kCommitted:
             return Value::text("committed");
-        case XidRegistry::State::kAborted:
+        case XidSource::State::kAborted:
             return Value::text("aborted");
-        case XidRegistry::State::kUnknown:
+        case XidSource::State::kUnknown:
             break;
     }
     return no_text();

@@ -4,6 +4,7 @@
 #include "session/statements/transaction_statements.h"
 #include "session/subscriptions/replay_state.h"
 #include "txn/commit/xid_registry.h"
+#include "txn/node/find_xid_source.h"
 
 namespace aerolith {
 
@@ -77,9 +78,10 @@ Result<std::string> end_prepared_transaction(std::string_view id, bool commits, 
         for (const auto& [oid, generation] : prepared->forgotten)
             backend.transaction_state().discard_on_commit({oid, generation});
     }
-    XidRegistry* xids = backend.storage().xids();
+    const std::optional<Xid> xid = xid_of_prepared(prepared->hold);
+    XidSource* xids = xid ? find_xid_source(backend.storage()) : nullptr;
     const LockOwner& owner = backend.process().slot->locks();
-    if (xids) xids->adopt(owner, prepared->hold, commits);
+    if (xids) xids->adopt(owner, *xid, commits);
     Status ended = backend.transaction_state().commit();
     if (xids) xids->release(owner, ended.ok());
     TRY(std::move(ended));

@@ -94,7 +94,7 @@ void CommitPipeline::finish_commit(const Status& outcome,
                                    const std::optional<std::string>& prepares,
                                    const std::optional<std::string>& ends,
                                    const ProposedXids& ids) {
-    if (xids_ && !outcome.ok()) xids_->undo_commit(ids);
+    if (xids_) xids_->finish_commit(ids, outcome.ok());
     if (prepares && !outcome.ok()) prepared_.release(*prepares);
     if (ends && outcome.ok()) prepared_.release(*ends);
     if (outcome.ok()) commits_.fetch_add(1, std::memory_order_relaxed);

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-static std::optional<Xid> xid_of_prepared(const PreparedHold& prepared) {
+std::optional<Xid> xid_of_prepared(const PreparedHold& prepared) {
     for (const LockName& lock : prepared.locks)
         if (lock.lock_class == LockClass::kObject && lock.high == kXidLocks) return lock.low;
     return std::nullopt;
@@ -49,10 +49,21 @@ Result<Xid> XidRegistry::allocate(const LockOwner& owner) {
     return next_++;
 }
 
-void XidRegistry::adopt(const LockOwner& owner, const PreparedHold& prepared, bool commits) {
-    const std::optional<Xid> id = xid_of_prepared(prepared);
+void XidRegistry::resume(const LockOwner& owner, Xid id) {
     const std::lock_guard lock(mutex_);
-    if (id) bind(owner, {*id, commits ? Role::kCommitsPrepared : Role::kAbortsPrepared});
+    // The ID is already running if the transaction has been prepared without its session knowing.
+    if (running_.insert(id).second) bind(owner, {id, Role::kOwn});
+}
+
+void XidRegistry::adopt(const LockOwner& owner, Xid prepared, bool commits) {
+    const std::lock_guard lock(mutex_);
+    bind(owner, {prepared, commits ? Role::kCommitsPrepared : Role::kAbortsPrepared});
+}
+
+void XidRegistry::cancel_adoption(const LockOwner& owner) {
+    const std::lock_guard lock(mutex_);
+    for (const Binding& binding : unbind(owner))
+        if (binding.role == Role::kOwn) bind(owner, binding);
 }
 
 void XidRegistry::bind(const LockOwner& owner, Binding binding) {
@@ -72,18 +83,31 @@ ProposedXids XidRegistry::note_commit(const LockOwner& owner, Timestamp commit, 
     if (!has_bindings_) return ids;
     const std::lock_guard lock(mutex_);
     for (const auto& [id, role] : unbind(owner)) {
-        (role == Role::kOwn ? ids.own : ids.prepared) = id;
+        ids.commit = commit;
+        undecided_.emplace(commit, Undecided{{id, role}, &owner});
         if (!prepares) end(id, {commit, 0}, role != Role::kAbortsPrepared);
     }
     return ids;
 }
 
-void XidRegistry::undo_commit(const ProposedXids& ids) {
+void XidRegistry::finish_commit(const ProposedXids& ids, bool succeeded) {
+    if (!ids.commit) return;
     const std::lock_guard lock(mutex_);
-    if (ids.prepared) reopen(*ids.prepared);
-    if (!ids.own) return;
-    reopen(*ids.own);
-    end(*ids.own, {replica_.visible(), system_clock().wall_micros()}, false);
+    while (const auto node = undecided_.extract(*ids.commit)) {
+        if (succeeded) continue;
+        const auto& [binding, owner] = node.mapped();
+        reopen(binding.id);
+        if (binding.role != Role::kOwn) continue;
+        if (owner)
+            bind(*owner, binding);
+        else
+            end(binding.id, {replica_.visible(), system_clock().wall_micros()}, false);
+    }
+}
+
+bool XidRegistry::is_decided_through(Timestamp at) {
+    const std::lock_guard lock(mutex_);
+    return undecided_.empty() || undecided_.begin()->first > at;
 }
 
 void XidRegistry::reopen(Xid id) {
@@ -95,6 +119,8 @@ void XidRegistry::reopen(Xid id) {
 
 void XidRegistry::release(const LockOwner& owner, bool committed) {
     const std::lock_guard lock(mutex_);
+    for (auto& [commit, undecided] : undecided_)
+        if (undecided.owner == &owner) undecided.owner = nullptr;
     for (const auto& [id, role] : unbind(owner))
         if (role == Role::kOwn)
             end(id, {replica_.visible(), system_clock().wall_micros()}, committed);
@@ -123,13 +149,20 @@ std::vector<Xid> XidRegistry::running_at(EndTime at) const {
 
 Result<XidRegistry::IdSnapshot> XidRegistry::snapshot(const LockOwner& owner, Timestamp at,
                                                       std::int64_t wall_micros) {
+    std::unique_lock lock(mutex_);
+    const auto binding = bindings_.find(&owner);
+    const Xid own = binding == bindings_.end() ? 0 : binding->second.id;
+    lock.unlock();
+    return snapshot_for(own, at, wall_micros);
+}
+
+Result<XidRegistry::IdSnapshot> XidRegistry::snapshot_for(Xid own, Timestamp at,
+                                                          std::int64_t wall_micros) {
     TRY(read_sequence());
     std::unique_lock lock(mutex_);
     if (EndTime(at, wall_micros) < complete_from_)
         return Error(SqlState::kSnapshotTooOld, "snapshot is too old to list its transaction IDs");
     IdSnapshot result{0, next_, running_at({at, wall_micros})};
-    const auto binding = bindings_.find(&owner);
-    const Xid own = binding == bindings_.end() ? 0 : binding->second.id;
     lock.unlock();
 
     // As in PostgreSQL, xmax follows the highest ended ID, and the caller's ID affects only xmin.
@@ -143,13 +176,17 @@ Result<XidRegistry::IdSnapshot> XidRegistry::snapshot(const LockOwner& owner, Ti
 }
 
 Result<XidRegistry::State> XidRegistry::state(Xid id) {
+    return state_at(id, replica_.visible());
+}
+
+Result<XidRegistry::State> XidRegistry::state_at(Xid id, Timestamp at) {
     if (id < static_cast<Xid>(kTransactionIdOptions.start))
         return id == 0 ? State::kUnknown : State::kCommitted;
     TRY(read_sequence());
     const std::lock_guard lock(mutex_);
     if (id >= next_)
         return error(SqlState::kInvalidParameterValue, "transaction ID {} is in the future", id);
-    if (std::ranges::count(running_at({replica_.visible(), INT64_MAX}), id)) return State::kRunning;
+    if (std::ranges::count(running_at({at, INT64_MAX}), id)) return State::kRunning;
     if (id < known_from_) return State::kUnknown;
     return aborted_.contains(id) ? State::kAborted : State::kCommitted;
 }

@@ -8,18 +8,14 @@
 #include <vector>
 
 #include "runtime/fiber_mutex.h"
-#include "storage/timestamp.h"
+#include "txn/commit/xid_source.h"
 #include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
 
-class LockOwner;
 class MvccStore;
 class Replica;
 struct PreparedHold;
-
-/// A transaction ID as pg_current_xact_id() returns it. Only a transaction that requests one has one.
-using Xid = std::uint64_t;
 
 /// The sequence that allocates each Xid. PostgreSQL reserves the IDs below 3.
 inline constexpr SequenceId kTransactionIdSequence{5, 0};
@@ -28,52 +24,57 @@ inline constexpr SequenceOptions kTransactionIdOptions{.start = 3};
 /// The object class of the lock that a prepared transaction holds on its Xid, which thereby survives a restart.
 inline constexpr std::uint32_t kXidLocks = 1;
 
-/// The IDs whose states depend on a commit that has been proposed and can still fail.
+/// Returns the ID of a prepared transaction, if it has requested one.
+std::optional<Xid> xid_of_prepared(const PreparedHold& prepared);
+
+/// Identifies the IDs whose states depend on a commit that has been proposed and can still fail.
 struct ProposedXids {
-    std::optional<Xid> own;       ///< of the transaction that commits or prepares
-    std::optional<Xid> prepared;  ///< of the prepared transaction that the commit ends
+    std::optional<Timestamp> commit;  ///< nullopt if there are none
 };
 
 /// Records when the transactions with an Xid ended, so that a snapshot timestamp can be expressed as a set of IDs. It
-/// exists only on a standalone node, and only in memory. Thread-safe.
-class XidRegistry {
+/// exists on a standalone node and for each term of a leader, and only in memory. Thread-safe.
+class XidRegistry final : public XidSource {
   public:
-    enum class State : std::uint8_t { kUnknown, kRunning, kCommitted, kAborted };
-    /// All IDs below `xmax` have ended, except for those in `running` and the caller's own.
-    struct IdSnapshot {
-        Xid xmin = 0, xmax = 0;
-        std::vector<Xid> running;  ///< ascending
-    };
-
     XidRegistry(SequenceSource& sequences, const Replica& replica)
         : sequences_(sequences), replica_(replica) {}
     /// Registers the prepared transactions in `store` as running. REQUIRES: no transaction has started yet.
     Status recover(MvccStore& store);
 
-    /// Allocates an ID for the transaction of `owner`. The caller must later call release().
-    Result<Xid> allocate(const LockOwner& owner);
-    /// Makes the next commit of `owner` commit or abort the ID of `prepared`. The caller must later call release().
-    void adopt(const LockOwner& owner, const PreparedHold& prepared, bool commits);
+    /// Registers the transaction of `owner`, which got `id` from an earlier leader, as running.
+    void resume(const LockOwner& owner, Xid id);
+
+    Result<Xid> allocate(const LockOwner& owner) override;
+    void adopt(const LockOwner& owner, Xid prepared, bool commits) override;
+    /// Reverts adopt(), unless a commit has been proposed since.
+    void cancel_adoption(const LockOwner& owner);
     /// Ends the IDs of `owner` at `commit`, unless the commit `prepares` the transaction. REQUIRES: `commit` is not yet
     /// visible.
     ProposedXids note_commit(const LockOwner& owner, Timestamp commit, bool prepares);
-    /// Reverts the note_commit() that returned `ids`: its transaction is aborted, and a prepared one is running again.
-    void undo_commit(const ProposedXids& ids);
-    /// Reports that the transaction of `owner` has ended. Has no effect after note_commit().
-    void release(const LockOwner& owner, bool committed);
+    /// Reports the outcome of the commit for which note_commit() returned `ids`. After a failure, the transaction is
+    /// running until release(), because a gateway may retry the commit.
+    void finish_commit(const ProposedXids& ids, bool succeeded);
+    /// Returns whether finish_commit() has been called for all commits up to `at`.
+    bool is_decided_through(Timestamp at);
+    void release(const LockOwner& owner, bool committed) override;
 
-    /// Returns the IDs whose writes the snapshot `at` of `owner` does not see. A transaction that logs nothing has no
-    /// timestamp of its own, and counts as running if it ended after `wall_micros`. Fails with 72000 if the records for
-    /// `at` were discarded.
-    Result<IdSnapshot> snapshot(const LockOwner& owner, Timestamp at, std::int64_t wall_micros);
-    /// Returns kUnknown for an ID that is too old or precedes a restart. Fails with 22023 if `id` is not yet allocated.
-    Result<State> state(Xid id);
+    Result<IdSnapshot> snapshot(const LockOwner& owner, Timestamp at,
+                                std::int64_t wall_micros) override;
+    /// Like snapshot(), for a caller whose ID is `own`, or 0 if it has none.
+    Result<IdSnapshot> snapshot_for(Xid own, Timestamp at, std::int64_t wall_micros);
+    Result<State> state(Xid id) override;
+    /// Like state(), but a transaction that ended after `at` counts as running.
+    Result<State> state_at(Xid id, Timestamp at);
 
   private:
     enum class Role : std::uint8_t { kOwn, kCommitsPrepared, kAbortsPrepared };
     struct Binding {
         Xid id;
         Role role;
+    };
+    struct Undecided {
+        Binding binding;
+        const LockOwner* owner;  ///< nullptr after release()
     };
     /// A timestamp, and the wall clock time of an end that follows the commit with that timestamp; 0 for the commit.
     using EndTime = std::pair<Timestamp, std::int64_t>;
@@ -98,6 +99,7 @@ class XidRegistry {
     std::atomic<bool> has_bindings_{false};
     std::mutex mutex_;
     std::multimap<const LockOwner*, Binding> bindings_;
+    std::multimap<Timestamp, Undecided> undecided_;
     std::set<Xid> running_, aborted_;
     std::deque<Ended> ended_;  // ordered by time
     EndTime complete_from_;    // ended_ has all later ends

@@ -9,6 +9,7 @@
 #include "txn/groups/group_layout.h"
 #include "txn/leader/byzantine_commits.h"
 #include "txn/leader/gateway_sequences.h"
+#include "txn/leader/gateway_xids.h"
 #include "txn/leader/leader_service.h"
 
 namespace aerolith {
@@ -78,6 +79,9 @@ class ClusterTransactions {
         return byzantine_ ? static_cast<CommitManager&>(*byzantine_) : commits_;
     }
     SequenceSource& sequences() { return sequences_; }
+    /// Returns nullptr with commit groups, whose commits bypass the leader, and in byzantine mode, in which its answers
+    /// could not be verified.
+    XidSource* xids() { return groups_ || byzantine_ ? nullptr : &xids_; }
     /// Returns the leader with which this node has registered its locks; node 0 if there is none.
     Leadership registered_leader() { return client_.current(); }
     /// Creates shards that begin at `starts`, and waits until the change has taken effect. Fails as
@@ -107,6 +111,7 @@ class ClusterTransactions {
     std::mutex mutex_;
     std::unique_ptr<Service> gateway_maintenance_;
     std::unique_ptr<Service> leader_maintenance_;
+    GatewayXids xids_{client_, locks_};
 };
 
 }  // namespace aerolith

@@ -87,6 +87,9 @@ class GatewayLocks final : public LockManager {
     /// Marks the session's locks as lost, which fails its transaction. Terminates the session if it has session-level
     /// advisory locks. REQUIRES: session.mutex is held.
     void lose(GatewaySession& session);
+    /// Sends the session's pending lock release to the leader. If `needs_confirmation`, the locks may block other
+    /// transactions, and the call waits for the leader's confirmation.
+    void send_release(GatewaySession& session, bool transaction_ended, bool needs_confirmation);
 
   private:
     Result<LockOutcome> acquire_as(LockOwner& owner, AcquireKind kind, const LockTag& tag,
@@ -111,9 +114,6 @@ class GatewayLocks final : public LockManager {
     Status ask_for_many(GatewaySession& session, const std::vector<LockName>& names,
                         CancelToken& cancel,
                         const std::function<Result<std::size_t>(const Reply&)>& count_held);
-    /// Sends the session's pending lock release to the leader. If `needs_confirmation`, the locks may block other
-    /// transactions, and the call waits for the leader's confirmation.
-    void send_release(GatewaySession& session, bool transaction_ended, bool needs_confirmation);
     bool register_sessions(const Leadership& leadership);
     std::string gather(const Leadership& leadership);
     bool settle(const Leadership& leader);

@@ -30,6 +30,8 @@ SessionHead GatewaySession::counts() {
     tables_sent_through = leased_tables.through;
     head.held = numbers.size();
     head.session_held = owner.session_held_.size();
+    if (xids.own != 0 || xids.prepared != 0 || (xids.committed != 0 && release_from != 0))
+        head.xids = xids;
     return head;
 }
 
@@ -142,6 +144,7 @@ void GatewaySession::evict_old_row_locks() {
 
 void GatewaySession::clear_locks() {
     (void)truncate_locks(0);
+    xids.own = 0;
     release_from = 0;
     lease.discard();
     has_begun = false;

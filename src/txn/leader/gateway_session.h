@@ -60,9 +60,12 @@ struct GatewaySession {
     /// True if a request was sent for this session, so that the leader may have state for it.
     bool introduced = false;
     bool detached = false;  ///< true after GatewayLocks::detach() of the owner
+    /// `xids.own` is registered with a new leader, and can be lost, like a lock.
+    SessionXids xids;
 
     void set_committing(OriginRegistry::OutcomePtr outcome) {
         std::lock_guard lock(mutex);
+        if (has_committed()) xids.own = 0;
         committing = std::move(outcome);
     }
 
@@ -95,7 +98,9 @@ struct GatewaySession {
     /// Returns whether the commit in progress has been applied, even though no reply may have arrived. Its locks have
     /// then been released, and other transactions may hold them.
     bool has_committed() const { return committing && committing->applied.is_set(); }
-    bool holds_nothing() const { return numbers.empty() && owner.session_held_.empty(); }
+    bool holds_nothing() const {
+        return numbers.empty() && owner.session_held_.empty() && xids.own == 0;
+    }
     /// Returns the session's locks for registration with a new leader. REQUIRES: knows_all_locks()
     RegisteredSession registration();
 

@@ -7,6 +7,7 @@ namespace aerolith {
 
 LeaderSessions::~LeaderSessions() {
     for (auto& [name, session] : sessions_) {
+        release_xid(*session, {});
         end_transaction(*session);
         locks_.detach(session->owner);
     }
@@ -99,6 +100,12 @@ void LeaderSessions::install_leased_tables(RaftNode node, LeaderSession& session
     session.tables_through = tables.through;
 }
 
+void LeaderSessions::release_xid(LeaderSession& session, const SessionXids& reported) {
+    if (session.xid == 0 || session.xid == reported.own) return;
+    xids_.release(session.owner, session.xid == reported.committed);
+    session.xid = 0;
+}
+
 bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
                                       const SessionHead& head) {
     DEBUG_ASSERT(session.busy.is_locked());
@@ -106,7 +113,10 @@ bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
     revoke_unreceived_grant(session, head, UINT64_MAX);
     apply_release(session, head, UINT64_MAX);
     install_leased_tables(node, session, head.tables);
-    if (session.acquired.size() != head.held || session.session_held != head.session_held) {
+    const SessionXids xids = head.xids.value_or(SessionXids());
+    release_xid(session, xids);
+    if (session.acquired.size() != head.held || session.session_held != head.session_held ||
+        session.xid != xids.own) {
         drop(node, session);
         return false;
     }
@@ -132,6 +142,8 @@ void LeaderSessions::release(RaftNode node, LeaderSession& session, const Releas
     DEBUG_ASSERT(session.busy.is_locked());
     return_lease(session, release.session.lease);
     revoke_unreceived_grant(session, release.session, release.until);
+    if (session.xid_number < release.until)
+        release_xid(session, release.session.xids.value_or(SessionXids()));
     apply_release(session, release.session, release.until);
     if (release.transaction_ended && session.acquired.empty() &&
         session.transaction_number < release.until)
@@ -158,6 +170,7 @@ void LeaderSessions::drop(RaftNode node, LeaderSession& session) {
     DEBUG_ASSERT(session.busy.is_locked());
     if (session.gone) return;
     session.gone = true;
+    release_xid(session, {});
     end_transaction(session);
     locks_.detach(session.owner);
     std::lock_guard lock(mutex_);

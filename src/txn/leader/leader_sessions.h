@@ -9,6 +9,7 @@
 
 #include "runtime/fiber_mutex.h"
 #include "txn/commit/commit_pipeline.h"
+#include "txn/commit/xid_registry.h"
 #include "txn/leader/acquisition_numbers.h"
 #include "txn/leader/messages.h"
 #include "txn/leader/part_stager.h"
@@ -64,6 +65,9 @@ struct LeaderSession {
     std::uint64_t commit_number = 0;
     /// The encoded reply to the last commit; nullopt while its outcome is unknown.
     std::optional<std::string> commit_answer;
+    Xid xid = 0;  ///< the transaction's ID; 0 if it has none
+    /// The number of the request that allocated `xid`; 0 if an earlier leader did.
+    std::uint64_t xid_number = 0;
 };
 using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 
@@ -71,8 +75,12 @@ using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 class LeaderSessions {
   public:
     LeaderSessions(LockTable& locks, IndexLeases& leases, TableLeases& table_leases,
-                   CommitPipeline& commits)
-        : locks_(locks), leases_(leases), table_leases_(table_leases), commits_(commits) {}
+                   CommitPipeline& commits, XidRegistry& xids)
+        : locks_(locks),
+          leases_(leases),
+          table_leases_(table_leases),
+          commits_(commits),
+          xids_(xids) {}
     ~LeaderSessions();
 
     /// Returns the session, creating it if necessary. Does not lock its `busy` mutex.
@@ -82,8 +90,8 @@ class LeaderSessions {
     std::set<RaftNode> nodes();
 
     // --- REQUIRES: session.busy is held
-    /// Applies the pending lock release and the settings in `head`. If the remaining lock counts differ from those that
-    /// the session's node reports, drops the session with all its locks and returns false.
+    /// Applies the pending lock release and the settings in `head`. If the remaining lock counts or the transaction ID
+    /// differ from those in `head`, drops the session with all its locks and returns false.
     bool bring_up_to_date(RaftNode node, LeaderSession& session, const SessionHead& head);
     /// Releases the lock acquisitions with request number `from` or higher. Does nothing if the session has one
     /// numbered `until` or higher, which shows that the release is outdated.
@@ -97,6 +105,8 @@ class LeaderSessions {
     void drop(RaftNode node, LeaderSession& session);
 
   private:
+    /// Ends the session's transaction ID, unless its node reports it as running.
+    void release_xid(LeaderSession& session, const SessionXids& reported);
     /// Applies `head.release_from`, but keeps the leased table locks that an earlier message has reported.
     void apply_release(LeaderSession& session, const SessionHead& head, std::uint64_t until);
     /// Adds the newly reported locks to the lock table. It omits those whose lease was revoked, so that the lock count
@@ -113,6 +123,7 @@ class LeaderSessions {
     IndexLeases& leases_;
     TableLeases& table_leases_;
     CommitPipeline& commits_;
+    XidRegistry& xids_;
     std::mutex mutex_;
     std::map<std::pair<RaftNode, std::uint64_t>, LeaderSessionPtr> sessions_;
 };

@@ -24,6 +24,10 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
     }
     std::shared_ptr<LeaderTerm> begun(new LeaderTerm(term, parts, recovered));
     TRY(begun->prepared_.recover(parts.store));
+    if (begun->tracks_xids()) {
+        TRY(begun->xids_.recover(parts.store));
+        begun->commits_.report_commits_to(begun->xids_);
+    }
     return begun;
 }
 
@@ -37,12 +41,12 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
                         parts_.recall_leases(node, {{term_, lease}});
                     }),
       prepared_(locks_),
-      commits_(replica_, parts.clock, recovered, locks_, prepared_),
       sequences_(parts.store, replica_),
+      commits_(replica_, parts.clock, recovered, locks_, prepared_),
       stager_(term, parts.map, parts.parts, parts.part_sizes,
               [this] { return lists_key_ranges(); }),
       load_(parts.shard_writes),
-      sessions_(locks_, leases_, table_leases_, commits_) {
+      sessions_(locks_, leases_, table_leases_, commits_, xids_) {
     // Replicas could not verify the leader's decisions, and the commits of commit groups bypass it.
     if (!parts.byzantine && parts.commit_groups == 0) commits_.enable_ssi();
 }
@@ -139,6 +143,12 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<PlaceRowsRequest>(from, reader, cancel);
         case LeaderRequest::kIssueTimestamps:
             return run<IssueTimestampsRequest>(from, reader, cancel);
+        case LeaderRequest::kAllocateXid:
+            return run<AllocateXidRequest>(from, reader, cancel);
+        case LeaderRequest::kXidSnapshot:
+            return run<XidSnapshotRequest>(from, reader, cancel);
+        case LeaderRequest::kXidState:
+            return run<XidStateRequest>(from, reader, cancel);
         case LeaderRequest::kRelease:
         case LeaderRequest::kRecall:
             break;  // one-way messages; see LeaderService::received()
@@ -266,6 +276,10 @@ std::string LeaderTerm::take(RaftNode from, const RegisterRequest& request, Canc
 bool LeaderTerm::install(RaftNode from, const RegisteredSession& registered) {
     LeaderSessionPtr session = sessions_.find_or_create(from, registered.head);
     std::lock_guard busy(session->busy);
+    if (const auto& xids = registered.head.xids; xids && xids->own != 0 && tracks_xids()) {
+        session->xid = xids->own;
+        xids_.resume(session->owner, xids->own);
+    }
     bool installed = install_locks(*session, registered);
     if (!installed) sessions_.drop(from, *session);
     return installed && sessions_.bring_up_to_date(from, *session, registered.head);

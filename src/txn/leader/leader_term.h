@@ -16,6 +16,7 @@
 #include "txn/leader/ssi_messages.h"
 #include "txn/leader/term_replica.h"
 #include "txn/leader/write_load.h"
+#include "txn/leader/xid_messages.h"
 #include "txn/rows/committed_rows.h"
 #include "txn/sequences/sequence_table.h"
 
@@ -131,6 +132,15 @@ class LeaderTerm {
     std::string take(RaftNode from, const PlaceShardsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const PlaceRowsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const IssueTimestampsRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const AllocateXidRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const XidSnapshotRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const XidStateRequest& request, CancelToken& cancel);
+    bool tracks_xids() const { return !parts_.byzantine && parts_.commit_groups == 0; }
+    /// Ensures that a transaction that has not registered with this term can never commit, even under a later leader.
+    Status fence_unregistered(CancelToken& cancel);
+    /// Returns the reply that `read` encodes, once xids_ is complete and final for the commits up to `at`.
+    std::string read_xids(Timestamp at, CancelToken& cancel,
+                          const std::function<std::string()>& read);
     /// Returns the first of `count` new timestamps, which are above all that any leader has issued.
     Result<OracleTime> issue_timestamps(std::uint32_t count, CancelToken& cancel);
     /// Creates the commit groups unless they exist. Fails with 0A000 if the cluster has stored rows without them.
@@ -198,14 +208,16 @@ class LeaderTerm {
     LockTable locks_;
     TableLeases table_leases_;
     PreparedLocks prepared_;
-    CommitPipeline commits_;
     SequenceTable sequences_;
+    XidRegistry xids_{sequences_, replica_};
+    CommitPipeline commits_;
     PartStager stager_;
     WriteLoad load_;
     LeaderSessions sessions_;
     RegistrationGate gate_;
     std::atomic<bool> ended_{false};
     std::atomic<bool> has_commit_groups_{false};
+    std::atomic<bool> has_fenced_{false};
     FiberMutex registering_;
     std::mutex mutex_;
     std::map<RaftNode, Registered> registered_;

@@ -140,7 +140,11 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     if (request.prepares) commit.prepares = &*request.prepares;
     commit.ends_prepared = request.ends_prepared;
     commit.cancel = &cancel;
+    const std::optional<SessionXids>& xids = request.session.xids;
+    const bool adopts = xids && xids->prepared != 0;
+    if (adopts) xids_.adopt(session.owner, xids->prepared, xids->commits_prepared);
     Result<Timestamp> committed = commits_.commit_entry(session.owner, std::move(commit));
+    if (adopts) xids_.cancel_adoption(session.owner);
     // The gateway learns the outcome from the log, if it waits that long.
     if (!committed.ok() && committed.error().state() == SqlState::kStatementCompletionUnknown)
         return stale();
@@ -151,6 +155,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     }
     if (committed.ok()) {
         staged.committed();
+        session.xid = 0;
         sessions_.end_transaction(session);
         session.commit_answer =
             request.conditions ? attested(index, origin) : done(TimestampAnswer{*committed});

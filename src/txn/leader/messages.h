@@ -7,6 +7,7 @@
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_layout.h"
 #include "storage/encoding/fields.h"
+#include "txn/commit/xid_source.h"
 #include "txn/leader/oracle_time.h"
 #include "txn/leader/placement_change.h"
 #include "txn/leader/write_stream.h"
@@ -48,6 +49,9 @@ enum class LeaderRequest : std::uint8_t {
     kIssueTimestamps = 27,
     kBeginSsi = 40,
     kSsiStep = 41,
+    kAllocateXid = 42,
+    kXidSnapshot = 43,
+    kXidState = 44,
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
@@ -89,6 +93,15 @@ struct LeasedTableLocks {
     void fields(auto& archive) { archive(through, locks); }
 };
 
+/// The transaction IDs that concern a session; 0 means none.
+struct SessionXids {
+    Xid own = 0;  ///< of the running transaction. The leader ends any other ID of the session.
+    Xid committed = 0;  ///< of the last transaction that committed without a log entry
+    Xid prepared = 0;   ///< of the prepared transaction that the next commit ends
+    bool commits_prepared = false;
+    void fields(auto& archive) { archive(own, committed, prepared, commits_prepared); }
+};
+
 /// Identifies the session in a request to the leader and carries its lock state. The session's node gives each lock
 /// acquisition a unique, ascending request number. A release covers all acquisitions from some number onward, and is
 /// resent until the leader confirms it.
@@ -106,10 +119,11 @@ struct SessionHead {
     std::uint64_t session_held = 0;  ///< number of session-level advisory locks
     LeaseReturn lease;               ///< applied before `release_from`
     LeasedTableLocks tables;         ///< applied after `release_from`, which does not cover them
+    std::optional<SessionXids> xids = std::nullopt;
 
     void fields(auto& archive) {
         archive(id, process_id, transaction_id, database, lock_timeout, deadlock_timeout,
-                release_from, held, session_held, lease, tables);
+                release_from, held, session_held, lease, tables, xids);
     }
 };
 
