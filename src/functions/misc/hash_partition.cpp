@@ -1,5 +1,5 @@
-// The hash function of hash partitioning. Dumps load rows directly into partitions, so for integers, strings, UUIDs,
-// dates and times it must match PostgreSQL's: Bob Jenkins's lookup3 (2006), seeded, with a 64-bit result. The placement
+// The hash function of hash partitioning. Dumps load rows directly into partitions, so for the built-in types
+// it must match PostgreSQL's: Bob Jenkins's lookup3 (2006), seeded, with a 64-bit result. The placement
 // of stored rows depends on it, so it must never change.
 #include "functions/misc/hash_partition.h"
 
@@ -87,10 +87,12 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
         return error(SqlState::kUndefinedFunction,
                      "could not identify an extended hash function for type {}",
                      format_type({type}));
-    // The placement of a row must not depend on the ICU version, as the key of such a range does.
-    if (info.physical == Physical::kBytes && !range_collation_versions(type).empty())
-        return extended_hash_of(type, value, kPartitionHashSeed);
-    std::string key;  // for a uuid, the key is its bytes
+    if (type < kFirstUserOid || info.kind == 'r' || info.kind == 'm' || info.kind == 'c') {
+        Result<std::uint64_t> hash = extended_hash_of(type, value, kPartitionHashSeed);
+        // The key of a collated range is no substitute, because it depends on the ICU version.
+        if (hash.ok() || !range_collation_versions(type).empty()) return hash;
+    }
+    std::string key;
     info.encode_key(value, key);
     return Lookup3::of(key);
 }
