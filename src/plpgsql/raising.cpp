@@ -75,13 +75,12 @@ class RaiseStep final : public Step {
                 diagnostic.state = SqlState::kSuccessfulCompletion;
             diagnostic.context =
                 fmt::format("PL/pgSQL function {} line {} at RAISE", function.program.name, line);
-            diagnostic.source = RaisedState(diagnostic.state).source;
             TRY(function.sql.check_not_speculative());
             function.sql.eval().notice(std::move(diagnostic));
             return Flow::kNext;
         }
         Error raised(diagnostic.state, "");
-        diagnostic.source = raised.diagnostic().source;
+        // The source fields stay empty: by that, masks and the audit log recognize a message with user data.
         raised.diagnostic() = std::move(diagnostic);
         return raised;
     }
