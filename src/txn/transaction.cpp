@@ -34,6 +34,9 @@ Status Transaction::set_options(TransactionOptions options) {
                      "SET TRANSACTION ISOLATION LEVEL must be called before any query");
     }
     options_ = options;
+    // A transaction block starts with a savepoint, before its modes are set.
+    if (!has_snapshot_ && savepoints_.size() == 1)
+        savepoints_.front().read_only = options.read_only;
     session_.isolation_.store(static_cast<std::uint8_t>(options.isolation),
                               std::memory_order_relaxed);
     return {};
