@@ -67,7 +67,8 @@ Status reindex_toast(const ToastRelation& toast, bool concurrently, StatementCon
     const IndexId storage = locked.main->overflow;
     if (concurrently)
         TRY(context.transaction().lock_relation(storage, kShare, WaitPolicy::kOutwait));
-    return vacuum_prefixes(std::array{index_prefix(storage)}, true, context);
+    // A forced compaction would also rewrite the other tables in the same files.
+    return vacuum_prefixes(std::array{index_prefix(storage)}, false, context);
 }
 
 Status rename_toast(const ToastRelation& toast, std::string_view new_name,
