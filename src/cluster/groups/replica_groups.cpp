@@ -311,6 +311,7 @@ std::set<RaftNode> ReplicaGroups::members_of_all() const {
     }
     for (const auto& replica : all()) {
         const RaftConfiguration members = replica->status().configuration;
+        if (members.empty()) continue;  // a new replica has not published its status yet
         std::erase_if(nodes, [&](RaftNode node) { return !find_member(members, node); });
     }
     return nodes;
