@@ -27,7 +27,7 @@ struct DomainCheck {
 /// The definition of a range type. Its multirange type has a copy without `parts`.
 struct RangeDefinition {
     Oid range = kInvalidOid, subtype = kInvalidOid, multirange = kInvalidOid;
-    Oid collation = kInvalidOid;   // a built-in collation that orders bytewise, for strings
+    Oid collation = kInvalidOid;   // of the bounds, if they are strings
     Oid difference = kInvalidOid;  // subtype_diff; only shown and dumped
     /// The multirange type, the constructor functions and the cast, which exist exactly as long as the range type.
     std::vector<Oid> parts;
@@ -53,7 +53,7 @@ struct TypeDescriptor : ObjectHead {
     std::vector<DomainCheck> checks;
     /// For an extension's base type, the name of its NativeType. Renaming the type does not change it.
     std::string implementation;
-    /// A domain's Collation::name; empty means that of its built-in base type.
+    /// The Collation::name of a domain or range; empty means that of its built-in base type.
     std::string collation;
     std::optional<RangeDefinition> range;
     std::string not_null_name;  // of a domain's CONSTRAINT name NOT NULL

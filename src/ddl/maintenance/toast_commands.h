@@ -13,8 +13,8 @@ Result<ToastRelation> find_named_toast(const ast::RelationName& name, StatementC
 Result<ToastRelation> lock_toast(Oid main, RelationLockMode mode, WaitPolicy policy,
                                  StatementContext& context);
 
-/// Executes REINDEX: waits for the transactions that have changed out-of-line values, and then compacts the storage,
-/// which rewrites its block indexes. Blocks further changes unless `concurrently` is true.
+/// Executes REINDEX: waits for the transactions that have changed out-of-line values, and then vacuums the storage.
+/// Blocks further changes unless `concurrently` is true.
 Status reindex_toast(const ToastRelation& toast, bool concurrently, StatementContext& context);
 
 /// Executes ALTER ... RENAME TO. Fails with 42501 unless allow_system_table_mods is on.
