@@ -70,7 +70,7 @@ createStatement
                | createSequence | createRoutine | createTrigger | createPolicy | createRule | createType | createDomain | createRole
                | createExtension | createAggregate | createOperator | createCast | createEventTrigger
                | createForeignWrapper | createForeignServer | createForeignTable | createTextSearch
-               | createStatistics | createCollation | unsupportedCreate )
+               | createStatistics | createCollation | createTransform )
     ;
 
 alterStatement
@@ -83,5 +83,5 @@ alterStatement
 
 dropStatement
     : K_DROP ( dropDatabase | dropRole | dropOwned | dropObjects | dropOnRelation | dropFunctions | dropOperators | dropCast
-             | dropUserMapping | dropOperatorClass | dropSubscription | unsupportedDrop )
+             | dropUserMapping | dropOperatorClass | dropSubscription | dropTransform )
     ;

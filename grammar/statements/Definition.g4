@@ -21,5 +21,11 @@ alterOperator : K_OPERATOR operatorReference (K_OWNER K_TO roleSpec | K_SET K_SC
 dropOperators : K_OPERATOR ifExists? operatorReference (COMMA operatorReference)* dropBehavior? ;
 dropCast : K_CAST ifExists? castTypes dropBehavior? ;
 
+createTransform
+    : (K_OR K_REPLACE)? K_TRANSFORM K_FOR typeName K_LANGUAGE word LP transformFunction (COMMA transformFunction)? RP
+    ;
+transformFunction : (K_FROM | K_TO) K_SQL K_WITH K_FUNCTION functionReference ;
+dropTransform : K_TRANSFORM ifExists? K_FOR typeName K_LANGUAGE word dropBehavior? ;
+
 operatorReference : anyOperator LP (typeName | K_NONE) (COMMA (typeName | K_NONE))? RP ;
 castTypes : LP typeName K_AS typeName RP ;

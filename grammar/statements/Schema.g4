@@ -3,7 +3,7 @@ parser grammar Schema;
 createSchema
     : K_SCHEMA ifNotExists? (K_AUTHORIZATION roleSpec | colId (K_AUTHORIZATION roleSpec)?) schemaElement*
     ;
-schemaElement : K_CREATE (createTable | createIndex | createView | createSequence | createTrigger | unsupportedCreate) | grantStatement ;
+schemaElement : K_CREATE (createTable | createIndex | createView | createSequence | createTrigger) | grantStatement ;
 alterExtension
     : K_EXTENSION colId (K_SET K_SCHEMA word | K_UPDATE (K_TO (colId | STRING))? | (K_ADD | K_DROP) commentTarget)
     ;

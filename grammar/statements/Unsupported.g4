@@ -1,8 +1,6 @@
 parser grammar Unsupported;
 
 unsupportedStatement : K_LOAD anyTokens ;
-unsupportedCreate : (K_OR K_REPLACE)? K_TRANSFORM anyTokens ;
-unsupportedDrop : K_TRANSFORM anyTokens ;
 
 // Matches up to the end of the statement. A semicolon inside parentheses or BEGIN ATOMIC ... END does not end it.
 anyTokens : (~(LP | RP | SEMI | K_ATOMIC | BAD) | LP anyTokens (SEMI anyTokens)* RP | K_ATOMIC atomicBody)* ;

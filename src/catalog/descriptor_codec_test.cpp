@@ -101,7 +101,8 @@ MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d
 MEMBERS(AggregateDefinition, d.plain, d.moving, d.combine, d.sort_operator)
 MEMBERS(FunctionDescriptor, static_cast<ObjectHead&>(d), d.kind, d.language, d.parameters, d.result,
         d.returns_set, d.volatility, d.strict, d.security_definer, d.leakproof, d.parallel, d.cost,
-        d.rows, d.settings, d.body, d.standard_body, d.user_language, d.statements, d.aggregate)
+        d.rows, d.settings, d.body, d.standard_body, d.user_language, d.support, d.transforms,
+        d.statements, d.aggregate)
 MEMBERS(EnumLabel, d.oid, d.name, d.place)
 MEMBERS(DomainCheck, d.oid, d.name, d.condition, d.validated, d.comment)
 MEMBERS(RangeDefinition, d.range, d.subtype, d.multirange, d.collation, d.difference, d.parts,
@@ -115,7 +116,8 @@ MEMBERS(OperatorDescriptor, static_cast<ObjectHead&>(d), d.left, d.right, d.resu
 MEMBERS(CastSpec, d.source, d.target, d.context, d.method, d.function)
 MEMBERS(CastDescriptor, static_cast<ObjectHead&>(d), d.spec)
 MEMBERS(EventTriggerDescriptor, static_cast<ObjectHead&>(d), d.event, d.function, d.enabled, d.tags)
-MEMBERS(ForeignWrapperDescriptor, static_cast<ObjectHead&>(d), d.options, d.validator)
+MEMBERS(ForeignWrapperDescriptor, static_cast<ObjectHead&>(d), d.options, d.validator, d.handler)
+MEMBERS(TransformDescriptor, static_cast<ObjectHead&>(d), d.type, d.language, d.from_sql, d.to_sql)
 MEMBERS(ForeignServerDescriptor, static_cast<ObjectHead&>(d), d.wrapper, d.type, d.version,
         d.options)
 MEMBERS(UserMappingDescriptor, static_cast<ObjectHead&>(d), d.server, d.options)

@@ -15,12 +15,17 @@ struct ForeignWrapperDescriptor : ObjectHead {
     std::vector<std::string> options;
     Oid validator =
         kInvalidOid;  ///< the function that checks the options of the wrapper and its objects
+    Oid handler = kInvalidOid;  ///< the function that selects how foreign tables are accessed
 
     std::vector<Oid> needs() const {
-        return validator ? std::vector{validator} : std::vector<Oid>();
+        std::vector functions{validator, handler};
+        std::erase(functions, kInvalidOid);
+        return functions;
     }
-    void visit_oids(auto&& visit) { visit(validator); }
-    void map_fields(auto& mapper) { STORED_FIELD(options), STORED_FIELD(validator); }
+    void visit_oids(auto&& visit) { visit(validator, handler); }
+    void map_fields(auto& mapper) {
+        STORED_FIELD(options), STORED_FIELD(validator), STORED_FIELD(handler);
+    }
 };
 
 struct ForeignServerDescriptor : ObjectHead {

@@ -26,8 +26,12 @@ std::vector<FunctionParameter> FunctionDescriptor::outputs() const {
 }
 
 std::vector<Oid> FunctionDescriptor::needs() const {
-    if (user_language != kInvalidOid) return {user_language};
-    if (!aggregate) return {};
+    if (!aggregate) {
+        std::vector<Oid> objects = transforms;
+        for (Oid object : {user_language, support})
+            if (object != kInvalidOid) objects.push_back(object);
+        return objects;
+    }
     std::vector<Oid> objects{aggregate->combine, aggregate->sort_operator};
     for (const AggregateMethod* method : {&aggregate->plain, &aggregate->moving})
         objects.insert(objects.end(),

@@ -60,6 +60,8 @@ struct FunctionDescriptor : ObjectHead {
     char standard_body = 0;
     /// The LanguageDescriptor that the definition names, if any. `language` is then "plpgsql".
     Oid user_language = kInvalidOid;
+    Oid support = kInvalidOid;    ///< the planner support function; only shown and dumped
+    std::vector<Oid> transforms;  ///< the TransformDescriptor of each TRANSFORM FOR TYPE clause
     // The statements of a SQL-standard body. RETURN x is stored as SELECT x.
     std::vector<StoredTree> statements;
     std::optional<AggregateDefinition> aggregate;
@@ -75,7 +77,7 @@ struct FunctionDescriptor : ObjectHead {
     /// Returns the parameter defaults and the statements of a SQL-standard body.
     std::vector<StoredTree> trees() const;
     void visit_oids(auto&& visit) {
-        visit(parameters, result, statements, aggregate, user_language);
+        visit(parameters, result, statements, aggregate, user_language, support, transforms);
     }
     void map_fields(auto& mapper) {
         STORED_FIELD(kind), STORED_FIELD(language), STORED_FIELD(parameters);
@@ -84,6 +86,7 @@ struct FunctionDescriptor : ObjectHead {
         STORED_FIELD(parallel), STORED_FIELD(cost), STORED_FIELD(rows);
         STORED_FIELD(settings), STORED_FIELD(body), STORED_FIELD(standard_body);
         STORED_FIELD(statements), STORED_FIELD(aggregate), STORED_FIELD(user_language);
+        STORED_FIELD(support), STORED_FIELD(transforms);
     }
 };
 

@@ -17,6 +17,7 @@
 #include "catalog/statistics_descriptor.h"
 #include "catalog/tablespace_descriptor.h"
 #include "catalog/text_search_descriptors.h"
+#include "catalog/transform_descriptor.h"
 #include "catalog/type_descriptor.h"
 
 namespace aerolith {
@@ -43,6 +44,7 @@ namespace aerolith {
     X(ParameterAclDescriptor, ParameterAclDescriptor, parameter_acl_descriptor)       \
     X(AccessMethodDescriptor, AccessMethodDescriptor, access_method_descriptor)       \
     X(LanguageDescriptor, LanguageDescriptor, language_descriptor)                    \
+    X(TransformDescriptor, TransformDescriptor, transform_descriptor)                 \
     X(TextParserDescriptor, TextParserDescriptor, text_parser_descriptor)             \
     X(TextTemplateDescriptor, TextTemplateDescriptor, text_template_descriptor)       \
     X(UserDictionary, DictionaryDescriptor, dictionary_descriptor)                    \

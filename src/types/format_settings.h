@@ -14,6 +14,8 @@ enum class DateStyle : std::uint8_t { kIso, kSql, kPostgres, kGerman };
 enum class DateOrder : std::uint8_t { kMdy, kDmy, kYmd };
 enum class IntervalStyle : std::uint8_t { kPostgres, kPostgresVerbose, kSqlStandard, kIso8601 };
 enum class ByteaOutput : std::uint8_t { kHex, kEscape };
+/// The values of timezone_abbreviations.
+enum class AbbreviationSet : std::uint8_t { kDefault, kAustralia, kIndia };
 
 /// The session settings that affect the text input and output of values, and the meaning of 'now' in input.
 struct FormatSettings {
@@ -26,6 +28,7 @@ struct FormatSettings {
     bool quotes_all_names = false;   // quote_all_identifiers: applies to generated SQL
     bool xml_is_document = false;    // xmloption: xml input must be a document
     bool xml_binary_is_hex = false;  // xmlbinary: bytea is mapped to XML as hex instead of base64
+    AbbreviationSet abbreviations = AbbreviationSet::kDefault;
     std::string time_zone_name = "UTC";
     /// The session time zone, or nullptr for a fixed offset of `fixed_offset_seconds` east of UTC.
     const date::time_zone* time_zone = nullptr;

@@ -15,13 +15,6 @@ Error wrong_cast(std::string message) {
     return Error(SqlState::kInvalidObjectDefinition, std::move(message));
 }
 
-Oid owner_of_type(Oid type, const Catalog& catalog) {
-    if (const TypeInfo& info = type_info(type); info.is_array()) type = info.element;
-    if (const TypePtr own = catalog.types().find(type)) return own->owner;
-    const RelationPtr table = catalog.relation_of_type(type);
-    return table ? table->owner : kBootstrapRole;
-}
-
 Result<Oid> cast_function(const ast::ObjectReference& reference, const CastSpec& cast,
                           StatementContext& context) {
     const QualifiedName name(reference.name);
@@ -103,6 +96,13 @@ Error missing_cast(const ObjectLookup& lookup) {
 }
 
 }  // namespace
+
+Oid owner_of_type(Oid type, const Catalog& catalog) {
+    if (const TypeInfo& info = type_info(type); info.is_array()) type = info.element;
+    if (const TypePtr own = catalog.types().find(type)) return own->owner;
+    const RelationPtr table = catalog.relation_of_type(type);
+    return table ? table->owner : kBootstrapRole;
+}
 
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context) {
     return {class_of(cast), cast, "cast",

@@ -51,6 +51,8 @@ Status put_routine(FunctionDescriptor& function, bool replace, StatementContext&
 const OperatorSpec* exact_operator(const QualifiedName& name, Oid left, Oid right,
                                    StatementContext& context);
 
+/// Returns the owner of a type. The bootstrap superuser owns the built-in types.
+Oid owner_of_type(Oid type, const Catalog& catalog);
 Status require_owner_of_cast(const CastSpec& cast, StatementContext& context);
 
 }  // namespace aerolith

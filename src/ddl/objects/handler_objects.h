@@ -7,6 +7,8 @@
 // Helpers for the DDL of the kinds in catalog/handler_descriptors.h.
 namespace aerolith {
 
+inline constexpr Oid kInternalPseudoType = 2281;
+
 /// Returns the built-in support function with this name, or null.
 inline const TypeFunction* built_in_handler(const QualifiedName& name) {
     const bool is_built_in = name.schema.empty() || name.schema == "pg_catalog";

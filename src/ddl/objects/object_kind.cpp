@@ -5,16 +5,10 @@
 namespace aerolith {
 namespace {
 
-Status reject_drop_of_kind(const ObjectLookup& lookup, bool) {
-    return not_supported(fmt::format("DROP {}", lookup.kind.keywords));
-}
-
 /// PostgreSQL's kinds that cannot be created here, or that are stored outside the catalog (ddl/subscriptions).
 /// DROP IF EXISTS and the filters of event triggers can name them.
 constexpr ObjectKind kUnimplementedKinds[] = {
     {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription"},
-    {ast::ObjectType::kTransform, "TRANSFORM", "transform", nullptr, missing_by_name,
-     reject_drop_of_kind},
 };
 
 }  // namespace

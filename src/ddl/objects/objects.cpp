@@ -6,6 +6,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
+#include "ddl/objects/transform.h"
 #include "ddl/subscriptions/conflict_functions.h"
 #include "ddl/tables/table_parts.h"
 #include "functions/text/text_functions.h"
@@ -175,6 +176,8 @@ Status require_owner_of(const ObjectHead& object, std::string_view kind,
                         StatementContext& context) {
     if (const auto cast = context.catalog().casts().find(object.oid))
         return require_owner_of_cast(cast->spec, context);
+    if (const auto transform = context.catalog().objects<TransformDescriptor>().find(object.oid))
+        return require_owner_of_transform(*transform, context);
     // These kinds have no owner.
     if ((kind == AccessMethodDescriptor::kWords || kind == TextParserDescriptor::kWords ||
          kind == TextTemplateDescriptor::kWords) &&

@@ -39,6 +39,7 @@ SchemaObject object_of(const FunctionDescriptor& function, StatementContext& con
 SchemaObject object_of(const TypeDescriptor& type, StatementContext& context);
 SchemaObject object_of(const OperatorDescriptor& op, StatementContext& context);
 SchemaObject object_of(const CastDescriptor& cast, StatementContext& context);
+SchemaObject object_of(const TransformDescriptor& transform, StatementContext& context);
 SchemaObject object_of(const DictionaryDescriptor& dictionary, StatementContext& context);
 SchemaObject object_of(const ConfigurationDescriptor& configuration, StatementContext& context);
 SchemaObject object_of(const UserMappingDescriptor& mapping, StatementContext& context);

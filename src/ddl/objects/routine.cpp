@@ -16,6 +16,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/objects/planner_support.h"
 #include "ddl/objects/stored_settings.h"
+#include "ddl/objects/transform.h"
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/function_alias.h"
@@ -115,6 +116,10 @@ class RoutineMaker {
         }
         if (function_.language.empty()) return invalid("no language specified").take_error();
         TRY(require_language(function_.language, context_));
+        for (const ast::RoutineOption& option : statement_.options)
+            if (option.kind == OptionKind::kTransform)
+                function_.transforms =
+                    TRY(transforms_for(option.types, function_.language, context_));
         if (const auto language = context_.catalog().objects<LanguageDescriptor>().find(
                 kInvalidOid, function_.language)) {
             function_.user_language = language->oid;
@@ -434,11 +439,12 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
         case OptionKind::kSetting:
             return change_settings(function.settings, *option.set, context);
         case OptionKind::kTransform:
-            return not_supported("TRANSFORM");
+            break;  // resolved once the language is known
         case OptionKind::kWindow:
             return not_supported("a user-defined window function");
         case OptionKind::kSupport:
-            return check_planner_support(option.text2, option.text, context);
+            function.support = TRY(planner_support_function(option.text2, option.text, context));
+            break;
     }
     return {};
 }

@@ -36,6 +36,13 @@ struct CreateCastStatement : StatementOf<StatementKind::kCreateCast> {
     char context = 'e';  ///< Encoded as in pg_cast.castcontext.
 };
 
+struct CreateTransformStatement : StatementOf<StatementKind::kCreateTransform> {
+    ObjectReference
+        object;  ///< `object.name` is the language, and `object.argument_types` holds the type.
+    bool replace = false;
+    const ObjectReference *from_sql = nullptr, *to_sql = nullptr;
+};
+
 struct CreateConversionStatement : StatementOf<StatementKind::kCreateConversion> {
     ObjectName name, function;
     std::string_view source, target;  ///< names of encodings

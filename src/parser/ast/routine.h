@@ -34,17 +34,17 @@ struct RoutineParameter {
 enum class RoutineOptionKind : std::uint8_t {
     kAs,  ///< `text` is the body; `text2` is the link symbol, if any.
     kLanguage,
-    kTransform,
+    kTransform,  ///< `types`
     kWindow,
     kVolatility,  ///< `text` is "immutable", "stable" or "volatile".
-    kLeakproof,  ///< `flag` is false for NOT LEAKPROOF.
-    kStrict,  ///< `flag` is false for CALLED ON NULL INPUT.
-    kSecurity,  ///< `flag` is true for SECURITY DEFINER.
-    kCost,  ///< `text` is the number after COST.
+    kLeakproof,   ///< `flag` is false for NOT LEAKPROOF.
+    kStrict,      ///< `flag` is false for CALLED ON NULL INPUT.
+    kSecurity,    ///< `flag` is true for SECURITY DEFINER.
+    kCost,        ///< `text` is the number after COST.
     kRows,
     kSupport,
     kParallel,  ///< `text` is the word after PARALLEL.
-    kSetting,  ///< `set` is the SET or RESET clause.
+    kSetting,   ///< `set` is the SET or RESET clause.
 };
 
 struct RoutineOption {
@@ -52,6 +52,7 @@ struct RoutineOption {
     std::string_view text, text2;
     bool flag = false;
     const SetStatement* set = nullptr;
+    List<const TypeName*> types;
     int location = -1;
 };
 
@@ -61,7 +62,7 @@ struct CreateRoutineStatement : StatementOf<StatementKind::kCreateRoutine> {
     bool replace = false;
     bool is_procedure = false;
     List<RoutineParameter> parameters;  ///< The columns of RETURNS TABLE are appended at the end.
-    RoutineType returns;  ///< `returns.name` is null if there is no RETURNS clause.
+    RoutineType returns;                ///< `returns.name` is null if there is no RETURNS clause.
     bool returns_table = false;
     List<RoutineOption> options;
     /// Location of the AS body's text if it appears verbatim in the source; otherwise -1.

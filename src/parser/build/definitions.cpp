@@ -89,6 +89,42 @@ const ast::Statement* create_cast(BuildContext& b, Cursor c) {
     return cast;
 }
 
+ast::ObjectReference transform_reference(BuildContext& b, Cursor& c) {
+    ast::ObjectReference object;
+    object.location = b.place(c.token());
+    c.accept(sql::K_FOR);
+    const ast::TypeName* type = type_name(b, c.enter());
+    object.argument_types = b.one(type);
+    c.accept(sql::K_LANGUAGE);
+    object.name = plain_name(b, ident(b, c), object.location);
+    return object;
+}
+
+const ast::Statement* create_transform(BuildContext& b, Cursor c) {
+    auto* create = b.make<ast::CreateTransformStatement>(b.verb_place(c));
+    if (c.accept(sql::K_OR)) create->replace = c.accept(sql::K_REPLACE);
+    c.accept(sql::K_TRANSFORM);
+    create->object = transform_reference(b, c);
+    while (c.accept(sql::LP) || c.accept(sql::COMMA)) {
+        Cursor clause = c.enter();
+        auto& function = clause.is(sql::K_FROM) ? create->from_sql : create->to_sql;
+        if (function) b.syntax_error(clause.token());
+        while (!clause.is_rule()) clause.skip();
+        function = &b.one(function_reference(b, clause.enter()))[0];
+    }
+    return create;
+}
+
+const ast::Statement* drop_transform(BuildContext& b, Cursor c) {
+    auto* drop = b.make<ast::DropStatement>(b.place(c.token()));
+    c.accept(sql::K_TRANSFORM);
+    drop->object_type = ast::ObjectType::kTransform;
+    drop->if_exists = flag(c, sql::RuleIfExists);
+    drop->objects = b.one(transform_reference(b, c));
+    drop->behavior = drop_behavior(c);
+    return drop;
+}
+
 const ast::Statement* alter_operator(BuildContext& b, Cursor c) {
     const int location = b.place(c.token());
     c.accept(sql::K_OPERATOR);

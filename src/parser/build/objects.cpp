@@ -22,7 +22,10 @@ using ast::ObjectType;
 void comment_target(BuildContext& b, Cursor c, ast::CommentStatement& comment) {
     ast::ObjectReference& object = comment.object;
     if (c.is(sql::K_TRANSFORM)) {
-        refuse(not_supported("COMMENT ON " + upper(b.raw(c.token())), b.place(c.token())));
+        c.skip();
+        comment.object_type = ObjectType::kTransform;
+        object = transform_reference(b, c);
+        return;
     }
     if (c.accept(sql::K_CONSTRAINT)) {
         object.location = b.place(c.token());

@@ -47,9 +47,14 @@ ast::RoutineOption routine_option(BuildContext& b, Cursor c) {
             c.skip();
             option.text = text_at(c);
             return option;
-        case sql::K_TRANSFORM:
+        case sql::K_TRANSFORM: {
             option.kind = OptionKind::kTransform;
+            std::vector<const ast::TypeName*> types;
+            for (; !c.done(); c.skip())
+                if (c.is_rule()) types.push_back(type_name(b, c.peek()));
+            option.types = b.list(types);
             return option;
+        }
         case sql::K_WINDOW:
             option.kind = OptionKind::kWindow;
             return option;

@@ -1,6 +1,7 @@
 #include "session/event_triggers/addresses.h"
 
 #include "catalog/built_in_access.h"
+#include "catalog/languages.h"
 #include "catalog/table_objects.h"
 #include "catalog/toast_tables.h"
 #include "ddl/names.h"
@@ -98,6 +99,21 @@ class AddressList {
                        {target},
                        false,
                        cast.comment});
+    }
+    void add(const TransformDescriptor& transform) {
+        const std::string type = type_name(transform.type),
+                          language = language_name(transform.language, catalog_);
+        all.push_back({transform.kCatalog,
+                       transform.oid,
+                       0,
+                       "transform",
+                       "",
+                       "",
+                       fmt::format("for {} on language {}", type, language),
+                       {type},
+                       {language},
+                       false,
+                       transform.comment});
     }
     void add(const EventTriggerDescriptor&) {}
     void add(const UserMappingDescriptor& mapping) {

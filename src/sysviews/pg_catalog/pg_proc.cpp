@@ -97,6 +97,12 @@ Status emit_routine(RowBuilder& row, CatalogView& session, const Routine& routin
         .set("pronargdefaults", routine.scalar.signature.defaults);
     row.set("prorettype", function.result).set("proargtypes", vector_text(inputs));
     set_parameters(row, function);
+    row.set("prosupport", function.support);
+    std::vector<std::string> transformed;
+    for (Oid oid : function.transforms)
+        if (const auto transform = session.catalog().objects<TransformDescriptor>().find(oid))
+            transformed.push_back(std::to_string(transform->type));
+    if (!transformed.empty()) row.set("protrftypes", array_text(transformed));
     if (routine.scalar.signature.defaults > 0)
         row.set("proargdefaults", TreeAddress{function.oid}.text());
     if (function.standard_body)
