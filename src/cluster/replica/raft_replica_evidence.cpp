@@ -29,11 +29,20 @@ void RaftReplica::gossip() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     const std::optional<std::string> frame = evidence_.poll_gossip(now, options_.raft.heartbeat);
     if (!frame) return;
+    std::vector<RaftNode> peers;
     for (const RaftMember& member : core_->status().configuration) {
         if (member.id != self() && member.role != RaftRole::kSpare &&
             !gate_.convicted().contains(member.id))
-            send_(member.id, *frame);
+            peers.push_back(member.id);
     }
+    // Each recipient verifies the signatures, so a random sample keeps a node's work independent of the cluster's size.
+    // In byzantine mode, members also learn of certificates from gossip.
+    constexpr std::size_t kFanOut = 4;
+    while (peers.size() > kFanOut && !gate_.is_byzantine_mode()) {
+        peers[runtime_.random.below(peers.size())] = peers.back();
+        peers.pop_back();
+    }
+    for (const RaftNode peer : peers) send_(peer, *frame);
 }
 
 void RaftReplica::record_evidence() {

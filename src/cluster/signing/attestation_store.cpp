@@ -174,7 +174,8 @@ void AttestationStore::note(const SignedAttestation& statement) {
             hold_against(each->second);
     }
     if (member_.is_byzantine_mode()) compare_with_votes(said, hold_against);
-    if (said_.size() > kRemembered) {
+    // A large group keeps more than kRemembered, and must not scan them for each attestation.
+    if (is_new && said_.size() % kRemembered == 0) {
         std::erase_if(said_, [this](const auto& each) {
             return std::get<2>(each.first) < member_.term ||
                    std::get<2>(each.first) > member_.term + kVotes ||
