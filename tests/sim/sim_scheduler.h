@@ -37,6 +37,8 @@ class SimScheduler final : public Scheduler, public FiberExecutor {
 
     /// The names of the services whose steps may block. These services run on fibers.
     std::set<std::string> waiting_services;
+    /// The upper bound of the simulated duration of a task. The tasks of all nodes run one after another.
+    std::uint64_t max_task_nanos = 200'000;
 
     void post(std::function<void()> task) override { tasks_.push_back(std::move(task)); }
     TimerId schedule_after(std::chrono::nanoseconds delay, std::function<void()> task) override;

@@ -110,7 +110,7 @@ struct NodeWork {
 
 // Each client has a row in every group, and updates them in turn.
 std::optional<NodeWork> measure_busiest_node(RaftNode nodes) {
-    constexpr std::uint64_t kClients = 4, kUpdates = 32;
+    constexpr std::uint64_t kClients = 16, kUpdates = 32;
     constexpr double kShare = 1.0 / (kClients * kUpdates);
     const auto groups = static_cast<std::uint32_t>(nodes / 3);
     std::vector<NodeWork> work(nodes + 1);

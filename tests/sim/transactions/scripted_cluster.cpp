@@ -12,6 +12,8 @@ ScriptedCluster::ScriptedCluster(std::uint64_t seed, RaftNode nodes, std::uint32
       peers_(scheduler_, random_, network_, nodes) {
     set_count(nodes);
     scheduler_.waiting_services = {"gateway", "leader", "rows", "groups"};
+    // Otherwise the heartbeats of a large cluster would saturate the one simulated processor.
+    if (nodes > 9) scheduler_.max_task_nanos = 20'000 / nodes;
     network_.faults = {};
     network_.faults.delay_millis = 1;
     peers_.intercept = [this](const Message& message) {
