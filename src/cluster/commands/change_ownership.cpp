@@ -39,7 +39,7 @@ Status ChangeOwnership::apply(ApplyContext& context) const {
     replaced.add(adopted.span);
     replaced.remove(TRY(keys_of_later_owners(batch.store(), group, next)));
     dropped.add(erased);
-    dropped.remove(TRY(keys_held_by_others(batch.store(), group)));
+    if (!dropped.empty()) dropped.remove(TRY(keys_held_by_others(batch.store(), group)));
     dropped.remove(adopted.span);
     for (const KeySpan& span : dropped) batch.drop_span(span);
     // A second copy would count towards the size of the shard until it is compacted, and cause further splits.

@@ -83,7 +83,7 @@ Result<SpanSet> keys_of_later_owners(MvccStore& store, std::uint64_t group,
         if (state.outgoing) keys.add(*state.outgoing);
         if (clock.of(group) == state.clock.of(group)) continue;
         const GroupOwnership later = TRY(GroupOwnership::read(store, other));
-        for (const KeySpan& span : later.owned) keys.add(span);
+        keys.add_all(later.owned);
         if (later.outgoing && state.clock.of(other) < clock.of(other)) keys.add(*later.outgoing);
     }
     return keys;
@@ -95,7 +95,7 @@ Result<SpanSet> keys_held_by_others(MvccStore& store, std::uint64_t group) {
     for (const auto& [other, clock] : clocks) {
         if (other == group) continue;
         const SpanSet held = TRY(GroupOwnership::read(store, other)).held();
-        for (const KeySpan& span : held) keys.add(span);
+        keys.add_all(held);
     }
     return keys;
 }

@@ -1,6 +1,7 @@
 #include "cluster/shards/span_set.h"
 
 #include <algorithm>
+#include <utility>
 
 namespace aerolith {
 
@@ -11,6 +12,7 @@ std::vector<SpanField>::const_iterator SpanSet::first_ending_after(std::string_v
 
 void SpanSet::add(KeySpan span) {
     if (span.start >= span.end) return;
+    if (empty() || spans_.back().end < span.start) return spans_.push_back({std::move(span)});
     const auto first = std::ranges::lower_bound(spans_, span.start, {}, &KeySpan::end);
     const auto last = std::ranges::upper_bound(spans_, span.end, {}, &KeySpan::start);
     if (first != last) {
@@ -18,6 +20,15 @@ void SpanSet::add(KeySpan span) {
         span.end = std::max(span.end, std::prev(last)->end);
     }
     spans_.insert(spans_.erase(first, last), {std::move(span)});
+}
+
+void SpanSet::add_all(const SpanSet& other) {
+    auto next = other.begin();
+    for (KeySpan& span : std::exchange(spans_, {})) {
+        for (; next != other.end() && next->start < span.start; ++next) add(*next);
+        add(std::move(span));
+    }
+    for (; next != other.end(); ++next) add(*next);
 }
 
 void SpanSet::remove(const KeySpan& span) {
@@ -31,7 +42,11 @@ void SpanSet::remove(const KeySpan& span) {
 }
 
 void SpanSet::remove(const SpanSet& other) {
-    for (const KeySpan& span : other) remove(span);
+    for (KeySpan& rest : std::exchange(spans_, {})) {
+        while (const std::optional<KeySpan> gap = other.first_within(rest))
+            add({std::exchange(rest.start, gap->end), gap->start});
+        add(std::move(rest));
+    }
 }
 
 bool SpanSet::contains(std::string_view key) const {

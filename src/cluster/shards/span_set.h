@@ -16,6 +16,8 @@ struct SpanField : KeySpan {
 class SpanSet {
   public:
     void add(KeySpan span);
+    /// Takes linear time, unlike adding the spans one by one.
+    void add_all(const SpanSet& other);
     void remove(const KeySpan& span);
     void remove(const SpanSet& other);
     bool contains(std::string_view key) const;

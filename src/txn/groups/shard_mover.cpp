@@ -9,7 +9,9 @@ namespace aerolith {
 Result<SpanSet> ShardMover::movable_keys() {
     SpanSet keys = leader_->ownership().owned;
     const auto dropped = TRY(read_dropped_indexes(host_.store));
-    for (const auto& [index, dropped_at] : dropped) keys.remove(keys_of_index(index));
+    SpanSet dropped_keys;
+    for (const auto& [index, dropped_at] : dropped) dropped_keys.add(keys_of_index(index));
+    keys.remove(dropped_keys);
     return keys;
 }
 
