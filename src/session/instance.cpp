@@ -23,6 +23,7 @@
 #include "session/monitor/lock_wait_log.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
@@ -553,7 +554,10 @@ void Instance::cancel(std::int32_t process_id, std::int32_t cancel_key) {
 
 std::uint64_t Instance::step_down() {
     ClusterNode* cluster = parts_->storage->cluster();
-    return cluster ? cluster->administration().step_down() : 0;
+    if (!cluster) return 0;
+    const RaftNode successor = cluster->administration().step_down();
+    if (CommitGroups* groups = cluster->transactions().groups()) groups->await_lock_inheritance();
+    return successor;
 }
 
 void Instance::terminate_sessions() {

@@ -53,7 +53,7 @@ Result<bool> Transaction::precheck_commit() {
     if (!read_spans_ || snapshot_.timestamp != serializable_since_ || !must_track_reads() ||
         (write_set_ && (write_set_->has_spilled() || write_set_->count() > kMaxWrites)))
         return false;
-    if (!ssi_ && visible() == snapshot_.timestamp && !manager_.rows_.groups()) return false;
+    if (!ssi_ && visible() == snapshot_.timestamp) return false;
     std::shared_ptr<WrittenKeys> writes;
     if (write_set_)
         TRY(write_set_->for_each_final(WriteSet::Part::kAll,
@@ -65,15 +65,8 @@ Result<bool> Transaction::precheck_commit() {
     if (ssi_) return ssi_->check(std::move(writes), SsiEffort::kQuick);
     if (!writes) return false;
     read_spans_->settle();
-    if (manager_.rows_.groups()) {
-        const Timestamp now = TRY(manager_.commits_.snapshot(session_.cancel_));
-        if (TRY(find_changed_read(manager_.rows_, *read_spans_, snapshot_.timestamp, now,
-                                  session_.cancel_)))
-            return no_serial_order();
-    } else if (TRY(find_overwritten_read(manager_.store_, *read_spans_, snapshot_.timestamp,
-                                         visible()))) {
+    if (TRY(find_overwritten_read(manager_.store_, *read_spans_, snapshot_.timestamp, visible())))
         return no_serial_order();
-    }
     return false;
 }
 

@@ -21,7 +21,5 @@ foreach(kind aerolith cluster)
     --option=--write-memory=16KB LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 endforeach()
 # Neighbouring keys in different commit groups.
-set(group_specs deadlock lost_update nowait_skip_locked savepoint_locks serialization_failures write_skew)
-list(TRANSFORM group_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")
-aerolith_suite(cluster.isolation.groups isolation_runner --server cluster --binary ${server} ${group_specs}
+aerolith_suite(cluster.isolation.groups isolation_runner --server cluster --binary ${server} ${cluster_specs}
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1)

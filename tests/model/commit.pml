@@ -8,7 +8,6 @@
 
 /* How a transaction uses a group's key. */
 #define SKIP 0
-#define READ 1   /* a serializable read, without a lock */
 #define UPDATE 2 /* locks, reads and writes */
 #define BLIND 3  /* writes without a lock, like an index entry */
 
@@ -26,7 +25,7 @@
 #define SIBLING(s) ((s) ^ 1) /* the same transaction in the other group */
 #define RIVAL(s) ((s) ^ 2)   /* the other transaction in the same group */
 #define WRITES(s) (use[s] >= UPDATE)
-#define READS(s) (use[s] == READ || use[s] == UPDATE)
+#define READS(s) (use[s] == UPDATE)
 
 byte use[4];
 byte clock; /* the oracle's last timestamp */
@@ -66,12 +65,10 @@ bool reads_are_fresh = true, nothing_stays_pending = true, never_both_commit = t
 #define FINISHED(s) (resolved[s] || fenced[s] || use[s] == SKIP)
 #define PENDING_WRITE(s) (pending[s] != 0 && WRITES(s))
 
-#ifdef NO_HELD_READS
-#define CONFLICTS(s) PENDING_WRITE(RIVAL(s))
-#elif defined(NO_PENDING_ORDER)
+#ifdef NO_PENDING_ORDER
 #define CONFLICTS(s) false
 #else
-#define CONFLICTS(s) (pending[RIVAL(s)] != 0 && (WRITES(s) || WRITES(RIVAL(s))))
+#define CONFLICTS(s) (pending[RIVAL(s)] != 0)
 #endif
 
 #ifdef NO_LOCK_CHECK
@@ -132,8 +129,7 @@ proctype participant(byte s) {
         seen[s] = (READS(s) -> newest[GROUP(s)] : 0);
         executed[s] = true }
     /* The commit request arrives: validate it, and mark the key as pending. */
-    :: d_step { SENT(s) && UNDECIDED(s) && pending[s] == 0 && !CONFLICTS(s) && HAS_LOCK(s) &&
-                (use[s] != READ || seen[s] == newest[GROUP(s)]) -> pending[s] = UNKNOWN }
+    :: d_step { SENT(s) && UNDECIDED(s) && pending[s] == 0 && !CONFLICTS(s) && HAS_LOCK(s) -> pending[s] = UNKNOWN }
 #ifdef NO_PENDING_FIRST
     :: d_step { SENT(s) && UNDECIDED(s) && pending[s] == 0 && in_reply[s] == 0 -> clock++; in_reply[s] = clock }
 #endif

@@ -121,6 +121,40 @@ def test_a_transaction_without_writes_notices_lost_locks(cluster):
     leader.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
 
 
+def test_a_shutdown_keeps_row_locks(cluster):
+    wait_for_balanced_leaders(cluster)
+    number = wait_until(lambda: cluster.value("SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1"),
+                        "a group leader")
+    leader, gateway = cluster.nodes[number - 1], cluster.nodes[number % 3]
+    holder = gateway.connect().cursor()
+    holder.execute("BEGIN; SELECT FROM account FOR UPDATE")
+    leader.stop()
+    equal(gateway.sql("SELECT id FROM account FOR UPDATE SKIP LOCKED"), [])
+    holder.execute("COMMIT")
+    leader.start()
+    leader.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
+
+
+def test_transaction_id_snapshots_agree_with_the_rows(cluster):
+    wait_for_balanced_leaders(cluster)
+    cluster.sql("CREATE TABLE outbox (id xid8)")
+    committer, aborter, reader = (node.connect().cursor() for node in cluster.nodes)
+    ids = []
+    for writer in committer, aborter:
+        writer.execute("BEGIN; INSERT INTO outbox VALUES (pg_current_xact_id()) RETURNING id")
+        ids += writer.fetchone()
+    query = f"""SELECT pg_xact_status(id), pg_visible_in_snapshot(id, pg_current_snapshot()), id IN (TABLE outbox)
+                FROM unnest(ARRAY{ids}::xid8[]) id"""
+    reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; " + query)
+    equal(reader.fetchall(), [("in progress", False, False)] * 2)
+    aborter.execute("ROLLBACK")
+    committer.execute("COMMIT")
+    equal(cluster.nodes[2].sql(query), [("committed", True, True), ("aborted", True, False)])
+    reader.execute(query)
+    equal(reader.fetchall(), [("committed", False, False), ("aborted", False, False)])
+    reader.execute("COMMIT")
+
+
 def test_a_prepared_transaction_keeps_its_locks_and_reads_across_a_restart(cluster):
     one, two, three = cluster.nodes
     free = "SELECT min(id) FROM (SELECT id FROM account FOR UPDATE SKIP LOCKED) rows"

@@ -18,9 +18,7 @@ Result<Value> assigned_xid(Backend& session, const std::vector<Value>& arguments
 
 Result<Value> current_xid_snapshot(Backend& session, const std::vector<Value>&) {
     XidSource* xids = find_xid_source(session.storage());
-    if (!xids)
-        return not_supported(
-            "a snapshot of transaction IDs with commit groups or in byzantine mode");
+    if (!xids) return not_supported("a snapshot of transaction IDs in byzantine mode");
     const Transaction& transaction = session.transaction();
     const bool is_fixed = transaction.isolation() != IsolationLevel::kReadCommitted;
     const XidSource::IdSnapshot snapshot =
@@ -36,9 +34,7 @@ Result<Value> current_xid_snapshot(Backend& session, const std::vector<Value>&) 
 
 Result<Value> xid_status(Backend& session, const std::vector<Value>& arguments) {
     XidSource* xids = find_xid_source(session.storage());
-    if (!xids)
-        return not_supported(
-            "the status of a transaction ID with commit groups or in byzantine mode");
+    if (!xids) return not_supported("the status of a transaction ID in byzantine mode");
     switch (TRY(xids->state(static_cast<Xid>(arguments[0].as<std::int64_t>())))) {
         case XidSource::State::kRunning:
             return Value::text("in progress");

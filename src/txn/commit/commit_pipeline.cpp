@@ -183,7 +183,7 @@ Result<Timestamp> CommitPipeline::begin_serializable() {
         std::lock_guard lock(mutex_);
         if (!recording()) {
             record_until_ = clock_.monotonic_nanos() + kLingerNanos;
-            recorded_from_ = oracle_.last();
+            recorded_from_ = last_commit_;
         } else if (const Timestamp snapshot = visible(); snapshot >= recorded_from_) {
             serializable_.insert(snapshot);
             return snapshot;

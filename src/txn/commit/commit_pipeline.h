@@ -68,7 +68,7 @@ class CommitPipeline final : public CommitManager {
     void end_serializable(LockOwner&, Timestamp snapshot) override { end_serializable(snapshot); }
     void end_serializable(Timestamp snapshot);
 
-    /// Enables begin_ssi(). REQUIRES: this pipeline orders all commits, and no transaction has started yet.
+    /// Enables begin_ssi(). REQUIRES: this pipeline orders all serializable commits, and none has started yet.
     void enable_ssi() { uses_ssi_ = true; }
     bool uses_ssi() const override { return uses_ssi_; }
     Result<std::unique_ptr<SsiTransaction>> begin_ssi(LockOwner& owner, SsiMode mode,

@@ -3,7 +3,6 @@
 #include "cluster/shards/shard_map.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/commit/read_spans.h"
-#include "txn/rows/committed_rows.h"
 
 namespace aerolith {
 
@@ -29,31 +28,6 @@ Result<bool> find_overwritten_read(MvccStore& store, const ReadSpans& reads, Tim
         for (rows->seek(span.start); rows->valid() && ++steps <= kMaxSteps; rows->next())
             if (is_new({rows->stamped_value().stamp})) return true;
         TRY(rows->status());
-    }
-    return false;
-}
-
-Result<bool> find_changed_read(CommittedRows& rows, const ReadSpans& reads, Timestamp snapshot,
-                               Timestamp now, CancelToken& cancel) {
-    constexpr std::size_t kMaxSpans = 8, kMaxRows = 16;
-    using Page = std::vector<std::pair<std::string, std::string>>;
-    const auto first_rows = [&](const KeySpan& span, Timestamp at) -> Result<Page> {
-        const auto cursor = rows.scan(span, at, Direction::kForward, cancel);
-        Page page;
-        for (KeyValueBatch batch; page.size() < kMaxRows;) {
-            TRY(cursor->next(batch, kMaxRows));
-            if (batch.empty()) break;
-            for (std::size_t i = 0; i < batch.size() && page.size() < kMaxRows; ++i)
-                page.emplace_back(batch.key(i), batch.value(i));
-        }
-        return page;
-    };
-    std::size_t compared = 0;
-    for (const KeySpan& span : reads.spans()) {
-        if (!rows.is_in_group(span.start)) continue;
-        const Page before = TRY(first_rows(span, snapshot));
-        if (before != TRY(first_rows(span, now))) return true;
-        if (++compared == kMaxSpans) break;
     }
     return false;
 }

@@ -5,8 +5,6 @@
 
 namespace aerolith {
 
-class CancelToken;
-class CommittedRows;
 class MvccStore;
 class ReadSpans;
 
@@ -14,10 +12,5 @@ class ReadSpans;
 /// search is bounded and local to this node, so false proves nothing. REQUIRES: ReadSpans::settle() has been called.
 Result<bool> find_overwritten_read(MvccStore& store, const ReadSpans& reads, Timestamp snapshot,
                                    Timestamp visible);
-
-/// Like find_overwritten_read(), for commit groups, whose commits this node may not have applied. Compares the first
-/// rows of some spans at both timestamps, so it misses a write that has changed nothing.
-Result<bool> find_changed_read(CommittedRows& rows, const ReadSpans& reads, Timestamp snapshot,
-                               Timestamp now, CancelToken& cancel);
 
 }  // namespace aerolith

@@ -56,7 +56,7 @@ class CommitPipeline::Tracked final : public SsiTransaction {
     Status commit_reads() override {
         reads_.settle();
         const std::lock_guard lock(pipeline_.mutex_);
-        const Timestamp now = pipeline_.oracle_.last();
+        const Timestamp now = pipeline_.last_commit_;
         pipeline_.running_.remove(owner_);
         decide_safety();
         if (!is_safe()) {
@@ -106,7 +106,7 @@ Result<Timestamp> CommitPipeline::begin_deferrable(LockOwner& owner, CancelToken
         if (waited.ok() && !recent_.has_pivot_for(snapshot)) {
             // A writer can lose its lock to ROLLBACK TO SAVEPOINT. It must then abort instead of becoming a pivot.
             if (running_.has_older_than(snapshot))
-                recent_.add({oracle_.last(), nullptr, RecentCommits::all_keys(), snapshot});
+                recent_.add({last_commit_, nullptr, RecentCommits::all_keys(), snapshot});
             return snapshot;
         }
         const Timestamp last = oracle_.last();

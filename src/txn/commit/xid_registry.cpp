@@ -23,6 +23,16 @@ Status XidRegistry::recover(MvccStore& store) {
     return {};
 }
 
+void XidRegistry::note_issued(Timestamp issued) {
+    std::uint64_t known = issued_;
+    while (known < issued.value && !issued_.compare_exchange_weak(known, issued.value)) {
+    }
+}
+
+Timestamp XidRegistry::newest_snapshot() const {
+    return std::max(replica_.visible(), Timestamp{issued_});
+}
+
 // A restart or a restore moves the sequence past IDs whose outcomes are unknown.
 void XidRegistry::skip_to(Xid next) {
     if (next != next_) known_from_ = next_ = next;
@@ -101,7 +111,7 @@ void XidRegistry::finish_commit(const ProposedXids& ids, bool succeeded) {
         if (owner)
             bind(*owner, binding);
         else
-            end(binding.id, {replica_.visible(), system_clock().wall_micros()}, false);
+            end(binding.id, {newest_snapshot(), system_clock().wall_micros()}, false);
     }
 }
 
@@ -123,7 +133,7 @@ void XidRegistry::release(const LockOwner& owner, bool committed) {
         if (undecided.owner == &owner) undecided.owner = nullptr;
     for (const auto& [id, role] : unbind(owner))
         if (role == Role::kOwn)
-            end(id, {replica_.visible(), system_clock().wall_micros()}, committed);
+            end(id, {newest_snapshot(), system_clock().wall_micros()}, committed);
 }
 
 void XidRegistry::end(Xid id, EndTime at, bool committed) {
@@ -176,7 +186,7 @@ Result<XidRegistry::IdSnapshot> XidRegistry::snapshot_for(Xid own, Timestamp at,
 }
 
 Result<XidRegistry::State> XidRegistry::state(Xid id) {
-    return state_at(id, replica_.visible());
+    return state_at(id, newest_snapshot());
 }
 
 Result<XidRegistry::State> XidRegistry::state_at(Xid id, Timestamp at) {

@@ -44,6 +44,12 @@ class XidRegistry final : public XidSource {
     /// Registers the transaction of `owner`, which got `id` from an earlier leader, as running.
     void resume(const LockOwner& owner, Xid id);
 
+    /// Records a timestamp of the commit groups' oracle, before it is used as a snapshot. REQUIRES: the commits up to
+    /// `issued` are decided.
+    void note_issued(Timestamp issued);
+    /// Returns a timestamp that is at or above all earlier snapshots, and at or below all later ones.
+    Timestamp newest_snapshot() const;
+
     Result<Xid> allocate(const LockOwner& owner) override;
     void adopt(const LockOwner& owner, Xid prepared, bool commits) override;
     /// Reverts adopt(), unless a commit has been proposed since.
@@ -97,6 +103,7 @@ class XidRegistry final : public XidSource {
     const Replica& replica_;
     FiberMutex allocation_;  // makes allocating an ID and registering it one step
     std::atomic<bool> has_bindings_{false};
+    std::atomic<std::uint64_t> issued_{0};
     std::mutex mutex_;
     std::multimap<const LockOwner*, Binding> bindings_;
     std::multimap<Timestamp, Undecided> undecided_;

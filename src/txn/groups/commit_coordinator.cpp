@@ -1,8 +1,7 @@
 #include "txn/groups/commit_coordinator.h"
 
 #include "cluster/commands/notify.h"
-#include "txn/commit/read_spans.h"
-#include "txn/commit/recent_commits.h"
+#include "txn/commit/written_keys.h"
 #include "txn/groups/write_splitter.h"
 #include "txn/prepared/prepared_transaction.h"
 
@@ -64,18 +63,19 @@ class CommitCoordinator {
 
     CommitShare& share_of(GroupId group) {
         std::optional<CommitShare>& share = open_[group].share;
-        if (!share)
-            share.emplace().snapshot = request_.read_spans ? request_.snapshot : Timestamp();
-        return *share;
+        return share ? *share : share.emplace();
     }
 
     /// Moves the shares of the commit groups to `open_`, and leaves that of the system group in `request_`.
     Status split() {
+        if ((request_.read_spans || !request_.ends_prepared.empty()) &&
+            host_.disabled != GroupGuard::kReportedWrites)
+            TRY(collect_written_keys());
         TRY(writes_.extract(request_));
-        has_system_share_ =
-            request_.large_writes || request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
+        has_system_share_ = is_tracked_by_system_group() || request_.large_writes ||
+                            request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
         add_writes();
-        add_locks_and_reads();
+        add_locks();
         return {};
     }
 
@@ -88,7 +88,7 @@ class CommitCoordinator {
         for (const auto& [group, request] : std::exchange(voted_, {}))
             TRY(writes_.add_again(request.share->writes));
         add_writes();
-        add_locks_and_reads();
+        add_locks();
         return {};
     }
 
@@ -98,17 +98,30 @@ class CommitCoordinator {
         for (const auto& [group, parts] : writes_.parts()) share_of(group).parts = parts;
     }
 
-    void add_locks_and_reads() {
+    void add_locks() {
         for (const GroupId group : locks_.locked_groups()) share_of(group);
         // The record of a prepared transaction does not name the groups that keep its locks.
         if (!request_.ends_prepared.empty())
             for (const GroupId group : host_.layout.groups()) share_of(group);
-        if (!request_.read_spans) return;
-        for (const KeySpan& span : request_.read_spans->spans()) {
-            has_system_share_ = has_system_share_ || !GroupLayout::is_data(span.start);
-            for (auto& [group, piece] : groups_.routes().pieces(span))
-                if (group != kSystemGroup) share_of(group).reads.push_back({std::move(piece)});
-        }
+    }
+
+    /// The system group's leader orders the commits of serializable transactions, and of those with a transaction ID.
+    bool is_tracked_by_system_group() const {
+        const GatewaySession& session = GatewayLocks::session_of(owner_);
+        const std::lock_guard lock(session.mutex);
+        return request_.read_spans || session.xids.own != 0;
+    }
+
+    /// Sets CommitRequest::written, because SSI needs the keys of all groups. REQUIRES: the request is not yet split.
+    Status collect_written_keys() {
+        const auto keys = std::make_shared<WrittenKeys>();
+        request_.written = keys;
+        TRY(for_each_key(request_.entry, [&](std::string_view key) { keys->add(key); }));
+        if (!request_.large_writes) return {};
+        return request_.large_writes([&](const EncodedWrite& write) {
+            keys->add(write.key);
+            return cancel_.check();
+        });
     }
 
     // The system group's log is in timestamp order, so that group votes last, with an ordinary commit.
@@ -120,8 +133,11 @@ class CommitCoordinator {
         TRY(collect_votes());
         append_write(request_.entry, {WriteEffect::kInsertNew, std::nullopt, key, {}, {}});
         request_.sync = true;
-        // After a failure, recovery finds the outcome.
-        TRY(host_.commits.commit(owner_, std::move(request_)));
+        if (Status voted = host_.commits.commit(owner_, std::move(request_)); !voted.ok()) {
+            // A serialization failure is final. After other failures, recovery finds the outcome.
+            if (voted.error().state() == SqlState::kSerializationFailure) resolve(std::nullopt);
+            return voted;
+        }
         RowBuffer row;
         const Result<MvccStore::Version> vote = host_.store.latest(key, row);
         if (vote.ok() && vote->found && !vote->deleted)
@@ -201,7 +217,6 @@ class CommitCoordinator {
         has_moved_ = refusal->kind == GroupVote::Kind::kMoved && !failure_;
         resolve(std::nullopt);
         if (failure_) return std::move(*failure_);
-        if (refusal->kind == GroupVote::Kind::kReadChanged) return no_serial_order();
         return Error(SqlState::kSerializationFailure,
                      "could not serialize access because a commit group gave up waiting for the "
                      "commit")

@@ -49,6 +49,9 @@ class CommitGroups final : public PeerHandler {
     /// Returns nullptr unless this node leads the group.
     std::shared_ptr<GroupLeader> leader(GroupId group);
 
+    /// Waits, for a limited time, until the successors of this node's former leaders have inherited their row locks.
+    void await_lock_inheritance();
+
     /// Registers a transaction of this node. Leaders keep its locks until end_transaction().
     GlobalTransactionId begin_transaction();
     void end_transaction(GlobalTransactionId id);

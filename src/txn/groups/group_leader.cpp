@@ -38,8 +38,8 @@ Status GroupLeader::recover_holds() {
     const std::string prefix = state_names::group_record(group(), kHoldRecord);
     const auto records = host_.store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
-        auto record = TRY(decode_group_fields<PreparedHolds::Record>(records->value()));
-        holds_.add(std::string(records->key().substr(prefix.size())), std::move(record));
+        const auto record = TRY(decode_group_fields<PreparedHolds::Record>(records->value()));
+        holds_.add(std::string(records->key().substr(prefix.size())), record);
     }
     return records->status();
 }

@@ -58,6 +58,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Result<InheritLocks::Answer> serve(const InheritLocks& request, CancelToken& cancel);
     /// Takes over the locks of the direct predecessor. REQUIRES: no request has been served.
     Status inherit(const InheritLocks::Answer& holders);
+    /// Returns whether another node leads the group, and has yet to inherit row locks from this leader.
+    bool awaits_inheritance();
 
     // --- Background work
     /// Returns the commits that need a timestamp, which must be requested after this call.
@@ -97,8 +99,6 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     bool guards(GroupGuard guard) const { return host_.disabled != guard; }
     Status check_lease() const;
     void undo_grant(const LockKeys& request);
-    Result<bool> reads_are_unchanged(const CommitShare& share);
-    Timestamp horizon_of(std::string_view key);
     /// Returns the name of the record with the timestamp of the last commit that locked `key` without writing it. Many
     /// keys share a record. The record kLockRecord itself applies to all keys.
     static std::string lock_record(std::string_view key);
@@ -125,8 +125,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Applies CommitShare::parts from position `next` on, and then logs the outcome.
     void apply_parts(const PendingCommitPtr& commit, OracleTime time, std::size_t next);
     void discard_parts(GlobalTransactionId id);
-    /// Marks the keys as pending and validates the reads. Returns false if locks are missing.
-    bool admit(Lock& lock, const PendingCommitPtr& commit, const HeldKeyLocks& held);
+    /// Marks the keys as pending. Returns false if locks are missing.
+    bool admit(const PendingCommitPtr& commit, const HeldKeyLocks& held);
     void refuse(const PendingCommitPtr& commit, GroupVote::Kind reason,
                 bool awaits_large_commit = false);
     /// Logs the final vote, with the rows if it is kAccepted, and then releases the keys.

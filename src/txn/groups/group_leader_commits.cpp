@@ -4,32 +4,21 @@
 
 namespace aerolith {
 
-/// Returns whether `commit` must not wait long for `other`, which may be waiting for it in another group. Of two
-/// serializable transactions, the younger one gives way. Recovery ends the rare cycles without a serializable one.
-///
-/// A large commit also conflicts with keys that it does not write. Small and younger commits give way to it, and retry.
+/// Returns whether `commit` must not wait long for `other`, which may be waiting for it in another group. A large
+/// commit also conflicts with keys that it does not write, so small and younger commits give way to it, and retry.
+/// Recovery ends the rare cycles among small commits.
 static bool gives_way(const PendingCommit& commit, const PendingCommit& other) {
-    if (other.is_large())
-        return !commit.is_large() || other.id < commit.id ||
-               other.phase >= PendingCommit::Phase::kApplying;
-    if (commit.is_large()) return false;
-    return commit.share.participants.size() > 1 && other.share.participants.size() > 1 &&
-           other.phase != PendingCommit::Phase::kResolving &&
-           commit.share.snapshot != Timestamp() &&
-           (other.share.snapshot == Timestamp() || other.id < commit.id);
+    return other.is_large() && (!commit.is_large() || other.id < commit.id ||
+                                other.phase >= PendingCommit::Phase::kApplying);
 }
 
 PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
     const auto conflicts = [&](const PendingCommit& other) {
         return (commit.share.prepared_id && commit.share.prepared_id == other.share.prepared_id) ||
-               other.overwrites(commit) || other.overwrites_reads_of(commit) ||
-               (commit.overwrites_reads_of(other) && guards(GroupGuard::kHeldReads));
+               other.overwrites(commit);
     };
-    for (const auto& [id, other] : pending_) {
-        // The client of COMMIT PREPARED may already have been answered.
-        if (other->share.ends_prepared && holds_.conflict_with(commit)) return other;
+    for (const auto& [id, other] : pending_)
         if (conflicts(*other)) return other;
-    }
     return next_large_ && !commit.is_large() && conflicts(*next_large_) ? next_large_ : nullptr;
 }
 
@@ -74,24 +63,21 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
         } else if (const PendingCommitPtr other = find_conflict(*commit)) {
             const bool yields = gives_way(*commit, *other);
             if (yields && patience.passed()) {
-                refuse(std::exchange(commit, nullptr),
-                       other->is_large() ? Kind::kMoved : Kind::kReadChanged, other->is_slow());
+                refuse(std::exchange(commit, nullptr), Kind::kMoved, other->is_slow());
                 continue;
             }
             if (deadline.passed() || cancel.is_cancelled()) return undecided;
             if (commit->is_large() && !next_large_) next_large_ = commit;
             (void)await(lock, *other, yields ? earlier(patience, deadline) : deadline, cancel);
             if (next_large_ == commit) std::exchange(next_large_, nullptr)->wake();
-        } else if (holds_.conflict_with(*commit)) {
-            refuse(std::exchange(commit, nullptr), Kind::kReadChanged);
-        } else if (!admit(lock, std::exchange(commit, nullptr), request.held)) {
+        } else if (!admit(std::exchange(commit, nullptr), request.held)) {
             return GroupVote{Kind::kLocksMissing, newest_};
         }
     }
     return no_leader_error();
 }
 
-bool GroupLeader::admit(Lock& lock, const PendingCommitPtr& commit, const HeldKeyLocks& held) {
+bool GroupLeader::admit(const PendingCommitPtr& commit, const HeldKeyLocks& held) {
     KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);
     if (!holder.has(held) && guards(GroupGuard::kLockCheck)) return false;
     locks_.truncate(holder, held.count);
@@ -101,34 +87,8 @@ bool GroupLeader::admit(Lock& lock, const PendingCommitPtr& commit, const HeldKe
     commit->spilled_locks = holder.spilled;
     commit->time.timestamp = {std::max(issued_, newest_.timestamp).value + 1};
     pending_[commit->id.transaction] = commit;
-    if (!commit->share.reads.empty() && guards(GroupGuard::kReadValidation)) {
-        lock.unlock();
-        const Result<bool> unchanged = reads_are_unchanged(commit->share);
-        lock.lock();
-        if (!unchanged.ok() || !*unchanged) {
-            refuse(commit, GroupVote::Kind::kReadChanged);
-            return true;
-        }
-    }
     unstamped_.push_back(commit);
     host_.request_timestamps();
-    return true;
-}
-
-Timestamp GroupLeader::horizon_of(std::string_view key) {
-    const Lock lock(mutex_);
-    return group_horizon(host_.store, ownership_, key);
-}
-
-Result<bool> GroupLeader::reads_are_unchanged(const CommitShare& share) {
-    for (const KeySpan& span : share.reads) {
-        const auto rows =
-            host_.store.engine().iterate_newer(span.start, span.end, share.snapshot.value);
-        for (rows->seek(span.start); rows->valid(); rows->next())
-            if (TRY(read_version_head(rows->value())).timestamp > share.snapshot) return false;
-        TRY(rows->status());
-        if (horizon_of(span.start) > share.snapshot) return false;  // tombstones may be gone
-    }
     return true;
 }
 
@@ -173,7 +133,6 @@ void GroupLeader::refuse(const PendingCommitPtr& commit, GroupVote::Kind reason,
                          bool awaits_large_commit) {
     commit->staged = {};
     commit->keys.clear();
-    commit->share.reads.clear();
     commit->time.timestamp = {UINT64_MAX};
     pending_[commit->id.transaction] = commit;
     // The time is at or above the resolved timestamp, which tells the gateway whether a vote may have been forgotten.
@@ -194,17 +153,16 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
     const bool changes_hold = share.prepared_id && !vote.is_refusal();
     if (changes_hold)
         entry.records.push_back({kHoldRecord + *share.prepared_id,
-                                 share.ends_prepared
-                                     ? std::string()
-                                     : encode_group_fields(PreparedHolds::Record{
-                                           commit->locks, share.reads, commit->spilled_locks})});
+                                 share.ends_prepared ? std::string()
+                                                     : encode_group_fields(PreparedHolds::Record{
+                                                           commit->locks, commit->spilled_locks})});
     propose(entry, [this, commit, &share, changes_hold, vote] {
         if (!changes_hold)
             holds_.set_committing(share, false);
         else if (share.ends_prepared)
             holds_.remove(*share.prepared_id);
         else
-            holds_.add(*share.prepared_id, {commit->locks, share.reads, commit->spilled_locks});
+            holds_.add(*share.prepared_id, {commit->locks, commit->spilled_locks});
         pending_.erase(commit->id.transaction);
         if (vote.kind == GroupVote::Kind::kMoved &&
             locks_.holders().contains(commit->id.transaction))

@@ -16,10 +16,8 @@ bool GroupLeader::owns(const RowReadRequest& read) const {
 bool GroupLeader::owns(const PendingCommit& commit) const {
     const SpanSet& owned = ownership_.owned;
     return !guards(GroupGuard::kOwnerCheck) ||
-           (std::ranges::all_of(commit.keys,
-                                [&](std::string_view key) { return owned.contains(key); }) &&
-            std::ranges::all_of(commit.share.reads,
-                                [&](const KeySpan& span) { return owned.covers(span); }));
+           std::ranges::all_of(commit.keys,
+                               [&](std::string_view key) { return owned.contains(key); });
 }
 
 bool GroupLeader::has_draining_lock(GlobalTransactionId id) const {
@@ -42,11 +40,7 @@ bool GroupLeader::may_lock(const LockKeys& request) const {
 
 bool GroupLeader::awaits_move(const PendingCommit& commit) const {
     if (!draining_ || commit.share.ends_prepared) return false;
-    const auto drains = [&](const KeySpan& span) {
-        return span.start < draining_->end && span.end > draining_->start;
-    };
-    return (commit.writes_in(*draining_) || std::ranges::any_of(commit.share.reads, drains)) &&
-           !has_draining_lock(commit.id.transaction);
+    return commit.writes_in(*draining_) && !has_draining_lock(commit.id.transaction);
 }
 
 GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
@@ -61,10 +55,6 @@ GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
     const auto add_key = [&](std::string_view key, bool may_end_soon) {
         if (within.contains(key)) add(KeySpan::of_prefix(key), may_end_soon);
     };
-    // A bound of a read can lie between a row and its history, so the range is not cut there.
-    const auto add_read = [&](const KeySpan& span, bool may_end_soon) {
-        if (span.start < within.end && span.end > within.start) add(within, may_end_soon);
-    };
     const auto add_rows = [&](const KeySpan& span) {
         const KeySpan common{std::max(span.start, within.start), std::min(span.end, within.end)};
         if (common.start < common.end) add(common, false);
@@ -78,11 +68,8 @@ GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
                               (id.node != PreparedHolds::kNoGateway && !holder.check_at.passed());
         for (const KeyLock& each : holder.locks) add_key(each.key, is_young);
     }
-    for (const auto& [id, commit] : pending_) {
+    for (const auto& [id, commit] : pending_)
         for (const std::string_view key : commit->keys) add_key(key, true);
-        for (const KeySpan& span : commit->share.reads) add_read(span, true);
-    }
-    holds_.for_each_read([&](const KeySpan& span) { add_read(span, false); });
     return used;
 }
 

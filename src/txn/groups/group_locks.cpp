@@ -5,40 +5,6 @@
 
 namespace aerolith {
 
-/// Returns the processes on a cycle of waits from `start` back to it, in any groups; empty if there is none.
-static std::vector<std::int32_t> find_wait_cycle(LockManager& locks, std::int32_t start) {
-    std::set<std::int32_t> visited{start, 0};
-    for (std::deque<std::vector<std::int32_t>> paths{{start}}; !paths.empty(); paths.pop_front()) {
-        for (const std::int32_t blocker : locks.blockers(paths.front().back())) {
-            std::vector<std::int32_t> path = paths.front();
-            path.push_back(blocker);
-            if (blocker == start && path.size() > 2) return path;
-            if (visited.insert(blocker).second) paths.push_back(std::move(path));
-        }
-    }
-    return {};
-}
-
-/// Returns the detail of PostgreSQL's deadlock report for a result of find_wait_cycle().
-static std::string describe_wait_cycle(LockManager& locks, std::span<const std::int32_t> cycle,
-                                       Oid database) {
-    std::map<std::int32_t, LockManager::Listed> waits;
-    for (const LockManager::Listed& line : locks.list())
-        if (!line.granted) waits[line.process_id] = line;
-    std::string detail;
-    for (std::size_t i = 1; i < cycle.size(); ++i) {
-        const auto waiter = waits.find(cycle[i - 1]), blocker = waits.find(cycle[i]);
-        std::string lock = "a lock";  // if a leader has not answered
-        if (waiter != waits.end() && waiter->second.tag.lock_class != LockClass::kRow)
-            lock = describe_lock({waiter->second.tag, waiter->second.mode}, database);
-        else if (waiter != waits.end() && blocker != waits.end())
-            lock = fmt::format("ShareLock on transaction {}", blocker->second.transaction_id);
-        detail += fmt::format("{}Process {} waits for {}; blocked by process {}.",
-                              i > 1 ? "\n" : "", cycle[i - 1], lock, cycle[i]);
-    }
-    return detail;
-}
-
 // NOLINTNEXTLINE(bugprone-exception-escape): only bad_alloc
 GroupLocks::~GroupLocks() {
     release_after(0);
@@ -205,31 +171,25 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
             release_unrecorded({group});
             return LockOutcome::kNotAvailable;
         } else if (check.passed()) {
-            // The check repeats, because a table lock request that closes a cycle does not see row locks. A later check
-            // first leaves time for the request that has closed the cycle, which is the victim in PostgreSQL.
-            const bool has_cycle =
-                !find_wait_cycle(groups_.host().locks, owner_.process_id()).empty();
-            if (has_cycle && may_be_victim) TRY(confirm_deadlock(group));
-            may_be_victim = has_cycle;
+            // The check repeats, because it misses the waits in a group that does not answer. A later check first
+            // leaves time for the request that has closed the cycle, which is the victim in PostgreSQL.
+            may_be_victim = TRY(check_deadlock(may_be_victim));
             check = Deadline::after(owner_.deadlock_timeout + kGroupWaitSlice);
         }
     }
 }
 
-// A cluster-wide lock keeps two members of one cycle from both becoming victims.
-Status GroupLocks::confirm_deadlock(GroupId group) {
-    LockManager& locks = groups_.host().locks;
-    SystemLockOwner detector(locks);
-    TRY(locks.acquire(detector, LockManager::row_tag(system_vote_key({})),
-                      static_cast<std::uint8_t>(RowLockMode::kUpdate), WaitPolicy::kBlock,
-                      cancel_));
-    const std::vector<std::int32_t> cycle = find_wait_cycle(locks, owner_.process_id());
-    if (cycle.empty()) return {};
-    std::string detail = describe_wait_cycle(locks, cycle, owner_.database);
-    release_unrecorded({group});
-    return Error(SqlState::kDeadlockDetected, "deadlock detected")
-        .detail(std::move(detail))
-        .hint("See server log for query details.");
+Result<bool> GroupLocks::check_deadlock(bool may_abort) {
+    LeaderClient& system = groups_.host().system;
+    const Leadership leader = system.current();
+    if (leader.leader == 0) return false;
+    const CheckDeadlockRequest request{system.head(leader), owner_.process_id(), may_abort};
+    // The leader lists the waits twice, and each time a hanging group delays it.
+    const Deadline deadline = Deadline::after(system.timeouts().answer + 2 * kGroupWaitSlice);
+    Reply reply = TRY(system.call(leader, encode_request(request), deadline, cancel_));
+    if (reply.verdict == Verdict::kFailed) return std::move(*reply.error);
+    if (reply.verdict != Verdict::kDone) return false;
+    return reply.as<bool>();
 }
 
 std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {

@@ -54,8 +54,8 @@ class GroupLocks {
                 std::size_t index);
     /// Makes the leaders release the locks, and withdraw the requests, that this object has no record of.
     void release_unrecorded(const std::set<GroupId>& groups);
-    /// Returns 40P01, and withdraws the request in `group`, if the transaction is in a cycle of waits.
-    Status confirm_deadlock(GroupId group);
+    /// Runs LockTable::check_remote_wait() at the system group's leader. Returns false if that does not answer.
+    Result<bool> check_deadlock(bool may_abort);
 
     CommitGroups& groups_;
     LockOwner& owner_;

@@ -159,40 +159,26 @@ struct ReadCurrentRow {
 
 /// One participant's part of a transaction.
 struct CommitShare {
-    using Span = SpanField;
     std::vector<GroupId> participants;  ///< ascending
     std::string writes;                 ///< as in a WriteTransaction
-    std::vector<Span> reads;            ///< of a serializable transaction
-    Timestamp snapshot;
     /// PreparedHold::key(), if the commit is that of PREPARE TRANSACTION, COMMIT PREPARED or ROLLBACK PREPARED.
     std::optional<std::string> prepared_id;
     bool ends_prepared = false;
     std::vector<std::uint32_t> parts;  ///< the StageWrites::number of each batch of further writes
-    void fields(auto& archive) {
-        archive(writes, participants, reads, snapshot, prepared_id, ends_prepared, parts);
-    }
+    void fields(auto& archive) { archive(writes, participants, prepared_id, ends_prepared, parts); }
 };
 
 /// A group's decision about a commit. Only kAccepted and the refusals are logged, and they are final. kMoved means that
 /// a participant does not own its share, or lets a large commit go first. The transaction then keeps its locks and staged
 /// writes for another attempt.
 struct GroupVote {
-    enum class Kind : std::uint8_t {
-        kUndecided,
-        kLocksMissing,
-        kAccepted,
-        kRefused,
-        kReadChanged,
-        kMoved
-    };
+    enum class Kind : std::uint8_t { kUndecided, kLocksMissing, kAccepted, kRefused, kMoved };
     Kind kind = Kind::kUndecided;
     /// For kAccepted, a lower bound of the commit timestamp. Otherwise the newest time that the leader knows.
     OracleTime time;
     bool awaits_large_commit =
         false;  ///< for kMoved: attempts may fail for long although the group is available
-    bool is_refusal() const {
-        return kind == Kind::kRefused || kind == Kind::kReadChanged || kind == Kind::kMoved;
-    }
+    bool is_refusal() const { return kind == Kind::kRefused || kind == Kind::kMoved; }
     void fields(auto& archive) { archive(kind, time, awaits_large_commit); }
 };
 

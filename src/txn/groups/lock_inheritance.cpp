@@ -75,6 +75,26 @@ Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
     return {};
 }
 
+// A successor logs its identity after it has inherited the locks.
+bool GroupLeader::awaits_inheritance() {
+    const RaftNode successor = replica_->leadership().leader;
+    if (successor == 0 || successor == replica_->self()) return false;
+    const auto last = read_record<LeaderIdentity>(kLeaderRecord);
+    const Lock lock(mutex_);
+    return last.ok() && *last && (*last)->first_index == first_index_ && !locks_.holders().empty();
+}
+
+void CommitGroups::await_lock_inheritance() {
+    std::vector<std::shared_ptr<GroupLeader>> all = leaders();
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto& [group, former] : former_leaders_) all.push_back(former.leader);
+    }
+    const Deadline deadline = Deadline::after(host_.system.timeouts().answer);
+    while (std::ranges::any_of(all, &GroupLeader::awaits_inheritance) && !deadline.passed())
+        host_.system.pause();
+}
+
 // Without an answer the locks are lost, and their holders have to acquire them again.
 Status CommitGroups::inherit_locks(GroupLeader& next) {
     const std::optional<LeaderIdentity> previous = TRY(next.predecessor());

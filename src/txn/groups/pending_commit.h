@@ -61,10 +61,6 @@ struct PendingCommit {
                std::ranges::any_of(other.staged,
                                    [this](const KeySpan& span) { return writes_in(span); });
     }
-    bool overwrites_reads_of(const PendingCommit& other) const {
-        return std::ranges::any_of(other.share.reads,
-                                   [this](const KeySpan& span) { return writes_in(span); });
-    }
     void wake() {
         for (const std::shared_ptr<Event>& waiter : std::exchange(waiters, {})) waiter->set();
     }

@@ -5,16 +5,15 @@
 
 namespace aerolith {
 
-/// The row locks and serializable reads that a commit group keeps between PREPARE TRANSACTION and COMMIT PREPARED or
+/// The row locks that a commit group keeps between PREPARE TRANSACTION and COMMIT PREPARED or
 /// ROLLBACK PREPARED. The writes are stored in the system group meanwhile, so no key is pending. Not thread-safe.
 class PreparedHolds {
   public:
     /// The value that the group logs for a prepared transaction.
     struct Record {
         std::vector<KeyLock> locks;
-        std::vector<CommitShare::Span> reads;
         KeyLockRanges spilled_locks;
-        void fields(auto& archive) { archive(locks, reads, spilled_locks); }
+        void fields(auto& archive) { archive(locks, spilled_locks); }
     };
     /// GlobalTransactionId::node of the lock holders. No gateway has this number, so none can release their locks.
     static constexpr RaftNode kNoGateway = 0;
@@ -22,25 +21,15 @@ class PreparedHolds {
     explicit PreparedHolds(KeyLockTable& locks) : locks_(locks) {}
 
     /// Takes the locks without checking for conflicts.
-    void add(const std::string& id, Record record);
+    void add(const std::string& id, const Record& record);
     /// Releases the locks, if the group has any.
     void remove(const std::string& id);
     /// Sets KeyLockTable::Holder::is_committing for the prepared transaction that `share` ends, if any.
     void set_committing(const CommitShare& share, bool is_committing);
-    /// Returns whether `commit` is serializable and writes a key that a prepared transaction has read.
-    bool conflict_with(const PendingCommit& commit) const;
-    void for_each_read(const auto& visit) const {
-        for (const auto& [id, hold] : holds_) std::ranges::for_each(hold.reads, visit);
-    }
 
   private:
-    struct Hold {
-        GlobalTransactionId holder;
-        std::vector<CommitShare::Span> reads;
-    };
-
     KeyLockTable& locks_;
-    std::map<std::string, Hold> holds_;
+    std::map<std::string, GlobalTransactionId> holds_;
     std::uint64_t last_number_ = 0;
 };
 

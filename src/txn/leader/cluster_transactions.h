@@ -79,9 +79,8 @@ class ClusterTransactions {
         return byzantine_ ? static_cast<CommitManager&>(*byzantine_) : commits_;
     }
     SequenceSource& sequences() { return sequences_; }
-    /// Returns nullptr with commit groups, whose commits bypass the leader, and in byzantine mode, in which its answers
-    /// could not be verified.
-    XidSource* xids() { return groups_ || byzantine_ ? nullptr : &xids_; }
+    /// Returns nullptr in byzantine mode, in which the leader's answers could not be verified.
+    XidSource* xids() { return byzantine_ ? nullptr : &xids_; }
     /// Returns the leader with which this node has registered its locks; node 0 if there is none.
     Leadership registered_leader() { return client_.current(); }
     /// Creates shards that begin at `starts`, and waits until the change has taken effect. Fails as

@@ -119,6 +119,7 @@ Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& sessi
         for (const KeySpan& span : request.read_spans->spans())
             message.reads.push_back({span.start, span.end});
     }
+    if (request.written) message.written = request.written->spans();
     if (request.prepares) message.prepares = *request.prepares;
     message.ends_prepared = request.ends_prepared;
     if (request.conditions) message.conditions = *request.conditions;
@@ -192,11 +193,10 @@ Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelTok
         },
         [&](const Reply& reply, std::uint64_t) -> Status {
             snapshot = TRY(reply.as<TimestampAnswer>()).timestamp;
-            if (locks_.groups()) session.system_snapshot = snapshot;
             session.has_begun = true;
             return {};
         }));
-    return locks_.groups() ? this->snapshot(cancel) : snapshot;
+    return snapshot;
 }
 
 }  // namespace aerolith

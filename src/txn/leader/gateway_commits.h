@@ -33,7 +33,7 @@ class GatewayCommits final : public CommitManager {
     Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) override;
     /// Does nothing: the leader ends the snapshot together with the transaction, or when the next snapshot begins.
     void end_serializable(LockOwner&, Timestamp) override {}
-    bool uses_ssi() const override { return !locks_.groups(); }
+    bool uses_ssi() const override { return true; }
     Result<std::unique_ptr<SsiTransaction>> begin_ssi(LockOwner& owner, SsiMode mode,
                                                       ReadSpans& reads,
                                                       CancelToken& cancel) override;

@@ -55,7 +55,7 @@ struct GatewaySession {
     /// True if the leader has state for the transaction besides locks: writes streamed ahead of the commit, or a
     /// serializable snapshot.
     bool has_begun = false;
-    /// With commit groups, the snapshot from which the system group validates the serializable transaction.
+    /// The BeginSsiAnswer::snapshot of the last serializable transaction.
     std::optional<Timestamp> system_snapshot;
     bool end_unconfirmed = false;  ///< The leader has not yet confirmed the end of the transaction.
     /// True if a request was sent for this session, so that the leader may have state for it.

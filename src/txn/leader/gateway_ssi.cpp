@@ -22,7 +22,7 @@ class RemoteSsiTransaction final : public SsiTransaction {
           cancel_(cancel),
           is_safe_(begun.answer.is_safe) {}
 
-    Timestamp snapshot() const override { return begun_.answer.snapshot; }
+    Timestamp snapshot() const override { return begun_.answer.read_at; }
     bool is_safe() const override { return is_safe_; }
 
     Result<bool> check(std::shared_ptr<const WrittenKeys> writes, SsiEffort effort) override {
@@ -129,8 +129,11 @@ Result<std::unique_ptr<SsiTransaction>> GatewayCommits::begin_ssi(LockOwner& own
             if (const LockName writer = serializable_writer_lock(); mode == SsiMode::kReadWrite)
                 session.record(writer.tag(), writer.mode, number);
             session.has_begun = true;
+            session.system_snapshot = answer.snapshot;
             return {};
         }));
+    if (begun.answer.read_at > begun.answer.snapshot)
+        TRY(client_.reach({begun.answer.read_at, begun.answer.snapshot}, cancel));
     return std::unique_ptr<SsiTransaction>(
         std::make_unique<RemoteSsiTransaction>(client_, begun, reads, cancel));
 }

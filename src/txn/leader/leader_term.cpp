@@ -24,6 +24,7 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
         recovered = std::max(recovered, Timestamp{mark});
     }
     std::shared_ptr<LeaderTerm> begun(new LeaderTerm(term, parts, recovered));
+    begun->watch_group_waits();
     TRY(begun->prepared_.recover(parts.store));
     if (begun->tracks_xids()) {
         TRY(begun->xids_.recover(parts.store));
@@ -48,8 +49,8 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
               [this] { return lists_key_ranges(); }),
       load_(parts.shard_writes),
       sessions_(locks_, leases_, table_leases_, commits_, xids_) {
-    // Replicas could not verify the leader's decisions, and the commits of commit groups bypass it.
-    if (!parts.byzantine && parts.commit_groups == 0) commits_.enable_ssi();
+    // Replicas could not verify the leader's decisions.
+    if (!parts.byzantine) commits_.enable_ssi();
     if (parts.commit_groups > 0)
         table_leases_.cover_catalog(parts.clock, parts.skips_grace_period
                                                      ? std::chrono::milliseconds(0)
@@ -116,6 +117,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<SettleRequest>(from, reader, cancel);
         case LeaderRequest::kListLocks:
             return run<ListLocksRequest>(from, reader, cancel);
+        case LeaderRequest::kCheckDeadlock:
+            return run<CheckDeadlockRequest>(from, reader, cancel);
         case LeaderRequest::kBlockers:
             return run<BlockersRequest>(from, reader, cancel);
         case LeaderRequest::kSnapshot:

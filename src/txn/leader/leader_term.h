@@ -118,6 +118,9 @@ class LeaderTerm {
     std::string take(RaftNode from, const SettleRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ListLocksRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const CheckDeadlockRequest& request, CancelToken& cancel);
+    /// Makes deadlock checks include the waits for row locks in commit groups.
+    void watch_group_waits();
     std::string take(RaftNode from, const BlockersRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SnapshotRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const StageRequest& request, CancelToken& cancel);
@@ -137,7 +140,7 @@ class LeaderTerm {
     std::string take(RaftNode from, const AllocateXidRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const XidSnapshotRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const XidStateRequest& request, CancelToken& cancel);
-    bool tracks_xids() const { return !parts_.byzantine && parts_.commit_groups == 0; }
+    bool tracks_xids() const { return !parts_.byzantine; }
     /// Ensures that a transaction that has not registered with this term can never commit, even under a later leader.
     Status fence_unregistered(CancelToken& cancel);
     /// Returns the reply that `read` encodes, once xids_ is complete and final for the commits up to `at`.

@@ -125,6 +125,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
     if (request.conditions) commit.proposed_at = &index;
     commit.effects = request.entry;
     commit.written = staged.keys();
+    if (!request.written.empty()) commit.written = std::make_shared<WrittenKeys>(request.written);
     commit.sync = request.sync;
     // Followers must learn of the commit at once if a session on another node waits for it, or if it carries
     // notifications. In byzantine mode every read on another node may wait for it.

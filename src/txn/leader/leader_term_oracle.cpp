@@ -27,6 +27,7 @@ Status LeaderTerm::create_commit_groups(CancelToken& cancel) {
 Result<OracleTime> LeaderTerm::issue_timestamps(std::uint32_t count, CancelToken& cancel) {
     TRY(create_commit_groups(cancel));
     const Timestamp last = TRY(commits_.issue_timestamps(count, cancel));
+    xids_.note_issued(last);
     const std::optional<Timestamp> system = latest(cancel);
     if (!system) return no_leader_error();
     return OracleTime{{last.value - count + 1}, *system};

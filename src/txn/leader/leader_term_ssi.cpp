@@ -8,6 +8,11 @@ std::string LeaderTerm::take(RaftNode from, const BeginSsiRequest& request, Canc
     if (request.mode > SsiMode::kDeferrable) return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
         sessions_.end_serializable(session);
+        // This comes first, so that the tracked snapshot includes all of this group's commits up to `issued`.
+        const Result<OracleTime> issued = parts_.commit_groups > 0
+                                              ? issue_timestamps(1, cancel)
+                                              : Result<OracleTime>(OracleTime());
+        if (!issued.ok()) return failure(issued.error());
         auto ssi = std::make_unique<LeaderSession::Ssi>();
         auto begun = commits_.begin_ssi(session.owner, request.mode, ssi->reads, cancel);
         if (!begun.ok()) {
@@ -17,7 +22,9 @@ std::string LeaderTerm::take(RaftNode from, const BeginSsiRequest& request, Canc
         if (request.mode == SsiMode::kReadWrite) session.record_acquisition(request.number);
         ssi->begun_by = session.transaction_number = request.number;
         ssi->transaction = std::move(*begun);
-        const BeginSsiAnswer answer{ssi->transaction->snapshot(), ssi->transaction->is_safe()};
+        const Timestamp snapshot = ssi->transaction->snapshot();
+        const BeginSsiAnswer answer{snapshot, ssi->transaction->is_safe(),
+                                    std::max(snapshot, issued->timestamp)};
         session.serializable = answer.snapshot;
         session.ssi = std::move(ssi);
         if (request.mode == SsiMode::kDeferrable) sessions_.end_serializable(session);

@@ -59,7 +59,7 @@ std::string LeaderTerm::take(RaftNode, const XidSnapshotRequest& request, Cancel
 }
 
 std::string LeaderTerm::take(RaftNode, const XidStateRequest& request, CancelToken& cancel) {
-    const Timestamp at = parts_.replica.visible();
+    const Timestamp at = xids_.newest_snapshot();
     return read_xids(at, cancel, [&] {
         const auto state = xids_.state_at(request.id, at);
         return state.ok() ? done(XidStateAnswer{*state}) : failure(state.error());

@@ -7,6 +7,7 @@
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_layout.h"
 #include "storage/encoding/fields.h"
+#include "txn/commit/written_keys.h"
 #include "txn/commit/xid_source.h"
 #include "txn/leader/oracle_time.h"
 #include "txn/leader/placement_change.h"
@@ -52,6 +53,7 @@ enum class LeaderRequest : std::uint8_t {
     kAllocateXid = 42,
     kXidSnapshot = 43,
     kXidState = 44,
+    kCheckDeadlock = 51,
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
@@ -309,6 +311,14 @@ struct ListLocksAnswer {
     void fields(auto& archive) { archive(lines); }
 };
 
+/// Runs LockTable::check_remote_wait() for a session that waits for a row lock in a commit group. The reply is a bool.
+struct CheckDeadlockRequest {
+    static constexpr LeaderRequest kKind = LeaderRequest::kCheckDeadlock;
+    RequestHead head;
+    std::int32_t process_id = 0;
+    bool may_abort = false;
+    void fields(auto& archive) { archive(head, process_id, may_abort); }
+};
 struct BlockersRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kBlockers;
     RequestHead head;
@@ -391,9 +401,11 @@ struct CommitMessage {
     std::string_view ends_prepared;
     /// The conditions that replicas check in byzantine mode. If set, the reply is an AttestedAnswer.
     std::optional<CommitConditions> conditions;
+    /// If not empty, the keys that the transaction writes in all groups; see CommitRequest::written.
+    std::vector<WrittenKeys::Span> written;
     void fields(auto& archive) {
         archive(head, session, number, sync, serializable, snapshot, reads, staged, entry, prepares,
-                ends_prepared, conditions);
+                ends_prepared, conditions, written);
     }
 };
 struct AttestedAnswer {

@@ -44,6 +44,7 @@ std::vector<std::string> sample_requests(const RequestHead& head) {
         encode_request(ReleaseAdvisoryRequest{head, session_head(), row}),
         encode_request(ListLocksRequest{head}),
         encode_request(BlockersRequest{head, 9}),
+        encode_request(CheckDeadlockRequest{head, 9, true}),
         encode_request(SnapshotRequest{head}),
         encode_request(CloseRequest{head, Timestamp{1}}),
         encode_request(BeginSerializableRequest{head, session_head(), 6}),

@@ -18,7 +18,10 @@ struct BeginSsiRequest {
 struct BeginSsiAnswer {
     Timestamp snapshot;
     bool is_safe = false;
-    void fields(auto& archive) { archive(snapshot, is_safe); }
+    /// The timestamp at which the transaction reads. With commit groups it can exceed `snapshot`, but only commits at
+    /// lower isolation levels are between them.
+    Timestamp read_at;
+    void fields(auto& archive) { archive(snapshot, is_safe, read_at); }
 };
 
 enum class SsiStep : std::uint8_t { kQuickCheck, kCompleteCheck, kCommitReads, kWithdraw };

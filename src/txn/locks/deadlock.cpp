@@ -12,6 +12,27 @@ LockGraph::LockGraph(LockTable& table) : table_(table) {
         DEBUG_ASSERT(is_held(partition.mutex));
 }
 
+LockGraph::LockGraph(LockTable& table, const RemoteWaits& remote, std::int32_t checker)
+    : LockGraph(table) {
+    for (const RemoteWait& wait : remote) {
+        const auto is_victim = [&](const LockTable::RemoteVictim& victim) {
+            return victim.process_id == wait.process_id &&
+                   victim.transaction_id == wait.transaction_id && !victim.until.passed();
+        };
+        if (wait.process_id == checker || std::ranges::none_of(table.remote_victims_, is_victim))
+            remote_.try_emplace(wait.process_id, wait);
+    }
+    remote_.erase(0);  // many owners share this number
+}
+
+const LockOwner* LockGraph::find_waiting(std::int32_t process_id) const {
+    if (process_id == 0) return nullptr;
+    for (const LockOwner* owner : table_.owners_)
+        if (owner->process_id() == process_id && owner->waiting_) return owner;
+    const auto found = remote_.find(process_id);
+    return found == remote_.end() ? nullptr : &found->second.node;
+}
+
 std::optional<Error> LockGraph::resolve(const LockOwner& start) {
     std::optional<Error> deadlock = find_cycle(start);
     if (!deadlock) return {};
@@ -23,12 +44,14 @@ std::optional<Error> LockGraph::resolve(const LockOwner& start) {
 }
 
 bool LockGraph::let_pass(const Step& step, const LockOwner& start) {
-    const LockTag& tag = step.waiter->tag;
+    const LockWaiter* request = step.owner->waiting_;
+    if (!request) return false;
+    const LockTag& tag = request->tag;
     LockTable::Entry& entry = table_.partition_of(tag).entries.find(tag)->second;
     const LockTable::Grant* held = LockTable::find_grant(entry, *step.blocker);
-    if (held && (held->mask & lock_conflicts(tag.lock_class, step.waiter->mode))) return false;
+    if (held && (held->mask & lock_conflicts(tag.lock_class, request->mode))) return false;
     std::vector<LockWaiter*>& queue = *entry.queue;
-    auto waiter = std::ranges::find(queue, step.waiter);
+    auto waiter = std::ranges::find(queue, request);
     auto blocker = std::find_if(queue.begin(), waiter, [&](const LockWaiter* other) {
         return other->owner == step.blocker;
     });
@@ -54,9 +77,15 @@ std::optional<Error> LockGraph::find_cycle(const LockOwner& start) {
 bool LockGraph::visit(const LockOwner& owner, const LockOwner& start) {
     if (std::find(visited_.begin(), visited_.end(), &owner) != visited_.end()) return false;
     visited_.push_back(&owner);
-    if (!owner.waiting_) return false;
-    for (const LockOwner* blocker : blockers(*owner.waiting_)) {
-        if (follow(*owner.waiting_, *blocker, start)) return true;
+    if (owner.waiting_) {
+        for (const LockOwner* blocker : blockers(*owner.waiting_))
+            if (follow(owner, *blocker, start)) return true;
+    } else if (const auto remote = remote_.find(owner.process_id()); remote != remote_.end()) {
+        for (const std::int32_t process_id : remote->second.blockers) {
+            // A session can wait for its previous transaction, whose locks are about to be released.
+            const LockOwner* blocker = find_waiting(process_id);
+            if (blocker && blocker != &owner && follow(owner, *blocker, start)) return true;
+        }
     }
     return false;
 }
@@ -77,9 +106,11 @@ std::vector<const LockOwner*> LockGraph::blockers(const LockWaiter& waiter) cons
     return result;
 }
 
-bool LockGraph::follow(const LockWaiter& waiter, const LockOwner& blocker, const LockOwner& start) {
-    path_.push_back({&waiter, &blocker});
-    if (&blocker == &start || visit(blocker, start)) return true;
+bool LockGraph::follow(const LockOwner& owner, const LockOwner& blocker, const LockOwner& start) {
+    path_.push_back({&owner, &blocker});
+    const auto remote = blocker.waiting_ ? remote_.end() : remote_.find(blocker.process_id());
+    const LockOwner& next = remote == remote_.end() ? blocker : remote->second.node;
+    if (&next == &start || visit(next, start)) return true;
     path_.pop_back();
     return false;
 }
@@ -87,18 +118,50 @@ bool LockGraph::follow(const LockWaiter& waiter, const LockOwner& blocker, const
 Error LockGraph::describe() const {
     std::string detail;
     for (const Step& step : path_) {
-        const LockTag& tag = step.waiter->tag;
+        const LockWaiter* request = step.owner->waiting_;
         const std::string what =
-            tag.lock_class == LockClass::kRow
+            !request || request->tag.lock_class == LockClass::kRow
                 ? fmt::format("ShareLock on transaction {}", step.blocker->transaction_id())
-                : describe_lock({tag, step.waiter->mode}, step.waiter->owner->database);
+                : describe_lock({request->tag, request->mode}, step.owner->database);
         detail += fmt::format("{}Process {} waits for {}; blocked by process {}.",
-                              detail.empty() ? "" : "\n", step.waiter->owner->process_id(), what,
+                              detail.empty() ? "" : "\n", step.owner->process_id(), what,
                               step.blocker->process_id());
     }
     return Error(SqlState::kDeadlockDetected, "deadlock detected")
         .detail(std::move(detail))
         .hint("See server log for query details.");
+}
+
+// The waits are not listed atomically, so a cycle counts only if a second listing shows one too.
+RemoteWaits LockTable::remote_waits_if_in_cycle(std::int32_t process_id, CancelToken& cancel) {
+    const RemoteWaits remote = list_remote_waits_ ? list_remote_waits_(cancel) : RemoteWaits();
+    if (remote.empty()) return {};
+    {
+        const std::lock_guard lock(owners_mutex_);
+        const AllLocks all = lock_all();
+        LockGraph graph(*this, remote, process_id);
+        const LockOwner* start = graph.find_waiting(process_id);
+        if (!start || !graph.find_cycle(*start)) return {};
+    }
+    return list_remote_waits_(cancel);
+}
+
+Result<bool> LockTable::check_remote_wait(std::int32_t process_id, bool may_abort,
+                                          CancelToken& cancel) {
+    constexpr std::chrono::seconds kWithdrawalTime{2};
+    const RemoteWaits remote = remote_waits_if_in_cycle(process_id, cancel);
+    if (remote.empty()) return false;
+    if (!may_abort) return true;
+    const std::lock_guard lock(owners_mutex_);
+    const AllLocks all = lock_all();
+    LockGraph graph(*this, remote, process_id);
+    const LockOwner* start = graph.find_waiting(process_id);
+    std::optional<Error> deadlock = start ? graph.resolve(*start) : std::nullopt;
+    if (!deadlock) return false;
+    std::erase_if(remote_victims_, [](const RemoteVictim& each) { return each.until.passed(); });
+    remote_victims_.push_back(
+        {process_id, start->transaction_id(), Deadline::after(kWithdrawalTime)});
+    return std::move(*deadlock);
 }
 
 }  // namespace aerolith

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <map>
 #include <optional>
 
 #include "common/error.h"
@@ -12,6 +13,11 @@ namespace aerolith {
 class LockGraph {
   public:
     explicit LockGraph(LockTable& table);
+    /// Adds the `remote` waits, except for those of deadlock victims other than the process `checker`. REQUIRES: the
+    /// table's list of owners is locked too, and `remote` outlives this object.
+    LockGraph(LockTable& table, const RemoteWaits& remote, std::int32_t checker);
+    /// Returns the node of a waiting process, or nullptr. REQUIRES: the graph was constructed with remote waits.
+    const LockOwner* find_waiting(std::int32_t process_id) const;
     /// Checks for a cycle through `start` and tries to break it by reordering a wait queue, as PostgreSQL does for soft
     /// deadlocks. Returns the deadlock error (40P01) if a cycle remains, otherwise nullopt.
     std::optional<Error> resolve(const LockOwner& start);
@@ -23,15 +29,25 @@ class LockGraph {
 
   private:
     struct Step {
-        const LockWaiter* waiter;
+        const LockOwner* owner;  ///< has a remote wait unless it waits in the table
         const LockOwner* blocker;
     };
     bool visit(const LockOwner& owner, const LockOwner& start);
-    bool follow(const LockWaiter& waiter, const LockOwner& blocker, const LockOwner& start);
+    bool follow(const LockOwner& owner, const LockOwner& blocker, const LockOwner& start);
     bool let_pass(const Step& step, const LockOwner& start);
     Error describe() const;
 
     LockTable& table_;
+    /// The table may have no owner for a remote waiter, so `node` represents it.
+    struct RemoteWaiter {
+        explicit RemoteWaiter(const RemoteWait& wait)
+            : node(wait.process_id), blockers(wait.blockers) {
+            node.set_transaction_id(wait.transaction_id);
+        }
+        LockOwner node;
+        std::span<const std::int32_t> blockers;
+    };
+    std::map<std::int32_t, RemoteWaiter> remote_;
     std::vector<Step> path_;
     std::vector<const LockOwner*> visited_;
 };

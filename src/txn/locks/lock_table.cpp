@@ -275,8 +275,11 @@ Result<LockOutcome> LockTable::await(LockWaiter& waiter, CancelToken& cancel) {
             failure = lock_timeout_error();
         } else {
             check = Deadline::never();
+            const RemoteWaits remote = remote_waits_if_in_cycle(owner.process_id(), cancel);
+            const std::lock_guard lock(owners_mutex_);
             AllLocks all = lock_all();
-            if (!waiter.granted && !waiter.refused) failure = LockGraph(*this).resolve(owner);
+            if (!waiter.granted && !waiter.refused)
+                failure = LockGraph(*this, remote, owner.process_id()).resolve(owner);
             if (failure) {  // leave now, so that other members of the cycle do not detect it again
                 leave_queue(waiter);
                 return std::move(*failure);

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <boost/container/small_vector.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
+#include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -44,6 +45,14 @@ struct LockOutwaiter {
     Event event{};
 };
 
+/// A transaction that waits for a row lock in a commit group, and the processes that hold the lock.
+struct RemoteWait {
+    std::int32_t process_id = 0;
+    std::uint32_t transaction_id = 0;
+    std::vector<std::int32_t> blockers;
+};
+using RemoteWaits = std::vector<RemoteWait>;
+
 /// Row, relation and other locks of a node, with PostgreSQL's modes, queues and deadlock detection.
 /// Thread-safe.
 ///
@@ -81,6 +90,14 @@ class LockTable final : public LockManager {
     std::vector<std::int32_t> blockers(std::int32_t process_id) override;
     /// Returns whether an owner outside `group` is queued behind a member of it.
     bool blocks_others(const std::set<const LockOwner*>& group);
+
+    /// Makes deadlock checks include the waits that `list` returns; it may block. REQUIRES: no lock was requested yet.
+    void set_remote_waits(std::function<RemoteWaits(CancelToken&)> list) {
+        list_remote_waits_ = std::move(list);
+    }
+    /// Returns whether the process has a RemoteWait that is part of a cycle. With `may_abort`, breaks the cycle instead:
+    /// reorders a wait queue, or fails with 40P01, after which the caller must end the wait.
+    Result<bool> check_remote_wait(std::int32_t process_id, bool may_abort, CancelToken& cancel);
 
     /// Grants `locks` to `heir` without checking for conflicts. Call it before the current holder releases them, to
     /// hand locks over without a gap.
@@ -153,6 +170,8 @@ class LockTable final : public LockManager {
                                                       std::uint8_t mode, WaitPolicy policy,
                                                       CancelToken& cancel, std::uint64_t epoch = 0);
     Result<LockOutcome> await(LockWaiter& waiter, CancelToken& cancel);
+    /// Returns all remote waits if the process seems to be in a cycle of waits, otherwise none.
+    RemoteWaits remote_waits_if_in_cycle(std::int32_t process_id, CancelToken& cancel);
     bool abandon(LockWaiter& waiter);
     void leave_queue(LockWaiter& waiter);
     void release_shared(const LockTag& tag, LockOwner& owner, LockMask taken);
@@ -190,6 +209,14 @@ class LockTable final : public LockManager {
     std::array<std::atomic<std::uint32_t>, kStrongCounters> strong_{};
     std::mutex owners_mutex_;
     std::vector<LockOwner*> owners_;
+    std::function<RemoteWaits(CancelToken&)> list_remote_waits_;
+    /// A remote wait that is about to end with 40P01. Other checks ignore it meanwhile, so that a cycle has one victim.
+    struct RemoteVictim {
+        std::int32_t process_id;
+        std::uint32_t transaction_id;
+        Deadline until;
+    };
+    std::vector<RemoteVictim> remote_victims_;  // under owners_mutex_
 };
 
 }  // namespace aerolith

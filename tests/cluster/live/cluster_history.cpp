@@ -145,7 +145,7 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
     }
     history::History seen = recorder.take_history();
     // Every run starts in crash mode, even if a fault later switches to byzantine mode.
-    seen.uses_ssi = !has_commit_groups();
+    seen.uses_ssi = true;
     report(recorder);
     if (seconds >= kSecondsWithJobs) jobs.check_end();
     read_end(cluster, faults.members(), seen);

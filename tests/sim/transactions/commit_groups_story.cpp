@@ -15,6 +15,8 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
       moves_(focus == Focus::kNone ? seed % 4 != 2 : focus == Focus::kMoves),
       forces_snapshots_(seed % 8 < 5),
       starts_with_one_group_(count() == 6 && groups_ == 2) {
+    // Byzantine mode has no commit groups.
+    set_replication({seed % 11 < 4 ? ReplicationMode::kCrash : ReplicationMode::kUnsigned});
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
     network_.faults.spike_millis = std::array{0u, 150u, 3000u}[seed % 3];
@@ -123,13 +125,12 @@ bool are_group_guards_needed(std::uint64_t count) {
     // run_guard_scenarios() covers the other guards.
     constexpr Needed kGuards[] = {
         {GroupGuard::kReadWait, "read wait", Focus::kFailovers},
-        {GroupGuard::kReadValidation, "read validation", Focus::kWriteSkew},
+        {GroupGuard::kReportedWrites, "reported writes", Focus::kWriteSkew},
         {GroupGuard::kRestorePrepared, "restore prepared", Focus::kFailovers},
         {GroupGuard::kRecovery, "recovery", Focus::kFailovers},
         {GroupGuard::kLockCheck, "lock check", Focus::kLostLocks},
         {GroupGuard::kRelockCheck, "relock check", Focus::kLostLocks},
         {GroupGuard::kKeptVote, "kept vote", Focus::kFailovers},
-        {GroupGuard::kHeldReads, "held reads", Focus::kWriteSkew},
         {GroupGuard::kOwnerCheck, "owner check", Focus::kMoves},
         {GroupGuard::kDrain, "drain", Focus::kMoves},
     };

@@ -5,7 +5,7 @@
 namespace aerolith::sim {
 
 /// A TransactionStory in which commit groups lock and commit the rows.
-class CommitGroupsStory final : public TransactionStory {
+class CommitGroupsStory : public TransactionStory {
   public:
     /// Replaces the random faults by a workload in which one kind of race is frequent.
     enum class Focus : std::uint8_t { kNone, kWriteSkew, kLostLocks, kFailovers, kMoves };
@@ -14,9 +14,11 @@ class CommitGroupsStory final : public TransactionStory {
                                Focus focus = Focus::kNone);
     ~CommitGroupsStory() override { crash_all(); }
 
+  protected:
+    void propose() override;
+
   private:
     std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
-    void propose() override;
     bool skips_fault() override;
     using TransactionStory::grow;
     void grow(ReplicaNode& node, RaftReplica& replica) override;

@@ -28,6 +28,18 @@ void SsiStory::propose() {
         from->replica().transfer_leadership(1 + random_.below(count()), [](RaftOutcome) {});
 }
 
+GroupSsiStory::GroupSsiStory(std::uint64_t seed) : CommitGroupsStory(seed) {
+    network_.faults.delay_millis = 1 + random_.below(5);
+    world_.is_serializable = world_.stresses_ssi = true;
+}
+
+void GroupSsiStory::propose() {
+    CommitGroupsStory::propose();
+    if (ReplicaNode* from =
+            !world_.quiet && random_.below(40) == 0 ? leader(kSystemGroup) : nullptr)
+        from->replica().transfer_leadership(1 + random_.below(count()), [](RaftOutcome) {});
+}
+
 static bool is_ssi_guard_needed(SsiGuard guard, std::string_view name, std::uint64_t first,
                                 std::uint64_t count) {
     for (std::uint64_t seed = first; seed < first + count; ++seed) {

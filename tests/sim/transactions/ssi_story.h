@@ -1,6 +1,6 @@
 #pragma once
 
-#include "sim/transactions/transaction_story.h"
+#include "sim/transactions/commit_groups_story.h"
 
 namespace aerolith::sim {
 
@@ -16,6 +16,15 @@ class SsiStory final : public TransactionStory {
 
     const SsiGuard disabled_;
     const std::uint64_t calmness_;  // one in so many faults happens
+};
+
+/// The workload of SsiStory under the faults and shard moves of a CommitGroupsStory.
+class GroupSsiStory final : public CommitGroupsStory {
+  public:
+    explicit GroupSsiStory(std::uint64_t seed);
+
+  private:
+    void propose() override;
 };
 
 /// Returns whether each SsiGuard has, among `count` seeds, one that fails only without it.

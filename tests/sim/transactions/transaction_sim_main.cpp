@@ -6,6 +6,7 @@
 // transaction_sim --group-scenarios <count>: scripted faults and message counts with commit groups.
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
 // transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.
+// transaction_sim --group-ssi <first seed> <count>: serializable transactions with commit groups.
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -154,6 +155,8 @@ int run_transaction_sim(int argc, char** argv) {
         return are_ssi_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc > 1 && std::strcmp(argv[1], "--ssi") == 0)
         return run_seeds<SsiStory>(argc - 1, argv + 1);
+    if (argc > 1 && std::strcmp(argv[1], "--group-ssi") == 0)
+        return run_seeds<GroupSsiStory>(argc - 1, argv + 1);
     if (argc < 2 || std::strcmp(argv[1], "--liar") != 0)
         return run_seeds<TransactionStory>(argc, argv);
     const int result = run_seeds<CountedLiarStory>(argc - 1, argv + 1);
