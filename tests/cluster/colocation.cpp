@@ -10,16 +10,16 @@ using namespace aerolith::testing;
 
 namespace {
 
-/// The nodes of each shard of each table.
+/// The nodes of each shard of each table, without its large values.
 constexpr const char* kLayoutView =
-    "CREATE VIEW layout AS SELECT s.relation::text, s.consensus_group, "
-    "array_agg(p.node ORDER BY p.node) nodes FROM aerolith.shards s "
-    "JOIN aerolith.row_places p USING (start_key) WHERE s.consensus_group > 1 "
-    "AND s.relation IS NOT NULL GROUP BY 1, 2";
-/// The number of groups whose tables are on different nodes, and the replicas of "orders" per node.
+    "CREATE VIEW layout AS SELECT relation::text, substr(start_key, 5) slot, "
+    "array_agg(node ORDER BY node) nodes FROM (SELECT *, rank() OVER (PARTITION BY relation "
+    "ORDER BY substr(start_key, 1, 4)) FROM aerolith.row_places) p WHERE rank = 1 GROUP BY 1, 2";
+/// The number of slot ranges whose tables are on different nodes, and the replicas of "orders" per node.
 const std::string kSpread =
-    "SELECT (SELECT count(DISTINCT (consensus_group, nodes)) - count(DISTINCT consensus_group) "
-    "FROM layout) || ' apart; ' || (SELECT string_agg(n::text, ' ' ORDER BY n) FROM "
+    "SELECT (SELECT count(DISTINCT (slot, nodes)) - count(DISTINCT slot) "
+    "FROM layout WHERE relation IN ('tenant', 'orders')) || ' apart; ' || (SELECT "
+    "string_agg(n::text, ' ' ORDER BY n) FROM "
     "(SELECT count(*) n FROM layout, unnest(nodes) node WHERE relation = 'orders' GROUP BY node) "
     "t)";
 const std::string kJoin = "SELECT count(*) FROM tenant t JOIN orders o ON o.tenant = t.id";
@@ -47,7 +47,7 @@ void create_tables(Cluster& cluster) {
         "CREATE TABLE beside (id int PRIMARY KEY) WITH (replicas = 1, colocated_with = ranged)");
     (void)scalar(cluster, 2, "TRUNCATE orders, ranged");
     await(cluster, 2,
-          "SELECT count(*) || ' ' || count(DISTINCT (consensus_group, nodes)) FROM layout "
+          "SELECT count(*) || ' ' || count(DISTINCT nodes) FROM layout "
           "WHERE relation IN ('ranged', 'beside')",
           "2 1");
     (void)scalar(cluster, 3,
@@ -102,7 +102,7 @@ void split_between_tenants(Cluster& cluster) {
 }
 
 void run(const std::string& binary) {
-    Cluster cluster(binary, 3, {kStableLeader, "--shard-size=1MB"});
+    Cluster cluster(binary, 3, {kStableLeader, "--shard-size=1MB", "--commit-groups=1"});
     create_tables(cluster);
     grow_and_shrink(cluster);
     split_between_tenants(cluster);

@@ -28,7 +28,7 @@ long received(Cluster& cluster, int node) {
                                         node)));
 }
 
-/// One that does not lead the first group: commits go through that.
+/// Returns a node with this role in the table's group that does not lead the system group.
 int node_with(Cluster& cluster, const std::string& role) {
     return std::stoi(scalar(
         cluster, 1,
@@ -88,7 +88,7 @@ void move_about(Cluster& cluster) {
 }
 
 void run(const std::string& binary) {
-    Cluster cluster(binary, kNodes, {kStableLeader});
+    Cluster cluster(binary, kNodes, {kStableLeader, "--commit-groups=1"});
     (void)scalar(cluster, 1,
                  "CREATE TABLE event (id int PRIMARY KEY, body text) WITH (sharding = 'hash', "
                  "shards = 1, replicas = 3)");

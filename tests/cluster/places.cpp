@@ -168,7 +168,9 @@ void drain(Cluster& cluster) {
     expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(id) FROM part2", "5000 12502500");
     (void)scalar(cluster, 1, "ALTER NODE 2 RESUME");
     (void)scalar(cluster, 1, "ALTER TABLE part1 RESET (replicas)");
-    await(cluster, 1, holders_of("part1"), "3");
+    await(cluster, 1, "SELECT count(*) FROM aerolith.row_places WHERE relation = 'part1'::regclass",
+          "0");
+    expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(id) FROM part1", "5000 12502500");
     std::printf("a node that drains gives its rows away\n");
 }
 
@@ -212,8 +214,8 @@ void obey_labels(Cluster& cluster) {
                  "INSERT INTO local SELECT n, 'word ' || n FROM generate_series(1, 5000) n");
     expect(scalar(cluster, 3, nodes_of("local")) == "1,2", "the table is not where it is to be");
     (void)scalar(cluster, 1, "ALTER TABLE local SPLIT AT VALUES (1)");
-    const std::string last =
-        scalar(cluster, 1, "SELECT shard_id FROM aerolith.shards WHERE end_key IS NULL");
+    const std::string last = scalar(
+        cluster, 1, "SELECT max(shard_id) FROM aerolith.shards WHERE relation = 'local'::regclass");
     refused(cluster, fmt::format("ALTER SHARD {} MOVE REPLICA FROM NODE 1 TO NODE 3", last),
             "cannot move these rows to node 3");
     expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(id) FROM local", "5000 12502500");
@@ -247,7 +249,7 @@ void spread(Cluster& cluster) {
 }
 
 void run(const std::string& binary) {
-    Cluster cluster(binary, kNodes);
+    Cluster cluster(binary, kNodes, {"--commit-groups=1"});
     fill_tables(cluster);
     look_up(cluster);
     replicate_under_load(cluster);

@@ -66,7 +66,6 @@ class PaymentLoad {
             const auto account = 1 + random() % kAccounts;
             execute("BEGIN");
             execute(fmt::format("UPDATE account SET balance = balance + 1 WHERE id = {}", account));
-            // A long note sends the writes through the log of the shard's own group.
             execute(fmt::format(
                 "INSERT INTO payment (account, note) SELECT {}, string_agg(md5(n::text), '') "
                 "FROM generate_series(1, {}) n",
@@ -95,7 +94,7 @@ void await_even_spread(Cluster& cluster, int nodes) {
 }
 
 void grow_and_shrink(const std::string& binary, int nodes, int clients) {
-    Cluster cluster(binary, kPermanentNodes, {kStableLeader});
+    Cluster cluster(binary, kPermanentNodes, {kStableLeader, "--commit-groups=1"});
     (void)scalar(
         cluster, 1,
         fmt::format(
@@ -113,7 +112,7 @@ void grow_and_shrink(const std::string& binary, int nodes, int clients) {
     load.await_progress();
     expect_everywhere(cluster, kImbalance, "0");
     await(cluster, 1,
-          "SELECT count(*) > 0 FROM aerolith.jobs WHERE kind = 'row copy' AND target LIKE 'shard "
+          "SELECT count(*) > 0 FROM aerolith.jobs WHERE kind = 'shard move' AND target LIKE 'shard "
           "%' AND total > 0",
           "t");
 

@@ -85,7 +85,7 @@ void archive_places(const std::string& binary, const std::string&) {
     const TemporaryDirectory scratch;
     const std::string place = "file://" + scratch.path();
     Cluster cluster(binary, 4,
-                    {kStableLeader, "-c", "aerolith.backup_to=" + place, "-c",
+                    {kStableLeader, "--commit-groups=1", "-c", "aerolith.backup_to=" + place, "-c",
                      "aerolith.archive_interval=300"});
     const int leader = cluster.await_leader(1), old = leader % 4 + 1, lost = old % 4 + 1;
     Client client(cluster.conninfo(leader)), reader(cluster.conninfo(leader));
@@ -110,7 +110,7 @@ void archive_places(const std::string& binary, const std::string&) {
     client.ask(
         "INSERT INTO far SELECT g, repeat(md5(g::text), 30) FROM generate_series(1, 10000) g");
 
-    // Who has given its rows away stays while their past is needed.
+    // The history moves with the rows.
     reader.ask("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
     client.ask("DELETE FROM far WHERE id % 10 = 0");
     client.ask(fmt::format("ALTER NODE {} SET (zone = 'a')", lost));
@@ -119,9 +119,10 @@ void archive_places(const std::string& binary, const std::string&) {
                                   "WHERE relation = 'far'::regclass AND node = {}",
                                   lost),
                       "complete");
-    client.expect_error(fmt::format("ALTER NODE {} REMOVE", old), "55000");
-    reader.ask("COMMIT");
     client.await_rows("SELECT DISTINCT node FROM aerolith.row_places", std::to_string(lost));
+    client.expect_error(fmt::format("ALTER NODE {} REMOVE", lost), "55000");
+    reader.expect_rows("SELECT count(*) FROM far", "10000");
+    reader.ask("COMMIT");
     expect_restored("SELECT count(*), sum(hashtext(note)) FROM far");
 
     cluster.signal(lost, SIGKILL);

@@ -49,8 +49,7 @@ def insert_person(node, key):
 
 def test_rows_indexes_and_large_values_reach_no_other_node(cluster):
     cluster.sql(*(f"ALTER NODE {number} SET (region = 'eu')" for number in (2, 3)))
-    cluster.fails("55000", "CREATE TABLE person () WITH (placement = 'region=eu')")
-    cluster.fails("0A000", "CREATE TABLE person () WITH (replicas = 2)")
+    cluster.fails("55000", "CREATE TABLE person () WITH (replicas = 3, placement = 'region=eu')")
     cluster.sql("ALTER NODE 4 SET (region = 'eu')")
     retry(cluster, """CREATE TABLE IF NOT EXISTS person (id int PRIMARY KEY, name text, photo bytea)
         WITH (placement = 'region=eu')""")
@@ -62,7 +61,6 @@ def test_rows_indexes_and_large_values_reach_no_other_node(cluster):
         wait_until(lambda: nodes_with(cluster, value) >= {2, 3, 4}, "three copies")
         assert 1 not in nodes_with(cluster, value)
     wait_for_nodes(cluster, "person", 2, 3, 4)
-    cluster.fails("55000", "ALTER NODE 2 REMOVE")
 
 
 def test_ledger_history_has_the_placement(cluster):

@@ -17,11 +17,30 @@ Result<SetGroupPlacement> SetGroupPlacement::decode(ByteReader& reader) {
 Status SetGroupPlacement::apply(ApplyContext& context) const {
     if (directory) context.put_state(state_names::kCommitGroups, directory->encode());
     for (const auto& [index, rule] : rules) {
+        if (rule == IndexRule()) {
+            context.erase_state(state_names::index_rule(index));
+            continue;
+        }
         FieldWriter value;
         value(rule);
         context.put_state(state_names::index_rule(index), value.take());
     }
     return map ? SetShardMap{context.keep(*map)}.apply(context) : Status();
+}
+
+Result<RaftConfiguration> first_configuration(std::string_view entry, std::uint64_t group,
+                                              RaftConfiguration all) {
+    ByteReader reader(entry);
+    if (TRY(reader.get<CommandKind>()) != SetGroupPlacement::kId) return all;
+    const SetGroupPlacement command = TRY(SetGroupPlacement::decode(reader));
+    const GroupSpec* spec = command.directory ? command.directory->find(group) : nullptr;
+    const auto stores_rows = [&](const RaftMember& member) {
+        return member.role == RaftRole::kVoter && spec->members.contains(member.id);
+    };
+    if (!spec || std::ranges::none_of(all, stores_rows)) return all;
+    for (RaftMember& member : all)
+        if (!spec->planned_voters().contains(member.id)) member.role = RaftRole::kSpare;
+    return all;
 }
 
 }  // namespace aerolith

@@ -10,7 +10,7 @@ struct SetGroupPlacement {
     static constexpr CommandKind kId = CommandKind::kSetGroupPlacement;
     struct Rule {
         std::uint32_t index = 0;
-        IndexRule rule;
+        IndexRule rule;  ///< the default value erases the rule
         void fields(auto& archive) { archive(index, rule); }
     };
     std::optional<GroupDirectory> directory;
@@ -22,5 +22,9 @@ struct SetGroupPlacement {
     static Result<SetGroupPlacement> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
 };
+
+/// Returns the first Raft configuration of a group that the log entry `entry` creates. `all` has every node as a voter.
+Result<RaftConfiguration> first_configuration(std::string_view entry, std::uint64_t group,
+                                              RaftConfiguration all);
 
 }  // namespace aerolith

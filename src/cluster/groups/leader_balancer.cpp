@@ -1,5 +1,6 @@
 #include "cluster/groups/leader_balancer.h"
 
+#include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/shard_map.h"
 
 namespace aerolith {
@@ -15,9 +16,10 @@ void LeaderBalancer::run() {
 
 RaftNode LeaderBalancer::heir(const RaftReplica& replica, Counts& led) const {
     RaftNode least = 0;
+    const RaftNode witness = replica.planned_witness();
     for (const RaftMember& member : replica.status().configuration) {
         const bool can = member.role == RaftRole::kVoter && member.id != replica.self() &&
-                         connected_(member.id) && may_lead_(member.id);
+                         member.id != witness && connected_(member.id) && may_lead_(member.id);
         if (can && (least == 0 || led[member.id] < led[least])) least = member.id;
     }
     return least;
@@ -30,6 +32,8 @@ void LeaderBalancer::even_out(std::int64_t now) {
     const RaftNode self = groups_.system().self();
     for (const auto& replica : groups_.all()) {
         const RaftStatus status = replica->status();
+        if (replica->is_spare() ? status.leader == 0 : count_voters(status.configuration) == 1)
+            continue;
         if (status.leader == 0) return;  // an election may change everything
         ++led[status.leader];
         if (!given && status.leader == self && replica->group() != kSystemGroup) given = replica;

@@ -7,7 +7,14 @@ namespace aerolith {
 void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs, RaftIndex applied) {
     Group& group = groups_[replica.group()];
     if (group.is_changing->load()) return;
-    const RaftConfiguration present = replica.status().configuration;
+    RaftConfiguration present = replica.status().configuration;
+    // A silent node is demoted first, so that a majority remains, and retired last, because that needs its answer.
+    std::ranges::sort(present, {}, [&](const RaftMember& member) {
+        const int if_silent = member.role == RaftRole::kVoter ? -1 : 1;
+        return std::pair(replica.is_in_contact(member.id) ? 0 : if_silent, member.id);
+    });
+    LogNeeds of_group = needs;
+    of_group.able.erase(replica.planned_witness());
     const std::set<RaftNode> with_log = nodes_with_log(replica.group(), needs, present);
     for (const RaftMember& member : present) {
         if (with_log.contains(member.id))
@@ -16,7 +23,7 @@ void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs, RaftInd
             group.unneeded.emplace(member.id, applied);
     }
     const std::optional<MemberChange> change = next_change(
-        present, replica.self(), needs, with_log,
+        present, replica.self(), of_group, with_log,
         [&](RaftNode node) { return has_written_(node, group.unneeded[node]); },
         [&](RaftNode node) { return may_go_(replica, node); });
     if (change) start_member_change(replica, *change, group.is_changing);

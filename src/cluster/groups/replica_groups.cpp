@@ -2,6 +2,7 @@
 
 #include "cluster/commands/parts.h"
 #include "cluster/groups/group_frames.h"
+#include "cluster/shards/group_directory.h"
 #include "cluster/state/state_names.h"
 #include "common/assert.h"
 #include "common/mutex_held.h"
@@ -309,7 +310,9 @@ std::set<RaftNode> ReplicaGroups::members_of_all() const {
     for (const RaftMember& member : system_->status().configuration) {
         if (member.role != RaftRole::kSpare) nodes.insert(member.id);
     }
+    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
     for (const auto& replica : all()) {
+        if (directory.ok() && directory->is_down(replica->group())) continue;
         const RaftConfiguration members = replica->status().configuration;
         if (members.empty()) continue;  // a new replica has not published its status yet
         std::erase_if(nodes, [&](RaftNode node) { return !find_member(members, node); });

@@ -43,6 +43,11 @@ Result<bool> ClusterAdministration::transfer_leadership(std::uint64_t group, Raf
                      "cannot transfer leadership to node {}: it is draining, quarantined or faulty",
                      node)
             .hint("Check the state of the node in aerolith.nodes.");
+    if (node == replica->planned_witness())
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot transfer leadership to node {}: it is a witness and stores no rows",
+                     node)
+            .hint("Choose a node that aerolith.replicas shows as a voter.");
     Job job = jobs().begin("leader hand-over", fmt::format("group {} to node {}", group, node));
     Result<bool> done = await_leader(group, node, cancel);
     if (!done.ok())

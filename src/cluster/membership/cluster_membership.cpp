@@ -4,6 +4,7 @@
 #include "cluster/membership/cluster_version.h"
 #include "cluster/placement/system_voters.h"
 #include "cluster/raft/raft_configuration.h"
+#include "cluster/shards/group_directory.h"
 #include "runtime/timeout_scale.h"
 
 namespace aerolith {
@@ -214,7 +215,8 @@ RaftNode ClusterMembership::successor(const RaftReplica& replica) const {
     bool all_are_eligible = true;
     for (const RaftMember& member : replica.status().configuration) {
         if (member.role != RaftRole::kVoter || member.id == replica.self()) continue;
-        if (network_.connected(member.id) && may_lead(member.id))
+        if (network_.connected(member.id) && may_lead(member.id) &&
+            member.id != replica.planned_witness())
             eligible = member.id;
         else
             all_are_eligible = false;
@@ -229,7 +231,7 @@ void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
     if (needs.nodes.contains(configuration_.node))
         return changes_.advance(replica, needs, replica_.applied_index());
     // This node was removed, or has not recorded itself as a member yet.
-    if (replica.group() != kSystemGroup)
+    if (replica.group() != kSystemGroup && count_voters(replica.status().configuration) > 1)
         replica.transfer_leadership(successor(replica), [](RaftOutcome) {});
 }
 
@@ -239,7 +241,11 @@ bool ClusterMembership::may_let_go(const RaftReplica& replica, RaftNode node) co
 }
 
 bool ClusterMembership::in_any_group(RaftNode node, bool except_system_group) const {
+    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
     return std::ranges::any_of(groups_.all(), [&](const std::shared_ptr<RaftReplica>& replica) {
+        if (const std::uint64_t group = replica->group();
+            directory.ok() && directory->is_down(group))
+            return !directory->is_lost(group) && directory->find(group)->voters.contains(node);
         return !(except_system_group && replica->group() == kSystemGroup) &&
                find_member(replica->status().configuration, node);
     });

@@ -1,6 +1,7 @@
 #include "cluster/placement/group_plan.h"
 
 #include <algorithm>
+#include <numeric>
 
 namespace aerolith {
 
@@ -12,41 +13,111 @@ class GroupPlanner {
         : directory_(directory), groups_(directory.groups), nodes_(nodes) {}
 
     void drain_surplus(const std::set<ReplicaPolicy>& policies) {
-        std::map<ReplicaPolicy, std::size_t> counts;
         for (GroupSpec& group : groups_)
-            if (group.state == State::kActive && (!policies.contains(group.policy) ||
-                                                  ++counts[group.policy] > pool_size(group.policy)))
+            if (group.state == State::kActive && !policies.contains(group.policy))
                 group.state = State::kDraining;
-    }
-
-    void grow_pool(const ReplicaPolicy& policy) {
-        if (eligible(policy).size() < kMinGroupMembers) return;
-        // The log of an idle group may still have rows, so the group keeps its labels.
-        const auto is_reusable = [&](const GroupSpec& group) {
-            return (group.state == State::kDraining && group.policy == policy) ||
-                   (group.state == State::kIdle && group.policy.labels == policy.labels);
-        };
-        const std::size_t limit = kMaxCommitGroups / (policy == ReplicaPolicy() ? 1 : 2);
-        for (std::size_t size = directory_.pool(policy).size(); size < pool_size(policy); ++size) {
-            if (const auto old = std::ranges::find_if(groups_, is_reusable); old != groups_.end()) {
-                old->policy = policy;
-                old->state = State::kActive;
-            } else if (groups_.size() < limit) {
-                groups_.push_back({policy});
+        for (const ReplicaPolicy& policy : policies) {
+            while (surplus(policy) > 0) {
+                const std::uint64_t last =
+                    std::ranges::max(directory_.live_pool(policy), {}, [&](std::uint64_t id) {
+                        return std::pair(
+                            id != kFirstCommitGroup && !has_eligible_members(*directory_.find(id)),
+                            id);
+                    });
+                if (directory_.live_pool(policy).size() == 1 || directory_.is_down(last)) break;
+                groups_[last - kFirstCommitGroup].state = State::kDraining;
+                unpin(policy);
             }
         }
     }
 
+    void grow_pool(const ReplicaPolicy& policy) {
+        if (eligible(policy).empty()) return;
+        while (surplus(policy) < 0 || needs_live_group(policy)) {
+            GroupSpec* group = find_free_group(policy);
+            if (!group) return;
+            group->policy = policy;
+            group->state = State::kActive;
+            group->is_vacant = false;
+            unpin(policy);
+        }
+    }
+
     void choose_members() {
-        for (GroupSpec& group : groups_) resize(group);
+        for (GroupSpec& group : groups_)
+            if (!group.is_down) resize(group);
         // Newer groups tend to have fewer rows to copy.
-        for (auto group = groups_.rbegin(); group != groups_.rend(); ++group)
+        for (auto group = groups_.rbegin(); group != groups_.rend(); ++group) {
+            if (group->is_down) continue;
             if (group->state == State::kActive) improve(*group);
+            choose_witness(*group);
+        }
     }
 
   private:
     using State = GroupSpec::State;
     static constexpr std::size_t kDefaultCopies = 3;
+
+    bool has_eligible_members(const GroupSpec& group) const {
+        return std::ranges::includes(eligible(group.policy), group.members);
+    }
+    std::size_t count_live(const std::set<RaftNode>& nodes) const {
+        return static_cast<std::size_t>(
+            std::ranges::count_if(nodes, [&](RaftNode node) { return !is_down(node); }));
+    }
+    void unpin(const ReplicaPolicy& policy) {
+        for (GroupSpec& group : groups_)
+            if (group.policy == policy) group.is_pinned = false;
+    }
+
+    /// Returns how many more groups the policy has than it needs.
+    std::ptrdiff_t surplus(const ReplicaPolicy& policy) const {
+        const auto counts = [&](std::uint64_t id) {
+            return !directory_.is_down(id) || has_eligible_members(*directory_.find(id));
+        };
+        return std::ranges::count_if(directory_.pool(policy), counts) -
+               static_cast<std::ptrdiff_t>(pool_size(policy));
+    }
+
+    /// Returns whether all groups of the policy are down, although the running nodes could store a new table.
+    bool needs_live_group(const ReplicaPolicy& policy) const {
+        return policy != ReplicaPolicy() && count_live(eligible(policy)) >= copies(policy) &&
+               std::ranges::all_of(directory_.pool(policy),
+                                   [&](std::uint64_t id) { return directory_.is_down(id); });
+    }
+
+    // A former group can still have rows in its log or store, so it gives up its labels only as a last resort.
+    GroupSpec* find_free_group(const ReplicaPolicy& policy) {
+        GroupSpec *suitable = nullptr, *last_resort = nullptr;
+        for (GroupSpec& group : groups_) {
+            if (group.is_down || group.state == State::kActive) continue;
+            if (group.state == State::kDraining && group.policy == policy) return &group;
+            if (group.state != State::kIdle && !group.is_vacant) continue;
+            last_resort = &group;
+            // A voter that is down could not be taken off the log.
+            if (!suitable && count_live(group.voters) == group.voters.size() &&
+                (group.policy.labels.empty() || group.policy.labels == policy.labels))
+                suitable = &group;
+        }
+        if (suitable) return suitable;
+        constexpr std::size_t kReservedForFirstGroups = 16;
+        std::size_t limit = kMaxCommitGroups;
+        if (policy != ReplicaPolicy())
+            limit = limit / 2 - (directory_.pool(policy).empty() ? 0 : kReservedForFirstGroups);
+        return groups_.size() < limit ? &groups_.emplace_back() : last_resort;
+    }
+
+    void choose_witness(GroupSpec& group) const {
+        const RaftNode before = std::exchange(group.witness, 0);
+        std::set<RaftNode> others = nodes_.all;
+        for (const RaftNode member : group.members) others.erase(member);
+        if (group.members.size() != 2 || others.empty()) return;
+        const std::set<RaftNode> allowed = matching(group.policy);
+        group.witness = std::ranges::min(others, {}, [&](RaftNode node) {
+            return std::tuple(!nodes_.take.contains(node), !allowed.contains(node), node != before,
+                              is_down(node), cost(group, node));
+        });
+    }
 
     bool uses_all_nodes(const ReplicaPolicy& policy) const {
         return policy == ReplicaPolicy() && nodes_.all.size() < 2 * kDefaultCopies;
@@ -66,13 +137,20 @@ class GroupPlanner {
     std::size_t copies(const ReplicaPolicy& policy) const {
         if (policy.replicas > 0) return policy.replicas;
         if (policy.labels.empty() && !uses_all_nodes(policy)) return kDefaultCopies;
-        return std::max<std::size_t>(matching(policy).size(), kMinGroupMembers);
+        return std::max<std::size_t>(matching(policy).size(), 1);
     }
 
     std::size_t pool_size(const ReplicaPolicy& policy) const {
         const std::size_t each = copies(policy);
-        return std::max<std::size_t>((matching(policy).size() + each - 1) / each,
-                                     policy == ReplicaPolicy() ? directory_.min_groups : 1);
+        if (policy == ReplicaPolicy())
+            return std::max<std::size_t>((nodes_.all.size() + each - 1) / each,
+                                         directory_.min_groups);
+        const std::size_t nodes = eligible(policy).size();
+        if (nodes <= each) return 1;
+        // With this many, all nodes are in the same number of groups, which matters most in a small cluster.
+        constexpr std::size_t kMaxEvenPool = 8;
+        const std::size_t even = nodes / std::gcd(nodes, each);
+        return even <= kMaxEvenPool ? even : (nodes + each - 1) / each;
     }
 
     std::string_view label(RaftNode node, std::string_view name) const {
@@ -94,6 +172,7 @@ class GroupPlanner {
             in_pool += other.policy == group.policy;
             ++overall;
         }
+        if (group.is_pinned) return {in_region, in_zone, 0, 0};
         return {in_region, in_zone, in_pool, overall};
     }
 
@@ -102,7 +181,7 @@ class GroupPlanner {
         // Recovery needs idle groups too, and they must not keep a node from leaving.
         if (group.state == State::kIdle) {
             policy.replicas = kDefaultCopies;
-            if (policy.labels.empty() || eligible(policy).size() < kMinGroupMembers) policy = {};
+            if (policy.labels.empty() || eligible(policy).size() < kDefaultCopies) policy = {};
         }
         if (uses_all_nodes(policy)) return group.members.clear();
         std::set<RaftNode> candidates = eligible(policy);
@@ -117,11 +196,8 @@ class GroupPlanner {
             return std::tuple(!allowed.contains(node), !nodes_.take.contains(node),
                               !before.contains(node), is_down(node), cost(group, node));
         };
-        while (group.members.size() < copies(policy) && !candidates.empty()) {
-            const RaftNode best = std::ranges::min(candidates, {}, rank);
-            if (!allowed.contains(best) && group.members.size() >= kMinGroupMembers) break;
-            group.members.insert(candidates.extract(best));
-        }
+        while (group.members.size() < copies(policy) && !candidates.empty())
+            group.members.insert(candidates.extract(std::ranges::min(candidates, {}, rank)));
     }
 
     // Each replacement lowers the sum of all costs, so repeated plans converge.

@@ -7,15 +7,13 @@ namespace aerolith {
 
 /// The most commit groups of a cluster. Table options can create groups only up to half of this number.
 inline constexpr std::size_t kMaxCommitGroups = 128;
-/// A Raft group cannot shrink below this number of voters, and every member of a commit group stores its rows.
-inline constexpr std::size_t kMinGroupMembers = 3;
 
 /// Returns `directory` with the groups and members that suit the nodes, changing as little as possible.
 ///
 /// The default policy and each of `policies` get enough active groups to use all of their nodes; other groups drain.
 /// The default is a copy on every node up to five nodes, and three copies from six on. The members of a group are in
 /// different regions, and then zones, and all nodes have about the same number of groups. A policy gets no new group
-/// if fewer than kMinGroupMembers eligible nodes have its labels, or if there are too many groups.
+/// if no eligible node has its labels, or if there are too many groups. A group that is down keeps its members.
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
                            const PlacementMembers& nodes);
 

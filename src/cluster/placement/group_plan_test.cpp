@@ -66,22 +66,47 @@ TEST_CASE_FIXTURE(PlannedGroups, "commit groups: members are in different zones"
 TEST_CASE_FIXTURE(PlannedGroups, "commit groups: members have the labels of the policy") {
     for (const RaftNode node : {2u, 3u, 4u, 5u}) nodes.labels[node] = {{"region", "eu"}};
     nodes.labels[1] = {{"region", "us"}};
-    policies = {{0, "region=eu"}, {0, "region=us"}};
+    policies = {{0, "region=eu"}, {0, "region=us"}, {0, "region=asia"}};
     resize(5);
-    REQUIRE(directory.groups.size() == 2);
+    REQUIRE(directory.groups.size() == 3);
+    CHECK(directory.groups[2].members == Nodes{1});
     CHECK(directory.groups[1].members == Nodes{2, 3, 4, 5});
-    // Node 3 has no replacement.
-    for (const RaftNode node : {2u, 3u}) {
-        nodes.labels[node] = nodes.labels[1];
-        settle();
-        CHECK(directory.groups[1].members == Nodes{3, 4, 5});
-    }
+    nodes.labels[2] = nodes.labels[3] = nodes.labels[1];
+    settle();
+    CHECK(directory.groups[1].members == Nodes{4, 5});
+    CHECK(directory.groups[1].planned_voters().size() == 3);
     CHECK(directory.groups.at(2).members == Nodes{1, 2, 3});
 
     policies.erase({0, "region=eu"});
     settle();
-    CHECK(directory.groups[1] ==
-          GroupSpec{{0, "region=eu"}, GroupSpec::State::kDraining, {3, 4, 5}});
+    CHECK(directory.groups[1].state == GroupSpec::State::kDraining);
+    CHECK(directory.groups[1].members == Nodes{4, 5});
+}
+
+TEST_CASE_FIXTURE(PlannedGroups, "commit groups: those of dropped tables are reused") {
+    resize(3);
+    for (int round = 0; round < 70; ++round) {
+        const ReplicaPolicy policy{1, "rack=" + std::to_string(round)};
+        nodes.labels[1] = {{"rack", std::to_string(round)}};
+        directory = plan_groups(directory, {policy}, nodes);
+        REQUIRE(directory.pool(policy).size() == 1);
+        for (GroupSpec& group : directory.groups)
+            group.is_vacant = group.state == GroupSpec::State::kDraining;
+    }
+}
+
+TEST_CASE_FIXTURE(PlannedGroups,
+                  "commit groups: one that is down keeps its members and gets a substitute") {
+    const ReplicaPolicy policy{1, "zone=a"};
+    policies = {policy};
+    nodes.labels[3] = {{"zone", "a"}};
+    resize(3);
+    directory.groups.at(1).is_down = true;
+    nodes.behind = {3};
+    std::swap(nodes.labels[2], nodes.labels[3]);
+    settle();
+    CHECK(directory.groups[1].members == Nodes{3});
+    CHECK(directory.find(directory.live_pool(policy).at(0))->members == Nodes{2});
 }
 
 TEST_CASE_FIXTURE(PlannedGroups, "commit groups: table options cannot use them up") {

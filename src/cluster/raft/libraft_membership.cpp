@@ -1,6 +1,8 @@
 // Proposals, including configuration changes.
 #include "cluster/raft/libraft_core.h"
 
+#include "cluster/shards/shard_map.h"
+
 namespace aerolith {
 
 namespace {
@@ -113,7 +115,8 @@ void LibraftCore::change_configuration(const RaftConfiguration& next) {
     const RaftConfiguration present = from_libraft(raft_.configuration);
     if (!leads()) {
         update_.outcome = RaftOutcome::kNotLeader;
-    } else if (!guards_.may_reduce_voters(count_voters(present), count_voters(next))) {
+    } else if (options_.group <= kSystemGroup &&
+               !guards_.may_reduce_voters(count_voters(present), count_voters(next))) {
         update_.outcome = RaftOutcome::kRefused;
     } else if (promoting_ != 0) {
         update_.outcome = RaftOutcome::kNotNow;

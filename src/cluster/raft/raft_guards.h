@@ -48,7 +48,7 @@ class RaftGuards {
     /// two leaders can have disjoint majorities.
     bool may_change_configuration(RaftTerm term_of_commit, RaftTerm own_term) const;
     /// G7: returns false if a change would reduce the voters below three. With two voters, removing one would leave the
-    /// decision to the other alone.
+    /// decision to the other alone. Commit groups are exempt; see RaftReplica::take().
     bool may_reduce_voters(std::size_t before, std::size_t after) const;
     /// G8: on a term conflict, makes the leader skip back over the whole conflicting term instead of entry by entry.
     void improve_hint(AppendEntriesResult& result, const AppendEntries& refused, const RaftLog& log,

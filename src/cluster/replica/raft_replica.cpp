@@ -177,7 +177,7 @@ Leadership RaftReplica::leadership() const {
 }
 
 bool RaftReplica::holds_lease(RaftTerm term) const {
-    return published_lease_.is_for(term) && !is_suspended() &&
+    return published_lease_.is_for(term) && has_rows() &&
            runtime_.clock.monotonic_nanos() < published_lease_.until();
 }
 
@@ -321,6 +321,10 @@ void RaftReplica::take(RaftUpdate update) {
         quiescence_.record_activity(runtime_.clock.monotonic_nanos());
     if (update.install) begin_install(std::move(*update.install));
     for (RaftAppend& append : update.appends) {
+        // If a leader lost the demotion of the only other voter in a crash, neither could win an election.
+        if (append.entries.back().kind == RaftEntryKind::kConfiguration &&
+            group() != kSystemGroup && count_voters(core_->status().configuration) < 3)
+            write_first_ = true;
         gate_.appended(append);
         retention_.append(append.first, append.entries);
         written_.emplace_back(retention_.last_index(), append.entries.back().term);
@@ -396,6 +400,7 @@ void RaftReplica::apply_committed() {
             bytes += entry.data->size();
             entries.push_back(
                 {record_kind(entry.kind), options_.raft.group, index, entry.term, *entry.data});
+            if (is_witness() && entry.kind == RaftEntryKind::kCommand) entries.back().data = {};
         }
         announcer_.begin_apply();
         is_applying_ = true;
@@ -429,7 +434,7 @@ void RaftReplica::publish() {
         !leader_is_sending())
         status.leader = 0;
     const RaftTerm term = status.term;
-    const bool caught_up = lacks_group_rows()
+    const bool caught_up = lacks_group_rows() || is_witness()
                                ? status.leader != self()
                                : (is_spare || machine_.applied().term == term) && !is_suspended();
     const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};

@@ -123,6 +123,17 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     bool is_spare() const { return is_spare_.load(); }
     /// Tells a replica that receives no log (a spare) the group's current leader, term and configuration. Thread-safe.
     void on_leader_announcement(RaftNode leader, RaftTerm term, RaftConfiguration members);
+    // --- Witnesses; see docs/internals/group-placement.md. Thread-safe.
+    /// The state_names::group_record() that makes this replica a witness when it recovers or resumes.
+    static constexpr std::string_view kWitnessRecord = "!witness";
+    /// Returns whether this replica logs entries and votes, but does not apply them.
+    bool is_witness() const { return is_witness_.load(); }
+    /// Returns whether the store has the group's rows as of applied_index().
+    bool has_rows() const { return !is_suspended() && !is_witness(); }
+    /// Returns GroupSpec::witness of this group, or 0.
+    RaftNode planned_witness() const;
+    /// Returns whether a message from `node` has arrived within the election timeout.
+    bool is_in_contact(RaftNode node) const;
     // --- Snapshot installation. Thread-safe.
     /// Stops applying entries, serving reads and voting until resume().
     void suspend();
@@ -298,6 +309,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void ask_for_state();
     /// Returns whether this is a suspended replica of a commit group. The rest of its node keeps running.
     bool lacks_group_rows() const;
+    Status load_witness_record();
+    void hand_over_as_witness();
     void reload();
     void finish_install();
 
@@ -385,6 +398,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     AnnouncedLeader announced_leader_;        // under mutex_
     std::mutex applying_;
     std::atomic<bool> is_spare_{false};
+    std::atomic<bool> is_witness_{false};
     std::atomic<RaftIndex> applied_index_{0};
     std::atomic<RaftIndex> certified_index_{0};
     std::atomic<std::uint64_t> proposed_{0};

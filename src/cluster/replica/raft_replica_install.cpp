@@ -18,7 +18,7 @@ void RaftReplica::begin_install(RaftSnapshot snapshot) {
     if (options_.need_parts) return options_.need_parts(index);
     recovery_.set_min_index(index);
     // A previously installed snapshot may already cover this one.
-    if (machine_.applied().index >= index) return on_parts_fetched(index);
+    if (machine_.applied().index >= index || is_witness()) return on_parts_fetched(index);
     ask_for_state();
 }
 
@@ -82,9 +82,11 @@ void RaftReplica::resume(std::function<void()> done) {
 void RaftReplica::reload() {
     Status loaded = machine_.load();
     if (loaded.ok()) loaded = evidence_.load(store_);
+    if (loaded.ok()) loaded = load_witness_record();
     if (!loaded.ok()) return options_.on_fatal(loaded.error());
     const RaftIndex applied = machine_.applied().index;
-    if (applied < recovery_.min_index()) return ask_for_state();
+    if (applied < recovery_.min_index() && !(is_witness() && recovery_.target()))
+        return ask_for_state();
     applied_index_.store(applied);
     proposals_.give_up(applied, Error(SqlState::kConnectionFailure,
                                       "it is not known whether the transaction was committed")

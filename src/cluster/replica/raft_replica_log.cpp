@@ -60,6 +60,7 @@ Result<ChainAnchor> RaftReplica::find_anchor(const RecoveredLog& log) const {
 Status RaftReplica::recover(RecoveredLog log) {
     DEBUG_ASSERT(!core_ && !is_stepped_);
     TRY(machine_.load());
+    TRY(load_witness_record());
     RaftPersisted& persisted = log.persisted;
     const bool was_standalone = options_.founder && persisted.hard_state.term == 0 &&
                                 machine_.applied().configuration.empty() &&

@@ -20,6 +20,7 @@ void RaftReplica::begin_turn() {
     notify_leader_awake();
     end_handover();
     if (lacks_state() && core_->leads() && !lease_.released()) take(begin_handover(0));
+    if (is_witness()) hand_over_as_witness();
     compact();
 }
 

@@ -32,8 +32,9 @@ std::optional<std::vector<Shard>> GroupBalance::rebalanced_by(Measure measure,
         for (const std::size_t i : unit) add_range_load(load, loads_[i]);
         if (load.*measure <= best_share) continue;
         const ShardAssignment::Slice& first = assignment_.first_of(unit);
-        const std::vector<std::uint64_t> pool = assignment_.directory().pool(first.rule.policy);
-        if (pool.empty()) continue;
+        const std::vector<std::uint64_t> pool =
+            assignment_.directory().live_pool(first.rule.policy);
+        if (pool.empty() || assignment_.directory().is_down(first.group)) continue;
         const std::uint64_t target = std::ranges::min(pool, {}, total_of);
         if (total_of(first.group) < total_of(target) + std::max(min_gap, 2 * (load.*measure)))
             continue;
@@ -66,8 +67,10 @@ std::size_t GroupBalance::slice_from(const std::string& key) const {
 bool GroupBalance::is_small(const KeySpan& span) const {
     constexpr std::uint64_t kFraction = 4;
     RangeLoad total;
-    for (std::size_t i = slice_from(span.start), end = slice_from(span.end); i < end; ++i)
+    for (std::size_t i = slice_from(span.start), end = slice_from(span.end); i < end; ++i) {
+        if (assignment_.directory().is_down(assignment_.slices()[i].group)) return false;
         add_range_load(total, loads_[i]);
+    }
     return total.bytes < limits_.bytes / kFraction && total.writes <= limits_.writes / kFraction;
 }
 

@@ -46,10 +46,31 @@ std::vector<std::uint64_t> GroupDirectory::pool(const ReplicaPolicy& policy) con
     return ids;
 }
 
+std::vector<std::uint64_t> GroupDirectory::live_pool(const ReplicaPolicy& policy) const {
+    std::vector<std::uint64_t> ids = pool(policy);
+    std::erase_if(ids, [&](std::uint64_t group) { return is_down(group); });
+    return ids.empty() ? pool(policy) : ids;
+}
+
+bool GroupDirectory::is_down(std::uint64_t group) const {
+    return find(group) && find(group)->is_down;
+}
+
+bool GroupDirectory::is_lost(std::uint64_t group) const {
+    return find(group) && find(group)->state == GroupSpec::State::kLost;
+}
+
+std::set<RaftNode> GroupSpec::planned_voters() const {
+    std::set<RaftNode> nodes = members;
+    if (witness != 0) nodes.insert(witness);
+    return nodes;
+}
+
 std::map<std::uint64_t, std::set<RaftNode>> GroupDirectory::members() const {
     std::map<std::uint64_t, std::set<RaftNode>> by_group;
     for (std::size_t i = 0; i < groups.size(); ++i)
-        if (!groups[i].members.empty()) by_group[kFirstCommitGroup + i] = groups[i].members;
+        if (!groups[i].members.empty())
+            by_group[kFirstCommitGroup + i] = groups[i].planned_voters();
     return by_group;
 }
 

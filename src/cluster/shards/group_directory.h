@@ -22,12 +22,26 @@ struct GroupSpec {
         kActive,
         kDraining,  ///< has no shards, but may still own keys
         kIdle,      ///< owns no keys
+        kLost,      ///< its nodes were removed while it was vacant; never runs again
     };
     ReplicaPolicy policy{};
     State state = State::kActive;
-    std::set<RaftNode> members{};  ///< empty: all nodes
+    std::set<RaftNode> members{};  ///< the nodes that store the rows; empty: all nodes
+    RaftNode witness = 0;          ///< the third voter of a group with two members
+    bool is_pinned = false;        ///< MOVE REPLICA chose the members
+
+    // The last observations of the system group's leader
+    std::set<RaftNode> voters{};
+    bool is_down = false;    ///< no majority of `voters` is reachable
+    bool is_vacant = false;  ///< is draining or down, and has only keys of dropped indexes
+
     bool operator==(const GroupSpec&) const = default;
-    void fields(auto& archive) { archive(policy, state, members); }
+    void fields(auto& archive) {
+        archive(policy, state, members, witness, is_pinned, voters, is_down, is_vacant);
+    }
+
+    /// Returns `members` and the witness.
+    std::set<RaftNode> planned_voters() const;
 };
 
 /// The commit groups of a cluster. Groups are reused, but never deleted. The first is always active, with the default
@@ -48,7 +62,11 @@ struct GroupDirectory {
     bool accepts(std::uint64_t group, const ReplicaPolicy& policy) const;
     /// Returns the ids of the active groups with the policy, ascending.
     std::vector<std::uint64_t> pool(const ReplicaPolicy& policy) const;
-    /// Returns GroupSpec::members by group id, for the groups that do not use all nodes.
+    /// Like pool(), but without the groups that are down, unless all are.
+    std::vector<std::uint64_t> live_pool(const ReplicaPolicy& policy) const;
+    bool is_down(std::uint64_t group) const;
+    bool is_lost(std::uint64_t group) const;
+    /// Returns GroupSpec::planned_voters() by group id, for the groups that do not use all nodes.
     std::map<std::uint64_t, std::set<RaftNode>> members() const;
 };
 
@@ -58,8 +76,9 @@ struct IndexRule {
     /// The same nonzero number for a table, the tables that are colocated with it, and their indexes and large values.
     std::uint64_t family = 0;
     bool is_table = false;
+    bool is_tentative = false;  ///< the creation of the index is not known to have committed
     bool operator==(const IndexRule&) const = default;
-    void fields(auto& archive) { archive(policy, family, is_table); }
+    void fields(auto& archive) { archive(policy, family, is_table, is_tentative); }
 };
 /// Rules by index id.
 using IndexRules = std::map<std::uint32_t, IndexRule>;

@@ -68,36 +68,49 @@ bool ShardAssignment::is_accepted(const Slice& slice) const {
 
 std::uint64_t ShardAssignment::choose_group(const Unit& unit) const {
     for (const std::size_t i : unit)
-        if (is_accepted(slices_[i])) return slices_[i].group;
+        if (is_accepted(slices_[i]) && !directory().is_down(slices_[i].group))
+            return slices_[i].group;
     const Slice& first = first_of(unit);
     // The tables of a shard stay together, which needs no new boundary.
     if (unit.front() > 0) {
         const Slice& previous = slices_[unit.front() - 1];
-        if (previous.shard == first.shard && directory().accepts(previous.group, first.rule.policy))
+        if (previous.shard == first.shard && !directory().is_down(previous.group) &&
+            directory().accepts(previous.group, first.rule.policy))
             return previous.group;
     }
     if (first.rule.family == 0) return kFirstCommitGroup;
     std::map<std::uint64_t, std::pair<std::size_t, std::size_t>> counts;
+    std::set<RaftNode> preferred;  // the nodes of a colocated table with another policy
     for (const Unit& other : units_) {
         const Slice& slice = first_of(other);
         counts[slice.group].first += slice.rule.family == first.rule.family;
         ++counts[slice.group].second;
+        if (slice.rule.family == first.rule.family && slice.rule.is_table && is_accepted(slice) &&
+            slice.keys.start.substr(sizeof(std::uint32_t)) ==
+                first.keys.start.substr(sizeof(std::uint32_t)))
+            preferred = directory().find(slice.group)->members;
     }
-    const std::vector<std::uint64_t> pool = directory().pool(first.rule.policy);
+    const std::vector<std::uint64_t> pool = directory().live_pool(first.rule.policy);
     if (pool.empty()) return first.group;
-    return std::ranges::min(pool, {}, [&](std::uint64_t group) { return counts[group]; });
+    return std::ranges::min(pool, {}, [&](std::uint64_t group) {
+        const auto shared =
+            std::ranges::count_if(directory().find(group)->members,
+                                  [&](RaftNode node) { return preferred.contains(node); });
+        return std::pair(-shared, counts[group]);
+    });
 }
 
 void ShardAssignment::enforce_rules(bool gathers) {
     for (const Unit& unit : units_) {
         const std::uint64_t group = choose_group(unit);
         for (const std::size_t i : unit)
-            if (gathers || !is_accepted(slices_[i])) slices_[i].group = group;
+            if ((gathers && !directory().is_down(slices_[i].group)) || !is_accepted(slices_[i]))
+                slices_[i].group = group;
     }
 }
 
 void ShardAssignment::spread(const ReplicaPolicy& policy) {
-    const std::vector<std::uint64_t> pool = directory().pool(policy);
+    const std::vector<std::uint64_t> pool = directory().live_pool(policy);
     std::map<std::uint64_t, std::map<std::uint64_t, std::vector<const Unit*>>> by_family;
     for (const Unit& unit : units_)
         if (const Slice& first = first_of(unit); first.rule.is_table && first.rule.policy == policy)

@@ -1,5 +1,6 @@
 #include "cluster/snapshots/group_copy.h"
 
+#include "cluster/shards/group_directory.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/state_names.h"
 #include "storage/encoding/fields.h"
@@ -19,7 +20,8 @@ GroupCopy::GroupCopy(GroupCopyHost host, std::shared_ptr<RaftReplica> replica)
     : host_(std::move(host)),
       replica_(std::move(replica)),
       group_(replica_->group()),
-      must_erase_(replica_->is_suspended()) {}
+      must_erase_(replica_->is_suspended()),
+      idle_index_(replica_->applied_index()) {}
 
 bool GroupCopy::step() {
     constexpr std::int64_t kRetryNanos = 100'000'000;
@@ -41,6 +43,8 @@ Result<bool> GroupCopy::advance() {
     if (must_erase_) TRY(erase());
     if (phase_ == Phase::kIdle) {
         response_.reset();
+        job_.reset();
+        if (TRY(change_witness_role())) return true;
         if (replica_->needs_state())
             TRY(begin_install());
         else
@@ -106,9 +110,11 @@ Status GroupCopy::take_chunk(std::string_view response) {
             return {};
         }
         horizon_ = horizon;
+        job_.emplace(jobs().begin("row copy", fmt::format("group {}", group_)));
         TRY(erase());
     }
     TRY(write_chunk(chunk));
+    job_->advance(chunk.entries.size());
     if (chunk.is_last) return finish_install();
     ++chunk_;
     return request_chunk(chunk.transfer);
@@ -164,25 +170,65 @@ Status GroupCopy::finish_install() {
     host_.report(Severity::kLog, fmt::format("installed a snapshot of commit group {} from node {}",
                                              group_, source_));
     attempts_ = 0;
+    job_->finish();
+    resume();
+    return {};
+}
+
+void GroupCopy::resume() {
     phase_ = Phase::kResuming;
     response_ = std::make_shared<Response>();
     replica_->resume([response = response_] { response->has_arrived = true; });
-    return {};
+}
+
+Result<bool> GroupCopy::change_witness_role() {
+    constexpr std::int64_t kIntervalNanos = 200'000'000;
+    const std::int64_t now = host_.clock.monotonic_nanos();
+    if (now < check_role_at_ && !replica_->needs_state()) return false;
+    check_role_at_ = now + kIntervalNanos;
+    const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
+    const GroupSpec* spec = directory.find(group_);
+    if (!spec) return false;
+    witness_ = spec->witness;
+    const RaftNode self = replica_->self();
+    if (replica_->is_suspended()) {
+        if (witness_ != self || std::exchange(has_tried_witness_, true)) return false;
+        TRY(erase());
+        const auto batch = host_.store.engine().new_batch();
+        batch->put(Family::kState, state_names::group_record(group_, RaftReplica::kWitnessRecord),
+                   {});
+        batch->erase(Family::kState, state_names::incomplete_group(group_));
+        TRY(host_.store.engine().write(*batch));
+        resume();
+        return true;
+    }
+    has_tried_witness_ = false;
+    // A suspended replica does not campaign, so the witness waits for a leader. A former witness stays until it is needed.
+    if (!replica_->is_witness() || replica_->leadership().leader == 0 ||
+        !(spec->members.empty() || spec->members.contains(self)))
+        return false;
+    (void)replica_->suspend_unless_past(UINT64_MAX);
+    TRY(erase());
+    return true;
 }
 
 // A spare that receives entries is being promoted.
 void GroupCopy::watch_membership() {
     const std::int64_t now = host_.clock.monotonic_nanos();
     const RaftIndex applied = replica_->applied_index();
-    if (std::exchange(idle_index_, applied) != applied || !replica_->is_spare() ||
-        replica_->is_suspended())
+    const bool has_left = idle_index_ == applied && replica_->is_spare();
+    if (!replica_->has_rows() || (!has_left && witness_ != replica_->self())) {
         idle_since_ = now;
-    if (now - idle_since_ < host_.idle_nanos) return;
+        idle_index_ = applied;
+    }
+    // The witness of a new group should be one before the first rows arrive.
+    if (now - idle_since_ < host_.idle_nanos / (witness_ == replica_->self() ? 6 : 1)) return;
     idle_since_ = now;
     successors_.clear();
     for (const RaftMember& member : replica_->status().configuration)
-        if (member.role == RaftRole::kVoter) successors_.push_back(member.id);
-    if (!successors_.empty()) ask_next_successor();
+        if (member.role == RaftRole::kVoter && member.id != witness_)
+            successors_.push_back(member.id);
+    if (successors_.size() >= (witness_ == 0 ? 1u : 2u)) ask_next_successor();
 }
 
 void GroupCopy::ask_next_successor() {
@@ -191,17 +237,23 @@ void GroupCopy::ask_next_successor() {
 }
 
 // Each voter must have a durable copy that is at least as new, in which it votes and this node does not. Two nodes can
-// therefore never rely on each other's copies, however outdated their view of the members is.
+// therefore never rely on each other's copies, however outdated their view of the members is. A future witness
+// keeps its vote, but confirms no copy of its own.
 Status GroupCopy::take_position(std::string_view response) {
     const AppliedState theirs = TRY(decode_applied(response));
     phase_ = Phase::kIdle;
+    const bool becomes_witness = replica_->planned_witness() == replica_->self();
     if (theirs.index < idle_index_ || !is_voter(theirs.configuration, successors_.back()) ||
-        is_voter(theirs.configuration, replica_->self()))
+        (is_voter(theirs.configuration, replica_->self()) && !becomes_witness))
         return {};
     successors_.pop_back();
     if (!successors_.empty()) {
         ask_next_successor();
-    } else if (replica_->is_spare() && replica_->suspend_unless_past(idle_index_)) {
+    } else if (replica_->status().leader == replica_->self()) {
+        replica_->transfer_leadership(0, [](RaftOutcome) {});
+    } else if (becomes_witness
+                   ? replica_->suspend_unless_past(UINT64_MAX)
+                   : replica_->is_spare() && replica_->suspend_unless_past(idle_index_)) {
         TRY(erase());
         host_.report(
             Severity::kLog,

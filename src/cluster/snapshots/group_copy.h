@@ -2,6 +2,7 @@
 
 #include "cluster/shards/group_ownership.h"
 #include "cluster/snapshots/group_snapshot_source.h"
+#include "runtime/jobs.h"
 
 namespace aerolith {
 
@@ -48,6 +49,10 @@ class GroupCopy {
     Status claim_keys(StoreBatch& batch);
     Status finish_install();
 
+    void resume();
+
+    /// Makes a replica without rows a witness, or the reverse, as the directory specifies. Returns whether it did.
+    Result<bool> change_witness_role();
     void watch_membership();
     void ask_next_successor();
     Status take_position(std::string_view response);
@@ -64,6 +69,7 @@ class GroupCopy {
     SqlState reported_ = SqlState::kCannotConnectNow;  // the last failure in the server log
 
     // Installation
+    std::optional<Job> job_;
     std::size_t attempts_ = 0;
     RaftNode source_ = 0;
     std::uint32_t chunk_ = 0;
@@ -72,7 +78,10 @@ class GroupCopy {
     Timestamp horizon_;
     std::string applied_;  // the snapshot's AppliedState, which is written last
 
-    // Leaving
+    // Leaving, or becoming a witness
+    std::int64_t check_role_at_ = 0;
+    bool has_tried_witness_ = false;  // if resuming fails, the replica needs a snapshot
+    RaftNode witness_ = 0;            // the planned one
     RaftIndex idle_index_ = 0;
     std::int64_t idle_since_ = 0;
     std::vector<RaftNode> successors_;  // voters that have yet to confirm their copy

@@ -25,7 +25,7 @@ Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const
     SnapshotExport::Sources sources;
     {
         const auto held = hold_commit_groups(all);
-        if (replica.is_suspended() || is_overtaken(TRY(read_handover_clocks(store)), group))
+        if (!replica.has_rows() || is_overtaken(TRY(read_handover_clocks(store)), group))
             return no_rows_of_group(group);
         TRY(check_applied(store, least));
         for (const std::string& prefix :
@@ -46,7 +46,8 @@ Result<std::string> durable_group_position(RaftReplica& replica, MvccStore& stor
     std::string applied;
     {
         const auto held = replica.hold();
-        if (replica.is_suspended()) return no_rows_of_group(replica.group());
+        if (!replica.has_rows() || replica.planned_witness() == replica.self())
+            return no_rows_of_group(replica.group());
         TRY(store.get_state(state_names::applied(replica.group()), applied));
     }
     TRY(store.engine().flush());

@@ -3,6 +3,7 @@
 #include <thread>
 
 #include "cluster/commands/list.h"
+#include "cluster/commands/set_group_placement.h"
 #include "cluster/placement/system_voters.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/state/commit_checker.h"
@@ -162,7 +163,7 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
             TRY(apply_entry(entry.data, context));
         }
         if (const auto map = context.take_shard_map()) {
-            TRY(begin_groups(*map, entry.index, with_standbys_as_voters(next.configuration), batch,
+            TRY(begin_groups(*map, entry, with_standbys_as_voters(next.configuration), batch,
                              begun));
             map_changed = true;
         }
@@ -213,14 +214,15 @@ void StateMachine::report_digests(const ApplyContext& context) {
 
 /// Initializes each group that appears in the shard map for the first time. It starts with the current members of the
 /// system group, and with the same initial state on all of them.
-Status StateMachine::begin_groups(std::string_view map, RaftIndex made_at,
+Status StateMachine::begin_groups(std::string_view map, const LogRecord& entry,
                                   const RaftConfiguration& members, ApplyBatch& batch,
                                   std::set<std::uint64_t>& begun) {
     for (const Shard& shard : TRY(ShardMap::decode(map))) {
         std::string known;
         const std::string name = state_names::applied(shard.group);
         if (!begun.insert(shard.group).second || TRY(store_.get_state(name, known))) continue;
-        batch.put_state(name, encode_applied(first_state(shard.group, members, made_at)));
+        const RaftConfiguration roles = TRY(first_configuration(entry.data, shard.group, members));
+        batch.put_state(name, encode_applied(first_state(shard.group, roles, entry.index)));
     }
     return {};
 }

@@ -8,6 +8,7 @@
 #include "ddl/tables/incremental_options.h"
 #include "ddl/tables/storage_clauses.h"
 #include "executor/rows/table_format.h"
+#include "txn/groups/committed_rules.h"
 #include "txn/node/cluster_node.h"
 #include "txn/transaction_manager.h"
 
@@ -77,8 +78,8 @@ Status choose_replica_placement(ast::List<ast::Option> options, RelationDescript
     return check_nodes(table, context);
 }
 
-Status place_table_replicas(const RelationDescriptor& table, StatementContext& context,
-                            bool changed) {
+static Status send_table_placement(const RelationDescriptor& table, StatementContext& context,
+                                   bool changed, bool is_transactional) {
     ClusterNode* cluster = context.storage().cluster();
     // Commit groups need a rule for every table, to keep its indexes with it.
     const bool needs_rule = configured_commit_groups > 0 && !table.temporary;
@@ -95,19 +96,34 @@ Status place_table_replicas(const RelationDescriptor& table, StatementContext& c
     order.replicas = table.replicas;
     order.labels = table.placement;
     for (const KeySpan& span : spans) order.spans.push_back({span.start, span.end});
+    order.is_transactional = is_transactional && order.kind == PlacementChange::Kind::kAssign;
+    if (order.is_transactional) {
+        IndexRule rule{{table.replicas, table.placement}, order.index, true};
+        for (const IndexId storage : table.storages()) {
+            if (changed || may_be_remote(table))
+                TRY(write_index_rule(context.transaction(), storage, rule));
+            rule.is_table = false;
+        }
+    }
     return cluster->transactions().place_rows(order, context.cancel_token());
+}
+
+Status place_table_replicas(const RelationDescriptor& table, StatementContext& context,
+                            bool changed) {
+    return send_table_placement(table, context, changed, true);
+}
+
+Status place_copied_table(const RelationDescriptor& table, StatementContext& context) {
+    return send_table_placement(table, context, false, false);
 }
 
 Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
                  StatementContext& context) {
-    if (configured_commit_groups > 0)
-        return Error(SqlState::kFeatureNotSupported,
-                     "moving a replica is not supported with --commit-groups");
     ClusterNode& cluster = *context.storage().cluster();
     TRY(cluster.membership().check_known(from));
     TRY(cluster.membership().check_known(to));
     const KeySpan span = rows_of(shard);
-    bool is_there = false;
+    bool is_there = cluster.transactions().groups() != nullptr;  // the leader checks
     const auto ranges = cluster.rows().placement().ranges();
     for (const PlacedRange& range : *ranges)
         is_there |= range.span.start < span.end && range.span.end > span.start && range.find(from);

@@ -16,9 +16,12 @@ Status choose_replica_placement(ast::List<ast::Option> options, RelationDescript
 Status check_nodes(const RelationDescriptor& table, StatementContext& context);
 /// Asks the leader to assign replicas for the table and its indexes. Takes effect immediately and is not undone by a
 /// rollback. Does nothing in single-node mode, or for a table replicated to every node unless `changed` is true.
-/// With commit groups, it also moves the indexes of any table to the group of its first shard.
+/// With commit groups, it also moves the indexes of any table to the group of its first shard, and existing
+/// rows move only once the transaction has committed.
 Status place_table_replicas(const RelationDescriptor& table, StatementContext& context,
                             bool changed = false);
+/// Like place_table_replicas(), for a restored or copied table. It is independent of any transaction.
+Status place_copied_table(const RelationDescriptor& table, StatementContext& context);
 /// Moves the replica of `shard` from node `from` to node `to`. Fails with 55000 if the shard is replicated to every
 /// node or `from` has no replica of it.
 Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,

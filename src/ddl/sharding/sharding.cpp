@@ -159,8 +159,8 @@ Status adopt_colocation(RelationDescriptor& table, StatementContext& context) {
 }
 
 // The shards come first, so that the replicas of each start on their final nodes.
-Status create_table_shards(const RelationDescriptor& table, const Catalog& catalog,
-                           StatementContext& context) {
+static Status cut_table_shards(const RelationDescriptor& table, const Catalog& catalog,
+                               StatementContext& context) {
     SlotRanges ranges(context);
     if (!ranges.has_cluster()) return {};
     if (const RelationPtr other = catalog.relation(table.sharding.colocated_with)) {
@@ -170,8 +170,19 @@ Status create_table_shards(const RelationDescriptor& table, const Catalog& catal
     } else if (scatters_keys && table.has_rows()) {
         ranges.plan_scattered_shards(table);
     }
-    TRY(ranges.place());
+    return ranges.place();
+}
+
+Status create_table_shards(const RelationDescriptor& table, const Catalog& catalog,
+                           StatementContext& context) {
+    TRY(cut_table_shards(table, catalog, context));
     return place_table_replicas(table, context);
+}
+
+Status create_copied_table_shards(const RelationDescriptor& table, const Catalog& catalog,
+                                  StatementContext& context) {
+    TRY(cut_table_shards(table, catalog, context));
+    return place_copied_table(table, context);
 }
 
 Status shard_rewritten_table(const RelationDescriptor& table, IndexId before,

@@ -19,6 +19,9 @@ Status adopt_colocation(RelationDescriptor& table, StatementContext& context);
 /// single-node mode. `catalog` must contain the table that `table` is colocated with, if any.
 Status create_table_shards(const RelationDescriptor& table, const Catalog& catalog,
                            StatementContext& context);
+/// Like create_table_shards(), for a restored or copied table. It is independent of any transaction.
+Status create_copied_table_shards(const RelationDescriptor& table, const Catalog& catalog,
+                                  StatementContext& context);
 /// Creates the shards of a rewritten table, with the same boundaries and Raft groups as those of its old storage ID
 /// `before`.
 Status shard_rewritten_table(const RelationDescriptor& table, IndexId before,

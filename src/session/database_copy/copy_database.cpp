@@ -179,7 +179,8 @@ class DatabaseCopier {
         for (const RelationDescriptor& table : image_.relations)
             if (table.has_rows() && session_.storage().cluster()) TRY(check_nodes(table, session_));
         for (const RelationDescriptor& table : image_.relations)
-            if (table.has_rows()) TRY(create_table_shards(table, session_.catalog(), session_));
+            if (table.has_rows())
+                TRY(create_copied_table_shards(table, session_.catalog(), session_));
         for (const RelationDescriptor& old : old_relations_)
             if (old.has_rows()) TRY(copier.add_table(old));
         return copier.run(source_, image_.database.oid);

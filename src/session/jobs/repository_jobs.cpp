@@ -17,7 +17,7 @@ RestoreHost restore_host(Backend& session) {
                 },
             .place_table =
                 [&session](const RelationDescriptor& table, const Catalog& catalog) {
-                    return create_table_shards(table, catalog, session);
+                    return create_copied_table_shards(table, catalog, session);
                 },
             .commit_catalog = [&node = session.parts()](Transaction& transaction) -> Status {
                 node.catalogs.begin_change();

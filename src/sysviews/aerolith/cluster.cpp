@@ -104,7 +104,10 @@ Status produce_replicas(SystemViewContext& context, const VirtualTable::Emit& em
         for (const RaftMember& member : status.configuration) {
             TRY(row.set("consensus_group", replica->group())
                     .set("node", member.id)
-                    .set("role", role_word(member.role))
+                    .set("role",
+                         member.role == RaftRole::kVoter && member.id == replica->planned_witness()
+                             ? "witness"
+                             : role_word(member.role))
                     .set("is_leader", member.id == status.leader)
                     .emit());
         }

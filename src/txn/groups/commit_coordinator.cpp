@@ -21,6 +21,7 @@ class CommitCoordinator {
           cancel_(*request_.cancel) {}
 
     Status run() {
+        if (!request_.ends_prepared.empty()) TRY(find_prepared_groups());
         TRY(split());
         if (open_.empty()) return host_.commits.commit(owner_, std::move(request_));
 
@@ -59,6 +60,35 @@ class CommitCoordinator {
         host_.commits.count_commit();
         (void)host_.system.reach(time_, cancel_);  // the next snapshot waits again
         return {};
+    }
+
+    /// Returns the key of the row that lists the groups in which a prepared transaction holds locks.
+    static std::string prepared_groups_key(std::string_view id) {
+        return keys_of_index(kPreparedIndexId).start.append("g").append(id);
+    }
+
+    Status find_prepared_groups() {
+        RowBuffer row;
+        const MvccStore::Version version =
+            TRY(host_.store.latest(prepared_groups_key(request_.ends_prepared), row));
+        if (version.found && !version.deleted)
+            prepared_in_ = TRY(decode_group_fields<std::vector<GroupId>>(row.view()));
+        return {};
+    }
+
+    void record_prepared_groups() {
+        if (request_.prepares)
+            append_write(request_.entry, {WriteEffect::kInsertNew,
+                                          std::nullopt,
+                                          prepared_groups_key(request_.prepares->key()),
+                                          encode_group_fields(accepted_),
+                                          {}});
+        else if (!prepared_in_.empty())
+            append_write(request_.entry, {WriteEffect::kDelete,
+                                          std::nullopt,
+                                          prepared_groups_key(request_.ends_prepared),
+                                          {},
+                                          {}});
     }
 
     CommitShare& share_of(GroupId group) {
@@ -100,9 +130,7 @@ class CommitCoordinator {
 
     void add_locks() {
         for (const GroupId group : locks_.locked_groups()) share_of(group);
-        // The record of a prepared transaction does not name the groups that keep its locks.
-        if (!request_.ends_prepared.empty())
-            for (const GroupId group : host_.layout.groups()) share_of(group);
+        for (const GroupId group : prepared_in_) share_of(group);
     }
 
     /// The system group's leader orders the commits of serializable transactions, and of those with a transaction ID.
@@ -132,6 +160,7 @@ class CommitCoordinator {
                                 cancel_));
         TRY(collect_votes());
         append_write(request_.entry, {WriteEffect::kInsertNew, std::nullopt, key, {}, {}});
+        record_prepared_groups();
         request_.sync = true;
         if (Status voted = host_.commits.commit(owner_, std::move(request_)); !voted.ok()) {
             // A serialization failure is final. After other failures, recovery finds the outcome.
@@ -262,7 +291,7 @@ class CommitCoordinator {
     std::map<GroupId, RequestGroupVote> voted_;
     std::set<GroupId> keeping_locks_;  // the groups that have voted kMoved
     bool has_moved_ = false;           // the attempt has failed only with kMoved
-    std::vector<GroupId> accepted_, without_locks_;
+    std::vector<GroupId> accepted_, without_locks_, prepared_in_;
     OracleTime time_;
     Timestamp expires_;
     std::optional<Error> failure_;  // the reason for which the open groups are asked to refuse

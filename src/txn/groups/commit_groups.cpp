@@ -2,6 +2,7 @@
 
 #include "runtime/random.h"
 #include "storage/mvcc/change_tracker.h"
+#include "txn/groups/group_health.h"
 
 namespace aerolith {
 
@@ -226,6 +227,8 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
+    if (kind == GroupMessage::kListCopies)
+        return encode_group_fields(groups_with_local_rows(host_));
     const auto own = leader(group);
     if (kind == GroupMessage::kRunning) {
         const std::lock_guard lock(mutex_);

@@ -52,7 +52,7 @@ void GroupLeader::end() {
 }
 
 bool GroupLeader::is_current() const {
-    return !ended_ && !replica_->is_suspended() && host_.store.replacements() == replacements_ &&
+    return !ended_ && replica_->has_rows() && host_.store.replacements() == replacements_ &&
            replica_->leadership() == Leadership{term_, replica_->self()};
 }
 

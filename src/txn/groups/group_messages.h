@@ -25,6 +25,7 @@ enum class GroupMessage : std::uint8_t {
     kFinish = 15,
     kInheritLocks = 16,  ///< from a leader to its predecessor
     kReadCurrent = 18,
+    kListCopies = 22,  ///< to any node, which answers with the set of groups whose rows it has
 };
 
 /// The longest time that a request waits at a leader. The sender then repeats it, possibly at another leader.

@@ -13,7 +13,7 @@ struct PlacementChange;
 /// Returns this node's applied GroupPlacement.
 Result<GroupPlacement> read_group_placement(MvccStore& store, const ShardMap& map);
 
-/// Returns whether, as far as this node knows, only nodes with the labels of the group's policy receive its log.
+/// Returns whether, as far as this node knows, only the witness and nodes with the policy's labels receive the log.
 Result<bool> has_only_allowed_members(const CommitGroupsHost& host, std::uint64_t group);
 
 /// Calls `send`, which must have the leader execute `order` (PlacementChange::Kind::kAssign), and waits for the keys to
@@ -22,7 +22,8 @@ Result<bool> has_only_allowed_members(const CommitGroupsHost& host, std::uint64_
 Status assign_and_await(CommitGroups& groups, const PlacementChange& order,
                         const std::function<Status()>& send, CancelToken& cancel);
 
-/// Returns the load of each slice. Fails with 57P03 if a group does not answer or does not own its slices yet.
+/// Returns the load of each slice; 0 in a group that is down.
+/// Fails with 57P03 if a group does not answer or does not own its slices yet.
 Result<std::vector<RangeLoad>> measure_slices(CommitGroups& groups,
                                               const ShardAssignment& assignment,
                                               CancelToken& cancel);

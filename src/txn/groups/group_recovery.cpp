@@ -37,7 +37,10 @@ Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& co
         votes.push_back(TRY(system_vote(host_, commit.id, stopping_)));
     } else {
         std::map<GroupId, RequestGroupVote> requests;
-        for (const GroupId group : commit.share.participants) requests[group].id = commit.id;
+        // The client may have been told of a commit, so a lost group counts as having accepted.
+        const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
+        for (const GroupId group : commit.share.participants)
+            if (!directory.is_lost(group)) requests[group].id = commit.id;
         for (const auto& [group, vote] : client_.call_all(requests, stopping_))
             votes.push_back(vote.ok() ? *vote : GroupVote());
     }

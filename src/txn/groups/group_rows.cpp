@@ -42,7 +42,7 @@ Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownersh
 
 bool GroupRows::is_applied(GroupId group, const ResolvedTimestamp& resolved) const {
     const std::shared_ptr<RaftReplica> replica = find_(group);
-    return replica && !replica->is_suspended() && replica->applied_index() >= resolved.index;
+    return replica && replica->has_rows() && replica->applied_index() >= resolved.index;
 }
 
 void GroupRows::note_resolved(GroupId group, ResolvedTimestamp resolved) {
@@ -56,10 +56,12 @@ void GroupRows::note_resolved(GroupId group, ResolvedTimestamp resolved) {
 }
 
 Timestamp GroupRows::resolved() {
+    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
     const std::lock_guard lock(mutex_);
     Timestamp lowest = system_.visible();  // unknown groups commit above it
     for (const GroupId group : layout_.groups())
-        lowest = std::min(lowest, progress_[group].newest.timestamp);
+        if (!directory.ok() || !directory->is_lost(group))
+            lowest = std::min(lowest, progress_[group].newest.timestamp);
     return lowest;
 }
 
@@ -73,7 +75,8 @@ bool GroupRows::can_read_here(GroupId group, Timestamp snapshot) {
 
 bool GroupRows::is_member(GroupId group) const {
     const std::shared_ptr<RaftReplica> replica = find_(group);
-    return replica && !replica->is_spare();
+    if (!replica || replica->is_spare() || replica->is_witness()) return false;
+    return replica->has_rows() || is_voter(replica->status().configuration, replica->self());
 }
 
 // If the replica still owns the keys after it has applied a resolved timestamp, their next owner commits above that.

@@ -65,7 +65,13 @@ Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, CancelTok
     }
     position_ = TRY(leader_->release(keys, shard.group, cancel));
     const std::size_t versions = TRY(deliver(cancel));
-    jobs_.at(shard.id).advance(versions);
+    constexpr std::uint64_t kTypicalVersionBytes = 100;
+    Job& job = jobs_.at(shard.id);
+    const std::uint64_t done = job.record().done + versions;
+    const std::uint64_t bytes_left = position_ < keys.end ? host_.store.engine().approximate_bytes(
+                                                                Family::kRows, position_, keys.end)
+                                                          : 0;
+    job.progress(done, done + bytes_left / kTypicalVersionBytes);
     return versions <= kFewVersions && position_ == keys.end;
 }
 

@@ -181,9 +181,13 @@ class LeaderTerm {
     Status change_groups(const std::function<Status(GroupPlacement&)>& change);
     /// Executes PlacementChange::Kind::kAssign.
     Status assign_indexes(const PlacementChange& order, CancelToken& cancel);
+    /// Executes PlacementChange::Kind::kMove.
+    Status move_group_replica(const PlacementChange& order);
     void maintain_commit_groups(std::int64_t now);
     /// Adapts the number of commit groups, and their members, to the nodes.
     Status resize_commit_groups();
+    /// Erases the rules of indexes that were purged, or whose creation was rolled back.
+    Status erase_unused_rules();
     /// Makes at most one move, split for load, or merge. Fails with 57P03 while keys are moving.
     Status balance_commit_groups(std::int64_t now);
     /// Changes the row placement and waits until the change has been applied on this node. With `awaits_nodes`, first

@@ -1,20 +1,37 @@
 // The leader's management of commit groups: their number, their members and their shards.
 #include "cluster/commands/set_group_placement.h"
 #include "cluster/placement/group_plan.h"
+#include "cluster/placement/move_replica.h"
 #include "runtime/statement_cancel.h"
 #include "txn/groups/commit_groups.h"
+#include "txn/groups/committed_rules.h"
+#include "txn/groups/group_health.h"
 #include "txn/groups/group_placement.h"
 #include "txn/leader/leader_term.h"
 
 namespace aerolith {
 
-/// Plans the groups for the rules of `placement`. A removed node leaves the system group last, but counts no longer.
-static Status replan_groups(GroupPlacement& placement, PlacementMembers nodes, MvccStore& store) {
-    for (const RaftNode node : std::set(nodes.all))
+/// A removed node leaves the system group last, but counts no longer.
+static Result<PlacementMembers> nodes_for_groups(const LeaderComponents& parts) {
+    const CommitGroupsHost& host = parts.rows->groups->host();
+    PlacementMembers nodes = parts.placement_members();
+    for (const RaftNode node : std::set(nodes.all)) {
+        if (node != host.system.self() && !host.network.connected(node)) nodes.behind.insert(node);
         if (std::string address;
-            TRY(store.get_state(state_names::member(node), address)) && address.empty())
+            TRY(parts.store.get_state(state_names::member(node), address)) && address.empty()) {
             nodes.all.erase(node);
-    std::set<ReplicaPolicy> policies;
+            nodes.take.erase(node);
+        }
+    }
+    return nodes;
+}
+
+/// Plans the groups for the rules of `placement`, and for `policies`.
+static Status replan_groups(GroupPlacement& placement, const LeaderComponents& parts,
+                            std::set<ReplicaPolicy> policies = {}) {
+    const PlacementMembers nodes = TRY(nodes_for_groups(parts));
+    observe_groups(placement.directory, parts.rows->groups->host(), nodes.all);
+    TRY(apply_committed_rules(parts.store, placement.rules));
     for (const auto& [index, rule] : placement.rules)
         if (!placement.dropped.contains(index)) policies.insert(rule.policy);
     placement.directory = plan_groups(std::move(placement.directory), std::move(policies), nodes);
@@ -37,52 +54,75 @@ Status LeaderTerm::change_groups(const std::function<Status(GroupPlacement&)>& c
         if (const auto old = before.rules.find(index);
             old == before.rules.end() || old->second != rule)
             entry.rules.push_back({index, rule});
+    for (const auto& [index, rule] : before.rules)
+        if (!after.rules.contains(index)) entry.rules.push_back({index, {}});
     if (!entry.directory && !entry.map && entry.rules.empty()) return {};
     return propose_change(encode_entry(entry));
 }
 
 Status LeaderTerm::assign_indexes(const PlacementChange& order, CancelToken& cancel) {
     TRY(create_commit_groups(cancel));
-    if (order.replicas > 0 && order.replicas < kMinGroupMembers)
-        return unsupported_with_commit_groups("a replication factor below three");
     const ReplicaPolicy policy{order.replicas, std::string(order.labels)};
     return change_groups([&](GroupPlacement& placement) -> Status {
         for (const PlacementChange::Span& span : order.spans) {
             if (span.start.size() != sizeof(std::uint32_t) || !GroupLayout::is_data(span.start))
                 return FieldReader::corrupt();
-            placement.rules[load_big<std::uint32_t>(span.start.data())] = {
-                policy, order.index, &span == &order.spans.front()};
+            const IndexRule rule{policy, order.index, &span == &order.spans.front(),
+                                 order.is_transactional && policy != ReplicaPolicy()};
+            const auto found =
+                placement.rules.emplace(load_big<std::uint32_t>(span.start.data()), rule).first;
+            if (!order.is_transactional) found->second = rule;
         }
         if (policy == ReplicaPolicy()) return {};
         const PlacementMembers nodes = parts_.placement_members();
         const std::set<RaftNode>& usable =
             placement.directory.pool(policy).empty() ? nodes.take : nodes.all;
-        if (nodes_for_policy(policy, usable, nodes.labels).size() < kMinGroupMembers)
-            return Error(SqlState::kObjectNotInPrerequisiteState,
-                         "cannot place rows: a commit group needs three nodes that match the "
-                         "placement and accept rows")
+        if (nodes_for_policy(policy, usable, nodes.labels).empty())
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "cannot place rows: no node with the labels \"{}\" is accepting rows",
+                         policy.labels)
                 .hint("Check the labels and states of the nodes in aerolith.nodes.");
-        TRY(replan_groups(placement, nodes, parts_.store));
+        TRY(replan_groups(placement, parts_, {policy}));
         if (!placement.directory.pool(policy).empty()) return {};
         return Error(SqlState::kProgramLimitExceeded, "there are too many commit groups")
             .hint("Use the same replicas and placement as an existing table.");
     });
 }
 
+Status LeaderTerm::move_group_replica(const PlacementChange& order) {
+    if (order.spans.size() != 1) return FieldReader::corrupt();
+    const KeySpan keys{std::string(order.spans[0].start), std::string(order.spans[0].end)};
+    return change_groups([&](GroupPlacement& placement) -> Status {
+        return move_replica(placement, keys, order.node, order.to, TRY(nodes_for_groups(parts_)));
+    });
+}
+
 Status LeaderTerm::resize_commit_groups() {
-    const GroupDirectory seen = TRY(GroupDirectory::read(parts_.store));
-    std::map<GroupId, ListOwnedKeys> draining;
-    for (GroupId group = kFirstCommitGroup; seen.find(group); ++group)
-        if (seen.find(group)->state == GroupSpec::State::kDraining) draining[group] = {};
+    CommitGroups& groups = *parts_.rows->groups;
     CancelToken never;
-    const auto answers = parts_.rows->groups->client().call_all(draining, never);
+    const GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));
+    const PlacementMembers nodes = TRY(nodes_for_groups(parts_));
+    const GroupDirectory surveyed = TRY(survey_groups(groups, seen, nodes.all, never));
     return change_groups([&](GroupPlacement& placement) {
-        const bool is_current = placement.directory == seen;
-        for (const auto& [group, owned] : answers)
-            if (is_current && owned.ok() && owned->empty())
-                placement.directory.groups[group - kFirstCommitGroup].state =
-                    GroupSpec::State::kIdle;
-        return replan_groups(placement, parts_.placement_members(), parts_.store);
+        if (placement.directory == seen.directory && placement.shards == seen.shards)
+            placement.directory = surveyed;
+        return replan_groups(placement, parts_);
+    });
+}
+
+Status LeaderTerm::erase_unused_rules() {
+    const CommitGroupsHost& host = parts_.rows->groups->host();
+    CancelToken never;
+    TRY(erase_purged_rules(host, never));
+    const GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));
+    const std::set<std::uint32_t> ended = TRY(find_ended_creations(host, seen, never));
+    if (ended.empty()) return {};
+    return change_groups([&](GroupPlacement& placement) -> Status {
+        TRY(replan_groups(placement, parts_));
+        std::erase_if(placement.rules, [&](const auto& each) {
+            return each.second.is_tentative && ended.contains(each.first);
+        });
+        return {};
     });
 }
 
@@ -132,6 +172,7 @@ void LeaderTerm::maintain_commit_groups(std::int64_t now) {
     constexpr std::int64_t kPauseFactor = 20, kMaxPauseNanos = 5'000'000'000;
     if (now < plan_groups_at_) return;
     (void)resize_commit_groups();
+    if (is_open()) (void)erase_unused_rules();  // it takes locks, and this thread opens the term
     (void)balance_commit_groups(now);
     plan_groups_at_ =
         now + std::min(kPauseFactor * (parts_.clock.monotonic_nanos() - now), kMaxPauseNanos);

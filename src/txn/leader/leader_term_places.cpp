@@ -95,8 +95,9 @@ std::string LeaderTerm::take(RaftNode, const PlaceRowsRequest& request, CancelTo
     Status sound = check_order(order);
     if (!sound.ok()) return failure(sound.error());
     const Status changed =
-        order.kind == PlacementChange::Kind::kAssign
-            ? assign_indexes(order, cancel)
+        order.kind == PlacementChange::Kind::kAssign ? assign_indexes(order, cancel)
+        : order.kind == PlacementChange::Kind::kMove && parts_.commit_groups > 0
+            ? move_group_replica(order)
             : change_places([&order](PlacementPlan& plan) { return carry_out(order, plan); },
                             order.kind == PlacementChange::Kind::kPlace);
     if (ended_.load()) return stale();

@@ -80,7 +80,9 @@ Status keep_same_family(std::vector<std::string>& keys, const std::string& middl
     IndexRules rules = TRY(read_index_rules(store));
     std::erase_if(keys, [&](const std::string& key) {
         const IndexRule& rule = rules[load_big<std::uint32_t>(key.data())];
-        return !rule.is_table || rule != rules[load_big<std::uint32_t>(middle.data())];
+        const IndexRule& split = rules[load_big<std::uint32_t>(middle.data())];
+        return !rule.is_table || !split.is_table || rule.family != split.family ||
+               rule.policy != split.policy;
     });
     return {};
 }

@@ -25,6 +25,8 @@ struct PlacementChange {
     };
 
     Kind kind = Kind::kPlace;
+    /// For kAssign: the caller has used write_index_rule(). Existing rules keep their policy, and new ones are tentative.
+    bool is_transactional = false;
     std::vector<Span> spans;
     std::uint32_t replicas = 0;  ///< for kPlace: the replication factor
     /// For kPlace: the labels that a node must have to store the rows; see node_labels.h.
@@ -35,7 +37,9 @@ struct PlacementChange {
     /// rows. For kLost, the index at which `node` lost its copy. For kAssign, IndexRule::family.
     RaftIndex index = 0;
 
-    void fields(auto& archive) { archive(kind, spans, replicas, labels, node, to, index); }
+    void fields(auto& archive) {
+        archive(kind, is_transactional, spans, replicas, labels, node, to, index);
+    }
 };
 
 }  // namespace aerolith

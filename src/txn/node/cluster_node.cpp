@@ -3,7 +3,6 @@
 #include "cluster/groups/election_log.h"
 #include "cluster/membership/cluster_version.h"
 #include "cluster/membership/voter_balancer.h"
-#include "cluster/placement/group_plan.h"
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/shard_map.h"
@@ -11,6 +10,7 @@
 #include "storage/mvcc/change_tracker.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/group_digests.h"
+#include "txn/groups/group_health.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
@@ -29,26 +29,19 @@ static bool is_sole_history_holder(RaftNode node, NodeRows& rows) {
     });
 }
 
-/// Returns whether removing `node` would leave a commit group without a voter, or with too few nodes for its placement.
+/// Returns whether removing `node` would leave a commit group without its rows or its quorum.
 static bool is_needed_by_group(RaftNode node, const ReplicaGroups& groups,
                                const ClusterMembership& membership, MvccStore& store) {
     if (configured_commit_groups == 0) return false;
     const Result<AddressBook> nodes = membership.members();
     const Result<GroupDirectory> directory = GroupDirectory::read(store);
-    const Result<LabelsOfNodes> labels = read_labels(store);
-    if (!nodes.ok() || !directory.ok() || !labels.ok()) return true;
+    if (!nodes.ok() || !directory.ok()) return true;
     std::set<RaftNode> others;
     for (const auto& [other, address] : *nodes)
         if (other != node) others.insert(other);
     for (const auto& replica : groups.all()) {
-        const RaftConfiguration members = replica->status().configuration;
         const GroupSpec* spec = directory->find(replica->group());
-        if (!spec || !is_voter(members, node)) continue;
-        if (std::ranges::none_of(others, [&](RaftNode other) { return is_voter(members, other); }))
-            return true;
-        if (!spec->policy.labels.empty() && spec->state != GroupSpec::State::kIdle &&
-            nodes_for_policy(spec->policy, others, *labels).size() < kMinGroupMembers)
-            return true;
+        if (spec && depends_on_node(*spec, *replica, node, others)) return true;
     }
     return false;
 }
@@ -245,7 +238,8 @@ DigestOptions ClusterNode::digest_options() {
     };
     digests.network = network_.get();
     digests.on_differs = [this](const Error& damage) {
-        if (rows_->placement().has_only_copy(configuration_.node))
+        if (rows_->placement().has_only_copy(configuration_.node) ||
+            is_needed_by_group(configuration_.node, *groups_, *membership_, store_))
             stop_node(
                 damage.clone().hint("This node stores the only copy of some rows, so it cannot "
                                     "repair itself from another node."));

@@ -35,6 +35,7 @@ struct PreparedHold {
 /// A transaction between PREPARE TRANSACTION and COMMIT PREPARED or ROLLBACK PREPARED. It is stored as rows of a system
 /// index that is replicated to every node. On-disk format; do not change:
 ///   head   index 3: "h" id 00                  -> format(u8) and the fields
+///   groups index 3: "g" id 00                  -> the commit groups that keep its locks, if any
 ///   writes index 3: "w" id 00 number(u32 BE)   -> a piece of: table locks(u32 size, fields of
 ///                                                 TableLockCondition) and its WriteTransaction
 struct PreparedTransaction {

@@ -4,6 +4,7 @@
 #include "storage/segments/segment_store.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/groups/commit_groups.h"
+#include "txn/groups/group_health.h"
 #include "txn/rows/execute_row_read.h"
 #include "txn/rows/read_remote_keys.h"
 
@@ -265,8 +266,14 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
         rest.start = answer->more ? answer->row : question.span.end;
     }
     if (!groups()) return {};
-    return groups()->rows().read_changes(
-        {RowReadKind::kChanges, from, to, {system_end, kEndOfKeys}}, visit, cancel);
+    const std::vector<KeySpan> spans =
+        TRY(spans_with_changes(store_, {system_end, kEndOfKeys}, from));
+    for (const KeySpan& span : spans) {
+        Status read =
+            groups()->rows().read_changes({RowReadKind::kChanges, from, to, span}, visit, cancel);
+        if (!read.ok()) return dropped.explain_failure(read.take_error(), span);
+    }
+    return {};
 }
 
 Status CommittedRows::check_kept(Timestamp since, CancelToken& cancel) {

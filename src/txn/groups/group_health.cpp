@@ -1,0 +1,157 @@
+#include "txn/groups/group_health.h"
+
+#include "txn/cleanup/dropped_indexes.h"
+#include "txn/groups/commit_groups.h"
+
+namespace aerolith {
+
+static std::set<RaftNode> voting_nodes(const RaftConfiguration& configuration) {
+    std::set<RaftNode> voters;
+    for (const RaftMember& member : configuration)
+        if (member.role == RaftRole::kVoter) voters.insert(member.id);
+    return voters;
+}
+
+static bool has_majority_among(const std::set<RaftNode>& voters, const std::set<RaftNode>& nodes) {
+    return 2 * std::ranges::count_if(voters, [&](RaftNode node) { return nodes.contains(node); }) >
+           std::ssize(voters);
+}
+
+std::set<GroupId> groups_with_local_rows(const CommitGroupsHost& host) {
+    std::set<GroupId> groups;
+    for (const GroupId group : host.layout.groups())
+        if (const auto replica = host.find(group); replica && replica->has_rows())
+            groups.insert(group);
+    return groups;
+}
+
+static Result<SpanSet> read_purged_keys(MvccStore& store) {
+    const std::string_view prefix = state_names::kErasedIndexPrefix;
+    SpanSet keys;
+    const auto names = store.iterate_state(prefix);
+    for (names->seek(prefix); names->valid(); names->next())
+        keys.add(keys_of_index(load_big<std::uint32_t>(names->key().data() + prefix.size())));
+    TRY(names->status());
+    return keys;
+}
+
+Result<std::vector<KeySpan>> spans_with_changes(MvccStore& store, const KeySpan& keys,
+                                                Timestamp since) {
+    const GroupDirectory directory = TRY(GroupDirectory::read(store));
+    if (std::ranges::none_of(directory.groups, &GroupSpec::is_down)) return std::vector{keys};
+    std::vector<KeySpan> spans;
+    SpanSet live;
+    live.add(keys);
+    const auto dropped = TRY(read_dropped_indexes(store));
+    for (const auto& [index, dropped_at] : dropped) {
+        if (dropped_at > since && live.covers(keys_of_index(index)))
+            spans.push_back(keys_of_index(index));
+        live.remove(keys_of_index(index));
+    }
+    live.remove(TRY(read_purged_keys(store)));
+    spans.insert(spans.end(), live.begin(), live.end());
+    std::ranges::sort(spans, {}, &KeySpan::start);
+    return spans;
+}
+
+void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
+                    const std::set<RaftNode>& nodes) {
+    std::set<RaftNode> reachable{host.system.self()};
+    for (const RaftNode node : host.members())
+        if (host.network.connected(node)) reachable.insert(node);
+    for (GroupId group = kFirstCommitGroup; directory.find(group); ++group) {
+        GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
+        const auto replica = host.find(group);
+        // A group on all nodes is available whenever the system group is.
+        if (!replica || directory.is_lost(group) || (spec.members.empty() && spec.voters.empty()))
+            continue;
+        // Without a leader, a spare knows only the configuration at which it left.
+        if (const RaftStatus status = replica->status();
+            spec.voters.empty() || reachable.contains(status.leader))
+            spec.voters = voting_nodes(status.configuration);
+        if (spec.voters.empty()) continue;
+        const bool was_removed = spec.voters.size() == 1 && !nodes.contains(*spec.voters.begin());
+        if (was_removed && group != kFirstCommitGroup) spec.state = GroupSpec::State::kDraining;
+        const bool is_down = was_removed || !has_majority_among(spec.voters, reachable);
+        if (std::exchange(spec.is_down, is_down) != is_down) spec.is_vacant = false;
+    }
+}
+
+// The timestamp exceeds the number of every earlier handover of the lost group.
+static void adopt_purged_keys(CommitGroups& groups, GroupId lost, const KeySpan& keys,
+                              CancelToken& cancel) {
+    std::map<GroupId, AdoptKeys> requests;
+    AdoptKeys& request = requests[kFirstCommitGroup];
+    request.from = lost;
+    request.clock.raise(lost, groups.host().system.visible().value);
+    request.rows.span = {keys};
+    (void)groups.client().call_all(requests, cancel);  // the next survey retries
+}
+
+Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement& placement,
+                                     const std::set<RaftNode>& nodes, CancelToken& cancel) {
+    using State = GroupSpec::State;
+    GroupDirectory directory = placement.directory;
+    const bool any_is_down = std::ranges::any_of(directory.groups, &GroupSpec::is_down);
+    std::map<GroupId, ListOwnedKeys> requests;
+    for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
+        if (!directory.is_down(group) &&
+            (any_is_down || directory.find(group)->state == State::kDraining))
+            requests[group] = {};
+    if (requests.empty()) return directory;
+
+    const SpanSet purged = TRY(read_purged_keys(groups.host().store));
+    SpanSet dropped = purged, unclaimed;
+    for (const std::uint32_t index : placement.dropped) dropped.add(keys_of_index(index));
+    const auto are_dropped = [&](const SpanSet& keys) {
+        return std::ranges::all_of(keys, [&](const KeySpan& span) { return dropped.covers(span); });
+    };
+    unclaimed.add(data_keys());
+    std::size_t settled = 0;  // groups that have answered or are lost
+    for (const auto& [group, owned] : groups.client().call_all(requests, cancel)) {
+        if (!owned.ok()) continue;
+        ++settled;
+        unclaimed.remove(*owned);
+        GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
+        if (spec.state != State::kDraining) continue;
+        spec.is_vacant = are_dropped(*owned);
+        if (owned->empty()) spec.state = State::kIdle;
+    }
+    if (!any_is_down) return directory;
+
+    const ShardAssignment assignment(placement);
+    GroupId lost = 0;
+    for (GroupId group = kFirstCommitGroup + 1; directory.find(group); ++group) {
+        GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
+        if (spec.state == State::kLost) {
+            lost = group;
+            ++settled;
+        } else if (spec.is_down) {
+            spec.is_vacant =
+                are_dropped(unclaimed) &&
+                std::ranges::count(assignment.slices(), group, &ShardAssignment::Slice::group) == 0;
+            if (spec.is_vacant && !has_majority_among(spec.voters, nodes))
+                spec.state = State::kLost;
+        }
+    }
+    if (lost != 0 && settled == directory.groups.size())
+        for (const KeySpan& span : unclaimed)
+            if (const auto keys = purged.first_within(span))
+                adopt_purged_keys(groups, lost, *keys, cancel);
+    return directory;
+}
+
+bool depends_on_node(const GroupSpec& spec, const RaftReplica& replica, RaftNode node,
+                     const std::set<RaftNode>& others) {
+    if (spec.is_vacant) return false;
+    const RaftStatus status = replica.status();
+    const std::set<RaftNode> voters = status.leader != 0 || spec.voters.empty()
+                                          ? voting_nodes(status.configuration)
+                                          : spec.voters;
+    if (!voters.contains(node)) return false;
+    if ((spec.is_down || voters.size() < 3) && !has_majority_among(voters, others)) return true;
+    return std::ranges::none_of(
+        voters, [&](RaftNode voter) { return voter != spec.witness && others.contains(voter); });
+}
+
+}  // namespace aerolith

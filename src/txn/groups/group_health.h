@@ -1,0 +1,36 @@
+#pragma once
+
+#include "cluster/shards/shard_assignment.h"
+
+namespace aerolith {
+
+// Commit groups whose nodes are down or gone; see docs/internals/group-placement.md.
+
+class CancelToken;
+class CommitGroups;
+class RaftReplica;
+struct CommitGroupsHost;
+
+/// Returns the groups of which this node has a complete copy.
+std::set<std::uint64_t> groups_with_local_rows(const CommitGroupsHost& host);
+
+/// Returns ascending spans that cover all changes of `keys` after `since`. If a group is down, they omit the indexes that
+/// were dropped by then, and each index that was dropped later is a span of its own.
+Result<std::vector<KeySpan>> spans_with_changes(MvccStore& store, const KeySpan& keys,
+                                                Timestamp since);
+
+/// Updates GroupSpec::voters and is_down without calling other nodes. `nodes` are the members of the cluster.
+void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
+                    const std::set<RaftNode>& nodes);
+
+/// Asks the groups for their keys, and returns the directory with the groups that are now idle, vacant or lost. Gives
+/// the purged keys of lost groups to the first group.
+Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement& placement,
+                                     const std::set<RaftNode>& nodes, CancelToken& cancel);
+
+/// Returns whether the group would lose rows, or could never regain its quorum, if only the nodes `others` remained and
+/// `node` did not.
+bool depends_on_node(const GroupSpec& spec, const RaftReplica& replica, RaftNode node,
+                     const std::set<RaftNode>& others);
+
+}  // namespace aerolith
