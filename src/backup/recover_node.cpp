@@ -9,6 +9,7 @@
 #include "cluster/membership/node_identity.h"
 #include "executor/rows/table_format.h"
 #include "storage/encryption/key_manager.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "storage/rocksdb/rocks_store.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/removal_marker.h"
@@ -43,16 +44,23 @@ Status copy_node(const fs::path& from, const fs::path& to) {
 }
 
 Result<SalvagedLog> salvage_directory(RaftNode node, const std::string& path,
-                                      const std::string& master_key) {
+                                      const RecoveryOptions& options) {
     const DataDirectory directory = TRY(DataDirectory::claim(system_disk(), path));
     KeyManager encryption(system_runtime(), path);
-    TRY(encryption.open(master_key));
+    TRY(encryption.open(options.master_key));
     MvccStore store(TRY(open_rocks_store(directory.store_path(), {.disk = &encryption.disk()})));
     SalvagedLog salvaged = TRY(salvage_member(
-        node, store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime()))));
+        node, store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
+        RecoveryPointFile(system_disk(), options.survivor).read()));
     for (const std::string& segment : TRY(system_disk().list(directory.log_path())))
         TRY(system_disk().remove(directory.log_path() + "/" + segment));
     return salvaged;
+}
+
+bool has_keys_with_prefix(const std::vector<KeySpan>& spans, std::string_view prefix) {
+    const KeySpan all = KeySpan::of_prefix(prefix);
+    return std::ranges::any_of(
+        spans, [&](const KeySpan& span) { return span.start < all.end && all.start < span.end; });
 }
 
 std::vector<std::string> tables_in(const std::vector<KeySpan>& spans,
@@ -63,10 +71,7 @@ std::vector<std::string> tables_in(const std::vector<KeySpan>& spans,
         const auto database = std::next(catalog->databases().begin(),
                                         std::ranges::find(catalogs, catalog) - catalogs.begin());
         const auto is_in_spans = [&](IndexId storage) {
-            const KeySpan all = KeySpan::of_prefix(index_prefix(storage));
-            return std::ranges::any_of(spans, [&](const KeySpan& span) {
-                return span.start < all.end && all.start < span.end;
-            });
+            return has_keys_with_prefix(spans, index_prefix(storage));
         };
         if (table->has_rows() && std::ranges::any_of(table->storages(), is_in_spans))
             names.push_back(fmt::format("{}.{}.{}", database->second->name,
@@ -75,10 +80,21 @@ std::vector<std::string> tables_in(const std::vector<KeySpan>& spans,
     return names;
 }
 
+Status add_incomplete_ledgers(Recovery& recovery, const Catalog& catalog, MvccStore& store) {
+    for (const auto& [oid, database] : catalog.databases()) {
+        RowBuffer size;
+        if (has_keys_with_prefix(recovery.log.missing, ledger_key(oid, LedgerRow::kBlock)) &&
+            TRY(store.get(ledger_key(oid, LedgerRow::kSize), recovery.log.commit, size)))
+            recovery.incomplete_tables.push_back(
+                fmt::format("{} (ledger history)", database->name));
+    }
+    return {};
+}
+
 Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
                               const std::string& path) {
     TRY(copy_node(options.survivor, path));
-    Recovery recovery{node, TRY(salvage_directory(node, path, options.master_key))};
+    Recovery recovery{node, TRY(salvage_directory(node, path, options))};
     if (recovery.log.commit == Timestamp())
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot recover from this node: it has never had any data");
@@ -86,8 +102,10 @@ Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
     TRY(begin_timeline(*storage));
     const std::unique_ptr<SessionSlot> slot = storage->transactions().attach_session(0);
     const std::unique_ptr<Transaction> transaction = storage->transactions().begin(*slot);
-    recovery.incomplete_tables =
-        tables_in(recovery.log.missing, TRY(load_catalogs(*transaction, recovery.log.commit)));
+    const std::vector<CatalogPtr> catalogs = TRY(load_catalogs(*transaction, recovery.log.commit));
+    recovery.incomplete_tables = tables_in(recovery.log.missing, catalogs);
+    if (!catalogs.empty())
+        TRY(add_incomplete_ledgers(recovery, *catalogs.front(), storage->store()));
     if (recovery.incomplete_tables.empty() || options.accepts_incomplete_tables) return recovery;
     return Error(SqlState::kObjectNotInPrerequisiteState,
                  "cannot recover all data: some tables had rows stored only on other nodes")

@@ -143,11 +143,19 @@ Status run_recover(RecoveryOptions options) {
     options.target = absolute_directory(options.target);
     const Recovery recovery = TRY(recover_node(options));
     const SalvagedLog& log = recovery.log;
-    fmt::print("The log of node {} ends at entry {} of term {}; its last commit was at {}.\n",
+    fmt::print("The log of node {} ends at entry {} of term {}; the data is recovered as of {}.\n",
                recovery.node, log.index, log.term, format_unix_micros(log.commit.wall_micros()));
     fmt::print(
         "Anything that the other nodes committed after that is lost. The last recovered\n"
         "transactions may never have been acknowledged to their clients.\n");
+    if (log.has_undone_commits)
+        fmt::print(
+            "Later transactions were rolled back, because this node may have only parts of "
+            "them.\n");
+    if (log.has_lost_row_locks)
+        fmt::print(
+            "Prepared transactions have lost their row locks. Commit or roll back all of\n"
+            "pg_prepared_xacts before any other write.\n");
     if (log.entries_left > 0)
         fmt::print(
             "{} later log entries were skipped: they depend on rows that this node had not "

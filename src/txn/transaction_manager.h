@@ -93,6 +93,9 @@ class TransactionManager {
     CommittedRows& rows() { return rows_; }
     /// Returns the oldest snapshot in use by this node's sessions, or visible() if there is none.
     Timestamp oldest_snapshot();
+    /// Keeps the row versions that a snapshot at `since` needs, as a transaction in `slot` would. Returns false if the
+    /// GC horizon has already passed it. REQUIRES: the slot runs no transactions.
+    bool hold_history(SessionSlot& slot, Timestamp since) { return protect(slot, since, since); }
 
     /// Raises the store's garbage collection horizon to the oldest timestamp that a snapshot can still use, and returns
     /// it. If `keep_history` is true, versions within history_retention are also kept.

@@ -96,9 +96,4 @@ Error unsupported_with_commit_groups(std::string_view feature) {
                  feature);
 }
 
-Status refuse_with_commit_groups(MvccStore& store, std::string_view feature) {
-    if (TRY(stored_commit_groups(store)) == 0) return {};
-    return unsupported_with_commit_groups(feature);
-}
-
 }  // namespace aerolith

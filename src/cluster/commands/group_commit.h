@@ -53,7 +53,5 @@ std::uint64_t required_applied_index(std::string_view entry);
 Result<std::uint32_t> stored_commit_groups(MvccStore& store);
 /// Returns the error (0A000) for a feature that does not work with commit groups yet.
 Error unsupported_with_commit_groups(std::string_view feature);
-/// Fails with unsupported_with_commit_groups() if the cluster has commit groups.
-Status refuse_with_commit_groups(MvccStore& store, std::string_view feature);
 
 }  // namespace aerolith

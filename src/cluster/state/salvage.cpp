@@ -3,6 +3,7 @@
 #include "cluster/commands/group_commit.h"
 #include "cluster/commands/parts.h"
 #include "cluster/replica/raft_storage.h"
+#include "cluster/state/salvage_groups.h"
 #include "cluster/state/state_machine.h"
 
 namespace aerolith {
@@ -40,7 +41,10 @@ Result<bool> has_parts_of(const LogRecord& entry, MvccStore& store, const Placem
 /// The logs of the other groups contain only transaction parts, which have no effect until a commit names them.
 Status stage_parts(const std::map<std::uint64_t, RecoveredLog>& logs, MvccStore& store) {
     for (const auto& [group, log] : logs) {
-        if (group == kSystemGroup) continue;
+        const auto is_part = [](const RaftEntry& entry) {
+            return entry.data && entry.data->starts_with(ByteWriter().put(StagePart::kId).take());
+        };
+        if (group == kSystemGroup || std::ranges::none_of(log.persisted.entries, is_part)) continue;
         StateMachine machine(group, store);
         TRY(machine.load());
         AppliedState applied = machine.applied();
@@ -52,10 +56,21 @@ Status stage_parts(const std::map<std::uint64_t, RecoveredLog>& logs, MvccStore&
     return {};
 }
 
+/// REQUIRES: the log of the system group, which creates the others, is applied.
+Status apply_commit_groups(const std::map<std::uint64_t, RecoveredLog>& logs, MvccStore& store) {
+    for (const auto& [group, log] : logs) {
+        if (group == kSystemGroup || !TRY(stores_group_rows(store, group))) continue;
+        StateMachine machine(group, store);
+        TRY(machine.load());
+        for (const LogRecord& entry : entries_after(machine.applied(), group, log.persisted))
+            TRY(machine.apply({&entry, 1}));
+    }
+    return {};
+}
+
 Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
     using namespace state_names;
     ApplyBatch batch(store, false);
-    for (const KeySpan& span : salvaged.missing) batch.drop_span(span);
     for (const std::string_view names :
          {kAppliedPrefix, kShardMap, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
           kLabelsPrefix, kVersion, kReplication, kPartPrefix, kDigestsPrefix, kPlacedPrefix,
@@ -68,8 +83,8 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
 
 }  // namespace
 
-Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log) {
-    TRY(refuse_with_commit_groups(store, "salvaging a node"));
+Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log,
+                                   const std::optional<RecoveryPoint>& point) {
     if (std::string had; TRY(store.get_state(state_names::kTakeover, had)))
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot salvage this node: it was installing a snapshot and its data is "
@@ -91,6 +106,13 @@ Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& lo
     const auto ranges = placement.ranges();
     for (const PlacedRange& range : *ranges)
         if (!placement.serves(range.span, applied.commit)) salvaged.missing.push_back(range.span);
+    ApplyBatch partial(store, false);
+    for (const KeySpan& span : salvaged.missing) partial.drop_span(span);
+    TRY(partial.commit());
+    if (TRY(stored_commit_groups(store)) > 0) {
+        TRY(apply_commit_groups(logs, store));
+        TRY(salvage_commit_groups(store, point, salvaged));
+    }
     TRY(erase_cluster_state(store, salvaged));
     return salvaged;
 }

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/raft/raft_types.h"
+#include "cluster/state/recovery_point.h"
 #include "storage/log/log_store.h"
 #include "storage/mvcc/mvcc_store.h"
 
@@ -13,13 +13,16 @@ struct SalvagedLog {
     Timestamp commit;
     /// The number of log entries that were not applied, because the first of them needs a missing transaction part.
     std::uint64_t entries_left = 0;
-    std::vector<KeySpan> missing;  ///< key ranges that this node lacked, fully or in part
+    std::vector<KeySpan> missing;     ///< key ranges that this node lacked, fully or in part
+    bool has_undone_commits = false;  ///< the node had parts of commits after `commit`
+    bool has_lost_row_locks = false;  ///< commit groups held those of prepared transactions
 };
 
 /// Durably converts the store of a cluster member into that of a standalone node with an empty log. Applies all entries
 /// in the member's log, since committed ones cannot be told from the rest, and erases the cluster metadata. Fails with
-/// 55000 if the member was installing a snapshot.
+/// 55000 if the member was installing a snapshot. With commit groups, then rolls back to `point`; see salvage_groups.h.
 /// REQUIRES: `store` and `log` are not otherwise in use.
-Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log);
+Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log,
+                                   const std::optional<RecoveryPoint>& point);
 
 }  // namespace aerolith

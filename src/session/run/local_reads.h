@@ -12,4 +12,11 @@ inline bool only_reads_locally(Backend& session) {
            session.transaction().isolation() != IsolationLevel::kSerializable;
 }
 
+/// Begins a statement with `read_from = local`.
+inline Result<Snapshot> begin_local_statement(Backend& session) {
+    Transaction& transaction = session.transaction();
+    if (transaction.fixed_snapshot()) return transaction.begin_statement();
+    return transaction.begin_statement(session.storage().local_snapshot(session.cancel_token()));
+}
+
 }  // namespace aerolith

@@ -10,6 +10,7 @@
 #include "session/audit/audit_access.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
+#include "session/run/local_reads.h"
 #include "session/run/plan_instance.h"
 #include "session/run/prepare.h"
 #include "session/system_time.h"
@@ -163,7 +164,8 @@ Result<Snapshot> StatementRun::take_snapshot() {
     if (!is_from_follower)
         return backend_->transaction_state().begin_statement(newest_, is_nested_);
     TransactionManager& transactions = backend_->storage().transactions();
-    if (!backend_->settings().hot().reads_without_leader && !transaction.fixed_snapshot()) {
+    if (backend_->settings().hot().reads_without_leader) return begin_local_statement(*backend_);
+    if (!transaction.fixed_snapshot()) {
         const std::chrono::milliseconds limit(
             backend_->settings().integer("aerolith.max_follower_staleness"));
         if (limit.count() < 0) return transaction.begin_recent_statement();
@@ -203,6 +205,7 @@ Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parame
         snapshot = TRY(backend_->transaction().snapshot_as_of(TRY(choose_moment(parameters)),
                                                               HistoryScope::kRetainedTables));
     if (prepared_->as_of ||
+        (follower_snapshot_ && backend_->settings().hot().reads_without_leader) ||
         (backend_->transaction().fixed_snapshot() && prepared_->plan->read_only))
         TRY(plan_for_past(*prepared_, snapshot.timestamp, *backend_));
     TRY(check_readable(prepared_->tables));

@@ -9,6 +9,7 @@
 #include "ddl/access/authorize.h"
 #include "ddl/access/built_in_objects.h"
 #include "ddl/access/check_access.h"
+#include "ddl/catalog/past_catalog.h"
 #include "ddl/command_progress.h"
 #include "ddl/inner_query.h"
 #include "ddl/names.h"
@@ -298,10 +299,16 @@ Result<BoundStatement> bind_copied_table(const ast::CopyStatement& statement,
 /// Like prepare_query(), but takes no locks and reads the state that this node has applied.
 Result<BoundStatement> prepare_locally(const std::function<Result<BoundStatement>()>& bind,
                                        Backend& session) {
+    const Timestamp snapshot = TRY(begin_local_statement(session)).timestamp;
+    SessionCatalog& catalog = session.catalog_state();
+    CatalogPtr readable = catalog.current();
+    if (snapshot.value < readable->read_at() && !catalog.has_own_changes())
+        readable = catalog_as_of(readable, *TRY(catalog.at(snapshot)),
+                                 [](const RelationDescriptor& table) { return table.temporary; });
+    const ScopedValue<CatalogPtr> newest = catalog.replaced_by(std::move(readable));
     BoundStatement bound = TRY(bind());
     TRY(check_access(bound, session));
     TRY(check_readable(bound.tables));
-    TRY(session.transaction().begin_statement(session.storage().transactions().visible()));
     return bound;
 }
 

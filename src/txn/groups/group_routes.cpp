@@ -41,6 +41,11 @@ void GroupRoutes::assign(const KeySpan& span, GroupId group) {
     if (after != group) starts_[span.end] = after;
 }
 
+void GroupRoutes::learn(const SpanSet& keys, GroupId group) {
+    const std::lock_guard lock(mutex_);
+    for (const KeySpan& span : keys) assign(span, group);
+}
+
 bool GroupRoutes::refresh(CancelToken& cancel) {
     std::map<GroupId, ListOwnedKeys> requests;
     for (const GroupId group : layout_.groups()) requests[group] = {};

@@ -22,6 +22,8 @@ class GroupRoutes {
     /// Returns whether all keys are routed to the groups of their shards.
     bool matches(const std::vector<Shard>& shards) const;
 
+    /// Routes the keys to the group, without asking its leader.
+    void learn(const SpanSet& keys, GroupId group);
     /// Asks all leaders for their keys. Returns whether a route has changed.
     bool refresh(CancelToken& cancel);
     /// Prepares to repeat a request that a group has rejected. Fails with 57P03 after `deadline`.

@@ -55,6 +55,17 @@ void GroupRows::note_resolved(GroupId group, ResolvedTimestamp resolved) {
     progress.newest = resolved;
 }
 
+ResolvedTimestamp GroupRows::applied_through(GroupId group) {
+    const std::lock_guard lock(mutex_);
+    Progress& progress = progress_[group];
+    for (const ResolvedTimestamp& next : {progress.awaited, progress.newest})
+        if (progress.applied.timestamp < next.timestamp && is_applied(group, next))
+            progress.applied = next;
+    if (progress.awaited.timestamp <= progress.applied.timestamp)
+        progress.awaited = progress.newest;
+    return progress.applied;
+}
+
 Timestamp GroupRows::resolved() {
     const Result<GroupDirectory> directory = GroupDirectory::read(store_);
     const std::lock_guard lock(mutex_);

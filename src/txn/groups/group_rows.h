@@ -53,6 +53,8 @@ class GroupRows {
     void catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel);
 
     void note_resolved(GroupId group, ResolvedTimestamp resolved);
+    /// Returns a recent resolved timestamp that the local replica has applied; 0 if there is none. It never decreases.
+    ResolvedTimestamp applied_through(GroupId group);
     /// Returns a timestamp at or below which no group has, or will have, a pending commit.
     Timestamp resolved();
 
@@ -60,6 +62,8 @@ class GroupRows {
     struct Progress {
         ResolvedTimestamp newest;
         ResolvedTimestamp applied;  ///< an earlier one, which a busy follower has reached
+        ResolvedTimestamp
+            awaited;  ///< the next `applied` of a follower that never reaches `newest`
         std::optional<GroupOwnership> ownership;  ///< of the local replica, as last read
         std::uint64_t rewrites =
             0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon

@@ -20,6 +20,7 @@
 #include "txn/node/cluster_node.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/disk_space_guard.h"
+#include "txn/node/recovery_point_tracker.h"
 #include "txn/node/standalone_node.h"
 #include "txn/sequences/sequence_manager.h"
 
@@ -51,6 +52,7 @@ struct NodeStorage::Parts {
         // Else the log thread might wait forever to apply its last entries.
         if (store && disk_space->store_lacks_space()) disk_space->release_reserve();
         maintain.reset();
+        if (recovery_point) recovery_point->stop();
         if (cluster) cluster->stop();
         if (alone) alone->stop();
         scrub.reset();
@@ -68,6 +70,7 @@ struct NodeStorage::Parts {
     std::unique_ptr<MvccStore> store;
     std::unique_ptr<Service> segment_builder, row_reader;
     std::unique_ptr<ShardMap> shard_map;
+    std::optional<RecoveryPointTracker> recovery_point;  // in a cluster
     // Exactly one of these two is set.
     std::unique_ptr<StandaloneNode> alone;
     std::unique_ptr<ClusterNode> cluster;
@@ -125,6 +128,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     }
     TRY(store->segments().resume_builds());
     make_transactions(options);
+    if (recovery_point) recovery_point->start(*transactions, runtime.scheduler);
     // Do this before any session can read below the horizon that an earlier process has already collected.
     (void)transactions->advance_horizon();
     maintenance = std::make_unique<Maintenance>(
@@ -162,7 +166,12 @@ Status NodeStorage::Parts::join_cluster(const std::string& data_directory,
     node.notified = options.notified;
     node.sessions = options.sessions;
     node.fragments = options.fragments;
-    node.before_install = options.before_install;
+    recovery_point.emplace(runtime.disk, data_directory);
+    node.before_install = [this, then = options.before_install] {
+        if (const Status removed = recovery_point->invalidate(); !removed.ok())
+            stop_node(removed.error());
+        if (then) then();
+    };
     node.report = options.report;
     node.restart = options.restart;
     node.digests = digest_options(options);
@@ -319,6 +328,11 @@ XidRegistry* NodeStorage::xids() {
 
 ClusterNode* NodeStorage::cluster() {
     return parts_->cluster.get();
+}
+
+Timestamp NodeStorage::local_snapshot(CancelToken& cancel) {
+    return parts_->recovery_point ? parts_->recovery_point->local_snapshot(cancel)
+                                  : parts_->transactions->visible();
 }
 
 Status NodeStorage::await_leader(const std::function<bool()>& keep_waiting) {

@@ -12,6 +12,7 @@
 #include "runtime/scheduler.h"
 #include "runtime/wait.h"
 #include "storage/encoding/key_value.h"
+#include "storage/timestamp.h"
 
 namespace aerolith {
 
@@ -120,6 +121,8 @@ class NodeStorage {
     Scrub& scrub();
     /// Returns the cluster components, or nullptr in single-node mode (see NodeIdentity).
     ClusterNode* cluster();
+    /// Returns the snapshot for `read_from = local`. With commit groups, it can be older than the catalog.
+    Timestamp local_snapshot(CancelToken& cancel);
     /// Returns the states of transaction IDs, or nullptr in a cluster.
     XidRegistry* xids();
     /// Blocks the calling thread until this node knows the leader and has caught up with it. Returns 57P03 if

@@ -1,0 +1,43 @@
+#pragma once
+
+#include <optional>
+
+#include "cluster/raft/raft_types.h"
+#include "runtime/disk.h"
+#include "storage/timestamp.h"
+
+namespace aerolith {
+
+/// A timestamp up to which one node has all commits of the system group and of the listed commit groups. The logs
+/// alone do not show this, because an idle group cannot be told from one whose entries have not arrived.
+struct RecoveryPoint {
+    struct Position {
+        std::uint64_t group = 0;
+        RaftIndex index = 0;  ///< the group's log has these commits up to this index
+        void fields(auto& archive) { archive(group, index); }
+    };
+    Timestamp timestamp;
+    Timestamp system;  ///< a commit of the system group; all later ones are above `timestamp`
+    std::vector<Position> groups;
+    void fields(auto& archive) { archive(timestamp, system, groups); }
+};
+
+/// The file that holds the fields of a node's RecoveryPoint, followed by their SHA-256 hash.
+class RecoveryPointFile {
+  public:
+    RecoveryPointFile(Disk& disk, const std::string& data_directory)
+        : disk_(disk), folder_(data_directory + "/cluster"), path_(folder_ + "/recovery-point") {}
+
+    /// Returns nullopt if the file is missing, unreadable or corrupt.
+    std::optional<RecoveryPoint> read() const;
+    /// Replaces the file atomically and durably.
+    Status write(const RecoveryPoint& point) const;
+    /// Durably removes the file, if it exists.
+    Status remove() const;
+
+  private:
+    Disk& disk_;
+    const std::string folder_, path_;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,117 @@
+#include "txn/node/recovery_point_tracker.h"
+
+#include "txn/groups/commit_groups.h"
+
+namespace aerolith {
+
+constexpr std::chrono::milliseconds kRecoveryPointInterval{500};
+/// The point moves on without a group that has lagged by kStalledGroupLag for kMaxStalledRounds.
+constexpr std::chrono::seconds kStalledGroupLag{5};
+constexpr int kMaxStalledRounds = 120;
+
+void RecoveryPointTracker::start(TransactionManager& transactions, Scheduler& scheduler) {
+    transactions_ = &transactions;
+    history_ = transactions.attach_session(0);
+    if (const Timestamp saved = point().timestamp; saved != Timestamp()) {
+        (void)transactions.hold_history(*history_, saved);
+        if (CommitGroups* groups = transactions.rows().groups()) resume(*groups);
+    }
+    service_ = scheduler.start_service({"recovery", {}, kRecoveryPointInterval}, [this] {
+        advance();
+        return false;
+    });
+}
+
+void RecoveryPointTracker::stop() {
+    if (!service_) return;
+    service_.reset();
+    advance();
+    history_.reset();
+}
+
+Status RecoveryPointTracker::invalidate() {
+    const std::lock_guard lock(file_mutex_);
+    set_point({});
+    return file_.remove();
+}
+
+RecoveryPoint RecoveryPointTracker::point() {
+    const std::lock_guard lock(point_mutex_);
+    return point_;
+}
+
+void RecoveryPointTracker::set_point(RecoveryPoint point) {
+    const std::lock_guard lock(point_mutex_);
+    point_ = std::move(point);
+}
+
+void RecoveryPointTracker::resume(CommitGroups& groups) {
+    const RecoveryPoint saved = point();
+    if (groups.host().find(kSystemGroup)->visible() < saved.system) return;
+    CancelToken never;
+    (void)groups.host().system.reach({saved.timestamp, saved.system}, never);
+    for (const auto& [group, index] : saved.groups)
+        groups.rows().note_resolved(group, {saved.timestamp, index});
+}
+
+RecoveryPoint RecoveryPointTracker::next_point(CommitGroups& groups,
+                                               const RecoveryPoint& previous) {
+    const CommitGroupsHost& host = groups.host();
+    const Timestamp visible = host.system.visible();
+    const auto system = host.find(kSystemGroup);
+    RecoveryPoint next{visible, system->visible(), {}};
+    if (system->is_suspended()) return {};
+    // Without a quorum in the system group nothing commits, so waiting for a group loses nothing.
+    const bool has_progress = std::exchange(last_visible_, visible) < visible;
+    for (const GroupId group : host.layout.groups()) {
+        const auto replica = host.find(group);
+        if (!replica || !groups.rows().is_member(group) || replica->is_suspended()) continue;
+        const ResolvedTimestamp applied = groups.rows().applied_through(group);
+        int& stalled = stalled_rounds_[group];
+        if (visible < timestamp_after(applied.timestamp, kStalledGroupLag)) stalled = 0;
+        if (stalled == kMaxStalledRounds) continue;
+        if (has_progress) ++stalled;
+        if (applied.timestamp <= previous.timestamp &&
+            std::ranges::count(previous.groups, group, &RecoveryPoint::Position::group) == 0)
+            continue;
+        next.timestamp = std::min(next.timestamp, applied.timestamp);
+        next.groups.push_back({group, applied.index});
+    }
+    return next;
+}
+
+void RecoveryPointTracker::advance() {
+    CommitGroups* groups = transactions_->rows().groups();
+    if (!groups) return;
+    const std::lock_guard lock(file_mutex_);
+    const RecoveryPoint previous = point();
+    RecoveryPoint next = next_point(*groups, previous);
+    if (next.timestamp <= previous.timestamp) return;
+    if (previous.timestamp == Timestamp() &&
+        !transactions_->hold_history(*history_, next.timestamp))
+        return;
+    groups->host().store.sync_log();
+    // On a full disk, an old point must not keep garbage from being collected.
+    if (!file_.write(next).ok() && !file_.remove().ok()) return;
+    set_point(next);
+    (void)transactions_->hold_history(*history_, next.timestamp);
+}
+
+Timestamp RecoveryPointTracker::local_snapshot(CancelToken& cancel) {
+    const RecoveryPoint saved = point();
+    const Timestamp visible = transactions_->visible();
+    CommitGroups* groups = transactions_->rows().groups();
+    if (!groups) return visible;
+    const CommitGroupsHost& host = groups->host();
+    Timestamp snapshot = visible;
+    for (const auto& [group, index] : saved.groups) {
+        // While the leaders answer, a session sees its own commits.
+        if (snapshot == visible) groups->rows().catch_up(group, visible, cancel);
+        snapshot = std::min(snapshot, groups->rows().applied_through(group).timestamp);
+        if (const Result<GroupOwnership> keys = GroupOwnership::read(host.store, group); keys.ok())
+            groups->routes().learn(keys->owned, group);
+    }
+    return snapshot < saved.timestamp ? visible : snapshot;
+}
+
+}  // namespace aerolith
