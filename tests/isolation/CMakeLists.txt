@@ -20,6 +20,10 @@ foreach(kind aerolith cluster)
   aerolith_suite(isolation.spilling.${kind} isolation_runner --server ${kind} --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR}/many_row_locks.spec
     --option=--write-memory=16KB LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 endforeach()
-# Neighbouring keys in different commit groups.
-aerolith_suite(cluster.isolation.groups isolation_runner --server cluster --binary ${server} ${cluster_specs}
-  ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1)
+# Neighbouring keys in different commit groups. Each suite runs a quarter of the files, because shard moves slow down
+# while the key ranges of dropped tables accumulate.
+foreach(quarter RANGE 3)
+  aerolith_suite(cluster.isolation.groups.${quarter} isolation_runner --server cluster --binary ${server}
+    ${cluster_specs} --sample ${quarter}/4 COST 60
+    ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1)
+endforeach()
