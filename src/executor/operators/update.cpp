@@ -55,7 +55,9 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         } sink(*this, target);
         begin_statement();
         if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kUpdate, context_);
-        TRY(lock_point_row(node_.child(), RowLockMode::kNoKeyUpdate, context_));
+        // An update that may change a key must not hold a weaker lock while it waits, which could cause a deadlock.
+        if (node_.mark.strength != RowLockStrength::kUpdate)
+            TRY(lock_point_row(node_.child(), RowLockMode::kNoKeyUpdate, context_));
         return run_between(Change::kUpdate, *child_, sink);
     }
 

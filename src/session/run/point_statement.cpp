@@ -87,6 +87,9 @@ std::optional<PointStatement> find_point_scan(const PhysicalNode& node,
             if (change_may_read_rows(update) ||
                 any_may_read_rows(update.assignments, kAssignedExpr))
                 return std::nullopt;
+            // If a key column is assigned, the lock mode depends on the row.
+            if (update.mark.strength == RowLockStrength::kUpdate)
+                return find_point_scan(node.child(), std::nullopt);
             return find_point_scan(node.child(), RowLockMode::kNoKeyUpdate);
         }
         case PlanKind::kDelete:
