@@ -86,3 +86,12 @@ CALL emit('zone_abbreviations.def', $$
                         '^(\w+)\s+(\S+)', 'gn') field
     ORDER BY 1 $$);
 
+
+-- {set, {abbreviation, seconds east of UTC, {}}}: the entries that the other values of timezone_abbreviations override.
+CALL emit('regional_abbreviations.def', $$
+    SELECT format('{AbbreviationSet::k%s, {"%s", %s, {}}},', region, lower(field[1]), field[2])
+    FROM unnest(ARRAY['Australia', 'India']) region,
+         regexp_matches(pg_read_file((SELECT setting FROM pg_config WHERE name = 'SHAREDIR') || '/timezonesets/' || region),
+                        '^(\w+)\s+(\d+)', 'gn') field
+    ORDER BY 1 $$);
+

@@ -4,6 +4,7 @@
 
 #include "catalog/built_in_access.h"
 #include "catalog/column_masks.h"
+#include "catalog/languages.h"
 #include "catalog/maintain_privilege.h"
 #include "catalog/row_security.h"
 #include "functions/text/text_functions.h"
@@ -144,12 +145,14 @@ Status AccessChecker::require(Oid role, AclKind kind, Oid object) const {
                      schema ? schema->name : std::to_string(object));
     }
     ASSERT(kind == AclKind::kLanguage);
-    const Language& language = *find_language(object);
-    if (language.is_trusted &&
-        has_any(role, built_in_acl(catalog_, kind, object), kind, kBootstrapRole))
+    const auto defined = catalog_.objects<LanguageDescriptor>().find(object);
+    if (defined ? defined->is_trusted && has_any(role, defined->acl, kind, defined->owner)
+                : find_language(object)->is_trusted &&
+                      has_any(role, built_in_acl(catalog_, kind, object), kind,
+                              built_in_owner(catalog_, kind, object)))
         return {};
     return error(SqlState::kInsufficientPrivilege, "permission denied for language {}",
-                 language.name);
+                 language_name(object, catalog_));
 }
 
 Privileges AccessChecker::on_column(Oid role, const RelationDescriptor& relation,

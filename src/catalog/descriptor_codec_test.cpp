@@ -135,7 +135,8 @@ MEMBERS(ConversionDescriptor, static_cast<ObjectHead&>(d), d.source, d.target, d
         d.is_default)
 MEMBERS(ParameterAclDescriptor, static_cast<ObjectHead&>(d))
 MEMBERS(AccessMethodDescriptor, static_cast<ObjectHead&>(d), d.handler, d.is_for_tables)
-MEMBERS(LanguageDescriptor, static_cast<ObjectHead&>(d), d.handler, d.inline_handler, d.validator)
+MEMBERS(LanguageDescriptor, static_cast<ObjectHead&>(d), d.handler, d.inline_handler, d.validator,
+        d.is_trusted)
 MEMBERS(TextParserDescriptor, static_cast<ObjectHead&>(d), d.has_headline)
 MEMBERS(TextTemplateDescriptor, static_cast<ObjectHead&>(d), d.kind, d.has_init)
 MEMBERS(fts::DictionaryOption, d.name, d.value, d.is_number)

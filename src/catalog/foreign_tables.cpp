@@ -5,16 +5,26 @@
 namespace aerolith {
 
 ForeignHandler handler_of_server(Oid server, const Catalog& catalog) {
-    const RoutinePtr validator =
-        catalog.routines().find(wrapper_of_server(server, catalog).validator);
-    const std::string_view name = validator && validator->native ? validator->native->name() : "";
-    if (name == "postgres_fdw_validator") return ForeignHandler::kPostgres;
-    return name == "file_fdw_validator" ? ForeignHandler::kFile : ForeignHandler::kNone;
+    const ForeignWrapperDescriptor& wrapper = wrapper_of_server(server, catalog);
+    const auto is_native = [&](Oid function, std::string_view name) {
+        const RoutinePtr routine = catalog.routines().find(function);
+        return routine && routine->native && routine->native->name() == name;
+    };
+    if (is_native(wrapper.handler, "postgres_fdw_handler") &&
+        is_native(wrapper.validator, "postgres_fdw_validator"))
+        return ForeignHandler::kPostgres;
+    if (is_native(wrapper.handler, "file_fdw_handler") &&
+        is_native(wrapper.validator, "file_fdw_validator"))
+        return ForeignHandler::kFile;
+    return ForeignHandler::kNone;
 }
 
 Error foreign_access_error(std::string_view operation, Oid server, const Catalog& catalog) {
     if (handler_of_server(server, catalog) != ForeignHandler::kNone)
         return not_supported(operation);
+    if (wrapper_of_server(server, catalog).handler != kInvalidOid)
+        return not_supported("using a foreign-data wrapper without the validator of its handler")
+            .hint("Use ALTER FOREIGN DATA WRAPPER ... VALIDATOR.");
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "foreign-data wrapper \"{}\" has no handler",
                  wrapper_of_server(server, catalog).name);

@@ -12,8 +12,8 @@ inline const ForeignWrapperDescriptor& wrapper_of_server(Oid server, const Catal
 
 /// The code that reads the tables of a wrapper.
 enum class ForeignHandler : std::uint8_t { kNone, kPostgres, kFile };
-/// Returns the handler of a server's wrapper. The wrapper's validator selects it, so that a handler never sees options
-/// that the validator has not authorized.
+/// Returns the handler of a server's wrapper. It is kNone unless the wrapper also has the matching validator, so that a
+/// handler never sees options that the validator has not authorized.
 ForeignHandler handler_of_server(Oid server, const Catalog& catalog);
 
 /// Returns the error for an `operation` on the data of a foreign server: 55000 if its wrapper has no handler, and

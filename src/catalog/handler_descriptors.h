@@ -21,7 +21,7 @@ struct AccessMethodDescriptor : ObjectHead {
     void map_fields(auto& mapper) { STORED_FIELD(handler), STORED_FIELD(is_for_tables); }
 };
 
-/// An untrusted language whose routines are written in PL/pgSQL.
+/// A language whose routines are written in PL/pgSQL.
 struct LanguageDescriptor : ObjectHead {
     static constexpr char kClass = 'G';
     static constexpr Oid kCatalog = 2612;  // pg_language
@@ -30,12 +30,14 @@ struct LanguageDescriptor : ObjectHead {
     Oid handler = kInvalidOid;
     Oid inline_handler = kInvalidOid;  ///< required by DO
     Oid validator = kInvalidOid;       ///< makes CREATE FUNCTION check the body
+    bool is_trusted = false;           ///< whether the USAGE privilege suffices to write code in it
 
     static bool is_built_in(std::string_view name);
     std::vector<Oid> needs() const { return {handler, inline_handler, validator}; }
     void visit_oids(auto&& visit) { visit(handler, inline_handler, validator); }
     void map_fields(auto& mapper) {
         STORED_FIELD(handler), STORED_FIELD(inline_handler), STORED_FIELD(validator);
+        STORED_FIELD(is_trusted);
     }
 };
 

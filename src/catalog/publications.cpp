@@ -14,7 +14,7 @@ bool includes_directly(const PublicationDescriptor& publication, const RelationD
 std::string_view identity_conflict(const PublicationTableDescriptor& entry,
                                    const RelationDescriptor& table, const Catalog& catalog) {
     const RelationPtr listed = catalog.relation(entry.table);
-    const bool is_full = table.replica_identity == 'f';
+    const bool is_full = published_identity(table) == 'f';
     std::set<std::string> identity = identity_columns(table);
     for (const std::int16_t number : own_columns(entry.filter))
         if (!is_full && !identity.contains(listed->column(number).name))
@@ -23,6 +23,11 @@ std::string_view identity_conflict(const PublicationTableDescriptor& entry,
     for (const std::int16_t number : entry.columns) identity.erase(listed->column(number).name);
     if (entry.columns.empty() || (!is_full && identity.empty())) return {};
     return "Column list used by the publication does not cover the replica identity.";
+}
+
+const IndexDescriptor* identity_index_of(const RelationDescriptor& table) {
+    if (table.replica_identity == 'i') return table.find_index(table.identity_index);
+    return table.replica_identity ? nullptr : table.primary_key();
 }
 
 }  // namespace
@@ -47,11 +52,14 @@ const RelationDescriptor* topmost_included(const PublicationDescriptor& publicat
     return found;
 }
 
+char published_identity(const RelationDescriptor& table) {
+    const IndexDescriptor* index = identity_index_of(table);
+    const ConstraintDescriptor* key = index ? table.constraint_of(*index) : nullptr;
+    return key && key->has_period && !key->deferrable ? 'f' : table.replica_identity;
+}
+
 std::set<std::string> identity_columns(const RelationDescriptor& table) {
-    const IndexDescriptor* index = table.replica_identity == 'i'
-                                       ? table.find_index(table.identity_index)
-                                   : table.replica_identity ? nullptr
-                                                            : table.primary_key();
+    const IndexDescriptor* index = identity_index_of(table);
     std::set<std::string> names;
     if (index && index->unique)
         for (const IndexColumn& key : index->columns) names.insert(table.column(key.number).name);
@@ -104,7 +112,7 @@ Status check_replica_identity(const RelationDescriptor& table, std::uint8_t even
                          table.name)
                 .detail(std::string(conflict));
     }
-    if (!is_published || table.replica_identity == 'f' || !identity_columns(table).empty())
+    if (!is_published || published_identity(table) == 'f' || !identity_columns(table).empty())
         return {};
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "cannot {} table \"{}\" because it does not have a replica identity and publishes "

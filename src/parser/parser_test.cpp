@@ -217,8 +217,7 @@ TEST_CASE("errors have PostgreSQL's texts and places") {
 TEST_CASE("what is not built yet is known by name") {
     Parser parser;
     constexpr std::pair<std::string_view, std::string_view> kCases[] = {
-        {"create or replace transform for int language sql ()", "CREATE TRANSFORM"},
-        {"drop transform for int language sql", "DROP TRANSFORM"},
+        {"load 'library'", "LOAD"},
     };
     for (auto [sql, name] : kCases) {
         CAPTURE(sql);

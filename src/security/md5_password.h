@@ -3,8 +3,8 @@
 #include <string>
 #include <string_view>
 
-// Support for password hashes in PostgreSQL's MD5 format, which occur in dumps of older servers. The server never
-// creates such a hash for a new password. Thread-safe.
+// Support for password hashes in PostgreSQL's MD5 format, which occur in dumps of older servers. The server creates
+// such a hash only if password_encryption is md5. Thread-safe.
 namespace aerolith {
 
 /// Returns whether the text is "md5" followed by 32 lowercase hexadecimal digits.

@@ -29,6 +29,7 @@ struct FormatSettings {
     bool xml_is_document = false;    // xmloption: xml input must be a document
     bool xml_binary_is_hex = false;  // xmlbinary: bytea is mapped to XML as hex instead of base64
     AbbreviationSet abbreviations = AbbreviationSet::kDefault;
+    char currency_symbol = ' ';  // lc_monetary: the output of to_char's pattern L
     std::string time_zone_name = "UTC";
     /// The session time zone, or nullptr for a fixed offset of `fixed_offset_seconds` east of UTC.
     const date::time_zone* time_zone = nullptr;

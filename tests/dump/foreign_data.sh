@@ -100,8 +100,18 @@ check "SET ROLE clerk; SELECT count(*) FROM lines; CREATE FOREIGN TABLE mine (a 
     ALTER FOREIGN TABLE lines OPTIONS (SET filename '/other'); ALTER TABLE lines SET (filename = '/other');
     SELECT count(*) FROM lines" "42501 42501 HV002 42501 42809 2"
 
+# A user-defined wrapper over the functions of file_fdw
+check "CREATE FOREIGN DATA WRAPPER own VALIDATOR file_fdw_validator; CREATE SERVER own FOREIGN DATA WRAPPER own;
+    CREATE FOREIGN TABLE own (a text, b text) SERVER own OPTIONS (filename '$file', format 'csv'); TABLE own;
+    CREATE STATISTICS pairs ON a, b FROM own; ALTER FOREIGN DATA WRAPPER own HANDLER now;
+    ALTER FOREIGN DATA WRAPPER own HANDLER file_fdw_handler; SELECT count(*) FROM own;
+    BEGIN; DROP FOREIGN TABLE own; SELECT count(*) FROM pg_statistic_ext; ROLLBACK; SET ROLE clerk;
+    CREATE STATISTICS mine ON a, b FROM own; CREATE FOREIGN TABLE mine () SERVER files OPTIONS (program 'date')" \
+    "55000 42809 3 0 42501 42501"
+
 pg_dump near | psql -Xq -v ON_ERROR_STOP=1 -d copied >/dev/null
 PGDATABASE=copied check "TABLE total; TABLE linked; SELECT max(name) FROM lines;
     SELECT has_table_privilege('clerk', 'pg_stat_statements', 'SELECT')" "12497500 7 a,b f"
+PGDATABASE=copied check "SELECT count(*) FROM own; SELECT stxname FROM pg_statistic_ext" "3 pairs"
 echo "$passed passed, $failed failed"
 ((failed == 0))

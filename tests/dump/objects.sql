@@ -49,3 +49,11 @@ CREATE TYPE kinds.listrange AS RANGE (subtype = text[], collation = "en-x-icu");
 CREATE TABLE kinds.apart (k int, p kinds.plainrange, l kinds.listrange, EXCLUDE (k kinds.size_ops WITH OPERATOR(kinds.=#)));
 INSERT INTO kinds.apart VALUES (1, '[1,2]', '[{a},{B}]');
 GRANT SELECT (ctid, tableoid) ON kinds.apart TO reader;
+
+CREATE FUNCTION kinds.patois_handler() RETURNS language_handler LANGUAGE c AS '$libdir/plpgsql', 'plpgsql_call_handler';
+CREATE TRUSTED LANGUAGE patois HANDLER kinds.patois_handler;
+REVOKE USAGE ON LANGUAGE patois FROM PUBLIC;
+CREATE TRANSFORM FOR int LANGUAGE patois (FROM SQL WITH FUNCTION time_support, TO SQL WITH FUNCTION int4recv);
+COMMENT ON TRANSFORM FOR int LANGUAGE patois IS 'never called';
+CREATE FUNCTION kinds.transformed(int) RETURNS int TRANSFORM FOR TYPE int SUPPORT window_rank_support LANGUAGE patois
+    AS 'BEGIN RETURN $1; END';

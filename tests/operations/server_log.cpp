@@ -66,6 +66,12 @@ void statements(Client& client, LogReader& log) {
     log.expect_news(
         "postgres LOG:  duration: N ms  statement: SELECT pg_sleep(0.01); SET "
         "log_min_duration_statement = 10\n");
+    client.ask("SET log_statement_sample_rate = 0; SET log_min_duration_sample = 0");
+    client.ask("SET log_error_verbosity = verbose");
+    client.ask("RESET log_statement_sample_rate");
+    client.ask("RESET ALL");
+    log.expect_news(
+        "postgres LOG:  00000: duration: N ms  statement: RESET log_statement_sample_rate\n");
     client.ask("SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on");
     client.ask("TABLE t");
     const std::string plan = log.news();

@@ -97,6 +97,43 @@ def test_temporal_replica_identity(postgres, node):
     pair.drop()
 
 
+def test_temporal_publisher_with_failover(_, node):
+    publisher = Node()
+    pair = Pair(publisher, node, "periods",
+                "CREATE TABLE t (id int4range, d int4range, v int, PRIMARY KEY (id, d WITHOUT OVERLAPS))")
+    pair.subscribe(options="WITH (failover = true)")
+    pair.target.fails("55000", "ALTER SUBSCRIPTION periods SET (failover = false)")
+    with pair.backlog():
+        pair.alter("SET (failover = false)")
+    pair.source.sql("INSERT INTO t SELECT '[1,2)', int4range(g, g + 1), g FROM generate_series(1, 3) g",
+                    "UPDATE t SET d = '[7,9)' WHERE v = 2", "DELETE FROM t WHERE v = 3")
+    pair.converge("t")
+    pair.drop()
+    publisher.kill()
+
+
+def test_newer_options_in_dumps(postgres, node):
+    pair = Pair(postgres, node, "newer", "CREATE TABLE t (id int PRIMARY KEY)")
+    pair.source.sql("CREATE PUBLICATION p FOR TABLE t; INSERT INTO t VALUES (1)",
+                    "SELECT pg_create_logical_replication_slot('newer', 'pgoutput')")
+    pair.target.sql("CREATE ROLE eve; ALTER TABLE t OWNER TO eve, ADD who text DEFAULT current_user")
+    create = f"CREATE SUBSCRIPTION newer CONNECTION '{pair.source.conninfo}' PUBLICATION p WITH "
+    pair.target.fails("0A000", create + "(two_phase)")
+    pair.target.fails("0A000", create + "(failover)")
+    pair.target.sql(create + "(connect = false, two_phase = on, run_as_owner = true, failover = true)")
+    dump = run(PG_BIN / "pg_dump", "-s", pair.target.conninfo)
+    [dumped] = [line for line in dump.splitlines() if line.startswith("CREATE SUBSCRIPTION")]
+    assert "aerolith_failover=true" in dumped, dumped
+    pair.target.sql("ALTER SUBSCRIPTION newer SET (slot_name = NONE)", "DROP SUBSCRIPTION newer", dumped)
+    pair.target.fails("0A000", "ALTER SUBSCRIPTION newer ENABLE")
+    for action in "SET (two_phase = false)", "ENABLE", "REFRESH PUBLICATION":
+        pair.alter(action)
+    pair.target.wait_for(READY)
+    pair.source.sql("INSERT INTO t VALUES (2)")
+    pair.target.wait_for("SELECT count(*) = 2 FROM t WHERE who = current_user")
+    pair.drop()
+
+
 def test_copy_of_generated_columns(_, node):
     """AerolithDB is the publisher here, because PostgreSQL 15 lacks publish_generated_columns."""
     publisher = Node()

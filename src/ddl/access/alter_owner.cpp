@@ -10,20 +10,21 @@
 namespace aerolith {
 namespace {
 
-Status change_built_in_owner(const BuiltInObject& function, const ast::RoleSpec& role,
+Status change_built_in_owner(const BuiltInObject& object, const ast::RoleSpec& role,
                              StatementContext& context) {
-    const Oid before = built_in_owner(context.catalog(), function.kind, function.oid);
+    const Oid before = built_in_owner(context.catalog(), object.kind, object.oid);
     if (TRY(role_of(role, context))->oid == before) return {};
     if (!authority_of(context).owns(context.current_role(), before))
-        return error(SqlState::kInsufficientPrivilege, "must be owner of function {}",
-                     function.name);
+        return error(SqlState::kInsufficientPrivilege, "must be owner of {} {}", object.word,
+                     object.name);
     const Oid owner = TRY(new_owner(role, context));
-    TRY(require_new_owner_can_create(owner, kPgCatalogSchema, context));
+    if (object.kind == AclKind::kFunction)
+        TRY(require_new_owner_can_create(owner, kPgCatalogSchema, context));
     SchemaDescriptor holder = *context.catalog().schema(kPgCatalogSchema);
-    std::optional<Acl> acl = built_in_acl(context.catalog(), function.kind, function.oid);
+    std::optional<Acl> acl = built_in_acl(context.catalog(), object.kind, object.oid);
     change_owner(acl, before, owner);
-    set_built_in_acl(holder, function.kind, function.oid, 0, acl);
-    set_built_in_acl(holder, function.kind, function.oid, kBuiltInOwnerEntry,
+    set_built_in_acl(holder, object.kind, object.oid, 0, acl);
+    set_built_in_acl(holder, object.kind, object.oid, kBuiltInOwnerEntry,
                      Acl{{owner, kBootstrapRole, 0, 0}});
     TRY(context.store().put(holder));
     return context.catalog_changed();
@@ -74,7 +75,9 @@ Result<std::string> execute_alter_owner(const ast::Statement& syntax, StatementC
         return std::string("ALTER LARGE OBJECT");
     }
     if (statement.object_type == ast::ObjectType::kLanguage && find_language(name)) {
-        if (wanted != kBootstrapRole) return not_supported("changing the owner of a language");
+        TRY(change_built_in_owner(
+            {AclKind::kLanguage, find_language(name)->oid, "language", std::string(name)},
+            *statement.owner, context));
         return std::string("ALTER LANGUAGE");
     }
     if (!is_schema_object(statement.object_type))

@@ -1,6 +1,7 @@
 #include "ddl/access/authorize.h"
 
 #include "catalog/built_in_access.h"
+#include "catalog/languages.h"
 #include "catalog/toast_tables.h"
 #include "ddl/names.h"
 
@@ -86,12 +87,9 @@ Status require_new_owner_can_create(Oid owner, Oid schema, StatementContext& con
 }
 
 Status require_language(std::string_view name, CatalogView& context) {
-    const Language* language = find_language(name);
-    if (context.catalog().objects<LanguageDescriptor>().find(kInvalidOid, name) &&
-        !authority_of(context).is_superuser(context.current_role()))
-        return error(SqlState::kInsufficientPrivilege, "permission denied for language {}", name);
-    if (!language) return {};
-    return authority_of(context).require(context.current_role(), AclKind::kLanguage, language->oid);
+    const Oid language = language_oid(name, context.catalog());
+    if (language == kInvalidOid) return {};
+    return authority_of(context).require(context.current_role(), AclKind::kLanguage, language);
 }
 
 Status require_existing_role(CatalogView& context) {

@@ -52,7 +52,9 @@ Result<MaybeBuiltIn> built_in_type_named(const ast::ObjectReference& reference) 
 
 Result<MaybeBuiltIn> language_named(std::string_view name, const Catalog& catalog) {
     const Language* language = find_language(name);
-    if (!language && !catalog.objects<LanguageDescriptor>().find(kInvalidOid, name))
+    const auto defined = catalog.objects<LanguageDescriptor>().find(kInvalidOid, name);
+    if (defined && defined->is_trusted) return MaybeBuiltIn();
+    if (!language && !defined)
         return error(SqlState::kUndefinedObject, "language \"{}\" does not exist", name);
     if (!language || !language->is_trusted)
         return error(SqlState::kWrongObjectType, "language \"{}\" is not trusted", name)

@@ -288,10 +288,11 @@ class Grant {
 
     Status on_object(const SchemaObject& object) {
         const AclKind kind =
-            object.object_class == ObjectClass::kFunction       ? AclKind::kFunction
-            : object.object_class == ObjectClass::kType         ? AclKind::kType
-            : object.object_class == ObjectClass::kTablespace   ? AclKind::kTablespace
-            : object.object_class == ObjectClass::kParameterAcl ? AclKind::kParameter
+            object.object_class == ObjectClass::kFunction          ? AclKind::kFunction
+            : object.object_class == ObjectClass::kType            ? AclKind::kType
+            : object.object_class == ObjectClass::kTablespace      ? AclKind::kTablespace
+            : object.object_class == ObjectClass::kParameterAcl    ? AclKind::kParameter
+            : statement_.object_type == ast::ObjectType::kLanguage ? AclKind::kLanguage
             : statement_.object_type == ast::ObjectType::kForeignServer
                 ? AclKind::kForeignServer
                 : AclKind::kForeignDataWrapper;

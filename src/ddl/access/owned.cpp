@@ -57,7 +57,7 @@ class Owned {
         return objects;
     }
 
-    /// Returns the entry of a built-in function that one of the roles other than `except` owns, or nullptr.
+    /// Returns the entry of a built-in object that one of the roles other than `except` owns, or nullptr.
     const BuiltInAcl* owned_built_in(Oid except = kInvalidOid) const {
         for (const BuiltInAcl& entry : context_.catalog().schema(kPgCatalogSchema)->built_in_acls) {
             if (entry.column != kBuiltInOwnerEntry) continue;

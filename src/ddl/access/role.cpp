@@ -83,12 +83,14 @@ Status grant_to_creator(const std::string& role, StatementContext& context) {
     return {};
 }
 
-Result<std::string> new_scram_verifier(std::string_view password, StatementContext& context) {
+Result<std::string> hashed_password(std::string_view password, std::string_view role,
+                                    StatementContext& context) {
     constexpr std::size_t kSaltSize = 16;
-    const std::string setting = TRY(context.eval().setting("scram_iterations", true));
-    const int iterations = std::stoi(setting);
     std::string buffer;
     password = database_bytes(password, buffer);
+    if (TRY(context.eval().setting("password_encryption", true)) == "md5")
+        return md5_password(password, role);
+    const int iterations = std::stoi(TRY(context.eval().setting("scram_iterations", true)));
     return ScramVerifier::from_password(password, secure_random_bytes(kSaltSize), iterations)
         .print();
 }
@@ -132,7 +134,7 @@ Status apply_option(const ast::RoleOption& entry, RoleDescriptor& role, Statemen
         } else if (is_hashed(option.text)) {
             role.password = option.text;
         } else {
-            role.password = TRY(new_scram_verifier(option.text, context));
+            role.password = TRY(hashed_password(option.text, role.name, context));
         }
     } else if (option.name == "addroleto") {
         for (const ast::RoleSpec& spec : entry.roles) {

@@ -130,6 +130,10 @@ Result<std::string> execute_alter_foreign_wrapper(const ast::Statement& syntax,
     ForeignWrapperDescriptor changed =
         *context.catalog().objects<ForeignWrapperDescriptor>().find(oid);
     TRY(set_wrapper_functions(changed, statement.functions, context));
+    if (std::ranges::any_of(statement.functions, &ast::WrapperFunction::is_handler))
+        context.notice(Severity::kWarning,
+                       "changing the foreign-data wrapper handler can change behavior of existing "
+                       "foreign tables");
     if (changed.validator &&
         !std::ranges::all_of(statement.functions, &ast::WrapperFunction::is_handler))
         context.notice(Severity::kWarning,

@@ -69,7 +69,7 @@ Result<std::string> execute_create_language(const ast::Statement& syntax,
         extension.if_not_exists = statement.replace;
         TRY(execute_create_extension(extension, context));
     } else {
-        if (statement.is_trusted) return not_supported("a user-defined trusted language");
+        language.is_trusted = statement.is_trusted;
         TRY(put_language(language, statement.replace, context));
     }
     return std::string("CREATE LANGUAGE");

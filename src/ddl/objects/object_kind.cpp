@@ -5,9 +5,9 @@
 namespace aerolith {
 namespace {
 
-/// PostgreSQL's kinds that cannot be created here, or that are stored outside the catalog (ddl/subscriptions).
+/// PostgreSQL's kinds that are stored outside the catalog (ddl/subscriptions).
 /// DROP IF EXISTS and the filters of event triggers can name them.
-constexpr ObjectKind kUnimplementedKinds[] = {
+constexpr ObjectKind kKindsOutsideCatalog[] = {
     {ast::ObjectType::kSubscription, "SUBSCRIPTION", "subscription"},
 };
 
@@ -20,7 +20,7 @@ std::span<const ObjectKind> object_kinds() {
     std::ranges::copy(kinds_of(std::type_identity<Descriptor>()), std::back_inserter(*kinds));
         AEROLITH_OBJECT_KINDS(AEROLITH_ADD_KINDS)
 #undef AEROLITH_ADD_KINDS
-        std::ranges::copy(kUnimplementedKinds, std::back_inserter(*kinds));
+        std::ranges::copy(kKindsOutsideCatalog, std::back_inserter(*kinds));
         return kinds;
     }();
     return *all;

@@ -187,6 +187,9 @@ class RoutineMaker {
             plain.set_of = false;
             Result<Type> found = bind_declared_type(plain, binder_);
             if (found.ok()) return Type{found->oid};
+            if (&type == &statement_.returns && plain.name.base() == "opaque" &&
+                found.error().state() == SqlState::kFeatureNotSupported)
+                if (const Oid actual = opaque_result()) return Type{actual};
             // PostgreSQL does not quote the type of a parameter.
             if (&type != &statement_.returns && found.error().state() == SqlState::kUndefinedObject)
                 std::erase(found.error().diagnostic().message, '"');
@@ -204,6 +207,20 @@ class RoutineMaker {
                         fmt::format("type reference {}.{}%TYPE converted to {}", table->name,
                                     column, format_type({found->type.oid})));
         return Type{found->type.oid};
+    }
+
+    /// Before PostgreSQL 13, trigger functions and language handlers could be declared RETURNS opaque. Returns the actual
+    /// type, or kInvalidOid for any other function.
+    Oid opaque_result() {
+        const bool is_handler = has_language(kNativeLanguage);
+        if (!statement_.parameters.empty() || !statement_.returns.name->array_bounds.empty() ||
+            (!is_handler && !has_language("plpgsql")))
+            return kInvalidOid;
+        const std::string_view actual = is_handler ? "language_handler" : "trigger";
+        context_.notice(Severity::kWarning,
+                        fmt::format("changing return type of function {} from opaque to {}",
+                                    function_.name, actual));
+        return built_in_type_named(actual);
     }
 
     Result<Type> use_shell(Oid shell, bool is_result) {
@@ -389,7 +406,8 @@ std::string routine_key(const FunctionDescriptor& function) {
 Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor& function,
                             bool is_procedure, StatementContext& context) {
     if (is_procedure && option.kind != OptionKind::kAs && option.kind != OptionKind::kLanguage &&
-        option.kind != OptionKind::kSecurity && option.kind != OptionKind::kSetting)
+        option.kind != OptionKind::kSecurity && option.kind != OptionKind::kSetting &&
+        option.kind != OptionKind::kTransform)
         return Error(SqlState::kInvalidFunctionDefinition,
                      "invalid attribute in procedure definition")
             .at(option.location);

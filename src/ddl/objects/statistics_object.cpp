@@ -20,8 +20,10 @@ namespace {
 Result<RelationPtr> lock_statistics_table(const ast::RelationName& name,
                                           StatementContext& context) {
     const RelationPtr table = TRY(find_relation(name, context));
-    if (table->kind == RelationKind::kForeignTable)
-        return not_supported("a statistics object on a foreign table");
+    if (table->kind == RelationKind::kForeignTable) {
+        TRY(require_owner(*table, context));
+        return lock_table_or_foreign(name, RelationLockMode::kShareUpdateExclusive, context);
+    }
     if (!table->has_rows())
         return error(SqlState::kWrongObjectType, "cannot define statistics for relation \"{}\"",
                      table->name)

@@ -12,15 +12,16 @@ Status set_wrapper_functions(ForeignWrapperDescriptor& wrapper,
     for (const ast::WrapperFunction& clause : clauses) {
         if (std::exchange(is_given[clause.is_handler], true))
             return Error(SqlState::kSyntaxError, "conflicting or redundant options");
-        if (!clause.is_handler) wrapper.validator = kInvalidOid;
+        (clause.is_handler ? wrapper.handler : wrapper.validator) = kInvalidOid;
         if (clause.name.empty()) continue;
         const QualifiedName name(clause.name);
         if (clause.is_handler) {
             const ScalarFunction* handler = TRY(exact_function(name, {}, context));
-            if (type_info(handler->signature.result).name == "fdw_handler")
-                return not_supported("a foreign-data wrapper with a handler");
-            return error(SqlState::kWrongObjectType, "function {} must return type fdw_handler",
-                         name.text());
+            if (type_info(handler->signature.result).name != "fdw_handler")
+                return error(SqlState::kWrongObjectType, "function {} must return type fdw_handler",
+                             name.text());
+            wrapper.handler = handler->spec->oid;
+            continue;
         }
         const ScalarFunction* validator =
             TRY(exact_function(name, {type_oid::kTextArray, type_oid::kOid}, context));

@@ -5,7 +5,7 @@
 
 namespace aerolith {
 
-/// Applies HANDLER and VALIDATOR clauses. Fails with 0A000 for a handler.
+/// Applies HANDLER and VALIDATOR clauses. Fails with 42809 unless the handler returns fdw_handler.
 Status set_wrapper_functions(ForeignWrapperDescriptor& wrapper,
                              ast::List<ast::WrapperFunction> clauses, StatementContext& context);
 

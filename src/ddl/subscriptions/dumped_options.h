@@ -4,27 +4,33 @@
 
 namespace aerolith {
 
-// pg_dump reads only the options that PostgreSQL 15 has, so the others are appended to pg_subscription.subconninfo.
-inline constexpr std::string_view kDumpedOrigin = " aerolith_origin=none";
-inline constexpr std::string_view kDumpedPasswordRule = " aerolith_password_required=false";
+/// pg_dump reads only the options that PostgreSQL 15 has, so the others are appended to pg_subscription.subconninfo.
+struct DumpedOption {
+    std::string_view suffix;
+    bool SubscriptionRecord::*flag;
+    bool value;  ///< of `flag`, if the suffix is present
+};
+inline constexpr DumpedOption kDumpedOptions[] = {
+    {" aerolith_origin=none", &SubscriptionRecord::only_local, true},
+    {" aerolith_password_required=false", &SubscriptionRecord::password_required, false},
+    {" aerolith_run_as_owner=true", &SubscriptionRecord::run_as_owner, true},
+    {" aerolith_failover=true", &SubscriptionRecord::failover, true},
+};
 
 /// Returns the connection string, followed by the options that pg_dump would otherwise lose.
 inline std::string dumped_connection(const SubscriptionRecord& subscription) {
     std::string text = subscription.connection;
-    if (subscription.only_local) text += kDumpedOrigin;
-    if (!subscription.password_required) text += kDumpedPasswordRule;
+    for (const DumpedOption& option : kDumpedOptions)
+        if (subscription.*option.flag == option.value) text += option.suffix;
     return text;
 }
 
 /// Sets the connection string, and any options that dumped_connection() has appended to it.
 inline void read_dumped_connection(std::string_view text, SubscriptionRecord& subscription) {
-    if (text.ends_with(kDumpedPasswordRule)) {
-        text.remove_suffix(kDumpedPasswordRule.size());
-        subscription.password_required = false;
-    }
-    if (text.ends_with(kDumpedOrigin)) {
-        text.remove_suffix(kDumpedOrigin.size());
-        subscription.only_local = true;
+    for (auto option = std::rbegin(kDumpedOptions); option != std::rend(kDumpedOptions); ++option) {
+        if (!text.ends_with(option->suffix)) continue;
+        text.remove_suffix(option->suffix.size());
+        subscription.*option->flag = option->value;
     }
     subscription.connection = text;
 }

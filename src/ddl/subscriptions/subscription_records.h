@@ -22,7 +22,10 @@ struct SubscriptionRecord {
     std::vector<std::string> publications;
     bool enabled = true, binary = false, streaming = false, disable_on_error = false;
     bool password_required = true;
-    bool only_local = false;  ///< origin = none
+    bool only_local = false;    ///< origin = none
+    bool run_as_owner = false;  ///< changes run as `owner`, not as the owner of each table
+    bool failover = false;      ///< the publisher synchronizes the slot to its standbys
+    bool two_phase = false;     ///< only stored and dumped: the subscription cannot be enabled
     std::string synchronous_commit = "off";
     std::uint64_t skip_lsn = 0;
     std::uint32_t origin = 0;  ///< the OriginRecord that holds the applied position
@@ -34,7 +37,7 @@ struct SubscriptionRecord {
     void fields(auto& archive) {
         archive(oid, database, owner, name, comment, connection, slot, publications, enabled,
                 binary, streaming, disable_on_error, password_required, only_local,
-                synchronous_commit, skip_lsn, origin, version);
+                synchronous_commit, skip_lsn, origin, version, run_as_owner, failover, two_phase);
     }
 };
 

@@ -10,8 +10,14 @@ BuiltInExtension file_fdw_extension() {
     extension.functions = {{"file_fdw_validator(text[], oid) -> void",
                             strict_catalog_kernel<"file_fdw_validator">,
                             {},
+                            NativeFunction::kVolatile},
+                           {"file_fdw_handler() -> fdw_handler",
+                            strict_catalog_kernel<"call_fdw_handler">,
+                            {},
                             NativeFunction::kVolatile}};
-    extension.script = "CREATE FOREIGN DATA WRAPPER file_fdw VALIDATOR file_fdw_validator";
+    extension.script =
+        "CREATE FOREIGN DATA WRAPPER file_fdw HANDLER file_fdw_handler VALIDATOR "
+        "file_fdw_validator";
     return extension;
 }
 

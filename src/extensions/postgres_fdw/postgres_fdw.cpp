@@ -10,8 +10,14 @@ BuiltInExtension postgres_fdw_extension() {
     extension.functions = {{"postgres_fdw_validator(text[], oid) -> void",
                             strict_catalog_kernel<"postgres_fdw_validator">,
                             {},
+                            NativeFunction::kVolatile},
+                           {"postgres_fdw_handler() -> fdw_handler",
+                            strict_catalog_kernel<"call_fdw_handler">,
+                            {},
                             NativeFunction::kVolatile}};
-    extension.script = "CREATE FOREIGN DATA WRAPPER postgres_fdw VALIDATOR postgres_fdw_validator";
+    extension.script =
+        "CREATE FOREIGN DATA WRAPPER postgres_fdw HANDLER postgres_fdw_handler VALIDATOR "
+        "postgres_fdw_validator";
     return extension;
 }
 

@@ -91,13 +91,13 @@ Result<std::int64_t> timestamptz_plus(EvalContext& context, std::int64_t timesta
         timestamp, interval,
         interval.months || interval.days ? session_zone(context.format()) : Zone());
 }
-Result<std::int64_t> plus_in_named_zone(std::int64_t timestamp, Interval interval,
-                                        std::string_view zone) {
-    return add_interval_in_zone(timestamp, interval, TRY(named_zone(zone)));
+Result<std::int64_t> plus_in_named_zone(EvalContext& context, std::int64_t timestamp,
+                                        Interval interval, std::string_view zone) {
+    return add_interval_in_zone(timestamp, interval, TRY(named_zone(zone, context.format())));
 }
-Result<std::int64_t> minus_in_named_zone(std::int64_t timestamp, Interval interval,
-                                         std::string_view zone) {
-    return plus_in_named_zone(timestamp, TRY(negated(interval)), zone);
+Result<std::int64_t> minus_in_named_zone(EvalContext& context, std::int64_t timestamp,
+                                         Interval interval, std::string_view zone) {
+    return plus_in_named_zone(context, timestamp, TRY(negated(interval)), zone);
 }
 Result<std::int64_t> timestamptz_minus(EvalContext& context, std::int64_t timestamp,
                                        Interval interval) {

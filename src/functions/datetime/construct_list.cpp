@@ -89,17 +89,15 @@ Result<std::int32_t> numeric_offset(std::string_view name) {
     int seconds = (parts[0] * 60 + parts[1]) * 60 + parts[2];
     return name[0] == '-' ? -seconds : seconds;
 }
-Result<std::int64_t> make_timestamptz_in_zone(std::int32_t year, std::int32_t month,
-                                              std::int32_t day, std::int32_t hour,
-                                              std::int32_t minute, double second,
+Result<std::int64_t> make_timestamptz_in_zone(EvalContext& context, std::int32_t year,
+                                              std::int32_t month, std::int32_t day,
+                                              std::int32_t hour, std::int32_t minute, double second,
                                               std::string_view name) {
     std::int64_t local = TRY(make_timestamp(year, month, day, hour, minute, second));
     bool numeric =
         !name.empty() && (name[0] == '+' || name[0] == '-' || (name[0] >= '0' && name[0] <= '9'));
     if (numeric) return local - TRY(numeric_offset(name)) * kMicrosPerSecond;
-    std::optional<Zone> zone = find_zone(name);
-    if (!zone) return unknown_zone(name);
-    return zone->to_utc(local);
+    return TRY(named_zone(name, context.format())).to_utc(local);
 }
 Result<Interval> make_interval(std::int32_t years, std::int32_t months, std::int32_t weeks,
                                std::int32_t days, std::int32_t hours, std::int32_t minutes,
@@ -135,13 +133,13 @@ Result<std::int64_t> in_range(std::int64_t timestamp) {
     if (!is_valid_timestamp(timestamp)) return timestamp_out_of_range();
     return timestamp;
 }
-Result<std::int64_t> to_zone(std::string_view name, std::int64_t utc) {
+Result<std::int64_t> to_zone(EvalContext& context, std::string_view name, std::int64_t utc) {
     if (is_infinite_timestamp(utc)) return utc;
-    return in_range(TRY(named_zone(name)).to_local(utc));
+    return in_range(TRY(named_zone(name, context.format())).to_local(utc));
 }
-Result<std::int64_t> from_zone(std::string_view name, std::int64_t local) {
+Result<std::int64_t> from_zone(EvalContext& context, std::string_view name, std::int64_t local) {
     if (is_infinite_timestamp(local)) return local;
-    return in_range(TRY(named_zone(name)).to_utc(local));
+    return in_range(TRY(named_zone(name, context.format())).to_utc(local));
 }
 /// Converts an interval used as a time zone to whole seconds, truncated to 32 bits as in PostgreSQL.
 Result<std::int32_t> interval_offset(Interval interval) {
@@ -167,7 +165,8 @@ Interval move_timetz(Interval time, std::int32_t offset) {
     return {moved - floor_div(moved, kMicrosPerDay) * kMicrosPerDay, -offset, 0};
 }
 Result<Interval> timetz_in_zone(EvalContext& context, std::string_view name, Interval time) {
-    return move_timetz(time, TRY(named_zone(name)).offset_at(context.transaction_time()));
+    return move_timetz(
+        time, TRY(named_zone(name, context.format())).offset_at(context.transaction_time()));
 }
 Result<std::int64_t> timestamptz_at_local(EvalContext& context, std::int64_t utc) {
     if (is_infinite_timestamp(utc)) return utc;

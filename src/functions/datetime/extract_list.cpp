@@ -383,10 +383,10 @@ Result<std::int64_t> truncate_timestamptz(EvalContext& context, std::string_view
                                           std::int64_t value) {
     return truncate_in_zone(unit, value, session_zone(context.format()));
 }
-Result<std::int64_t> truncate_at_zone(std::string_view unit, std::int64_t value,
-                                      std::string_view zone_name) {
+Result<std::int64_t> truncate_at_zone(EvalContext& context, std::string_view unit,
+                                      std::int64_t value, std::string_view zone_name) {
     if (is_infinite_timestamp(value)) return value;
-    auto zone = find_zone(zone_name);
+    auto zone = find_zone(zone_name, context.format().abbreviations);
     if (!zone) return unknown_zone(zone_name);
     return truncate_in_zone(unit, value, *zone);
 }

@@ -11,8 +11,8 @@ Result<std::int64_t> add_interval_in_zone(std::int64_t timestamp, Interval inter
                                           const Zone& zone);
 
 /// Like find_zone(), but fails with 22023 for an unknown name.
-inline Result<Zone> named_zone(std::string_view name) {
-    auto zone = find_zone(name);
+inline Result<Zone> named_zone(std::string_view name, const FormatSettings& format) {
+    auto zone = find_zone(name, format.abbreviations);
     if (!zone) return unknown_zone(name);
     return std::move(*zone);
 }

@@ -22,8 +22,9 @@ bool is_separator_char(char c) {
 
 class TemplateReader {
   public:
-    TemplateReader(std::string_view text, const std::vector<TemplatePart>& parts, bool strict)
-        : rest_(text), parts_(parts), strict_(strict), fixed_(strict) {}
+    TemplateReader(std::string_view text, const std::vector<TemplatePart>& parts,
+                   AbbreviationSet set, bool strict)
+        : rest_(text), parts_(parts), abbreviations_(set), strict_(strict), fixed_(strict) {}
 
     Result<TemplateDateTime> read() {
         std::size_t i = 0;
@@ -237,9 +238,9 @@ class TemplateReader {
         std::string word(rest_.substr(0, kMaxLength));
         for (char& c : word) c = static_cast<char>(std::tolower(static_cast<unsigned char>(c)));
         for (; !word.empty(); word.pop_back()) {
-            if (abbreviated_zone(word))
+            if (abbreviated_zone(word, abbreviations_))
                 return not_supported("a time zone abbreviation whose offset has changed, with TZ");
-            const std::optional<std::int32_t> seconds = abbreviation_offset(word);
+            const std::optional<std::int32_t> seconds = abbreviation_offset(word, abbreviations_);
             if (!seconds) continue;
             rest_.remove_prefix(word.size());
             moment_.has_zone = true;
@@ -379,6 +380,7 @@ class TemplateReader {
 
     std::string_view rest_;
     const std::vector<TemplatePart>& parts_;
+    const AbbreviationSet abbreviations_;
     bool strict_;
     bool fixed_;  // FX: no spaces are skipped
     // Input characters skipped since the last field, minus the template characters they stand for.
@@ -391,8 +393,9 @@ class TemplateReader {
 }  // namespace
 
 Result<TemplateDateTime> read_by_template(std::string_view text,
-                                          const std::vector<TemplatePart>& parts, bool strict) {
-    return TemplateReader(text, parts, strict).read();
+                                          const std::vector<TemplatePart>& parts,
+                                          AbbreviationSet set, bool strict) {
+    return TemplateReader(text, parts, set, strict).read();
 }
 
 }  // namespace aerolith

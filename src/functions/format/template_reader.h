@@ -6,6 +6,7 @@
 
 #include "common/result.h"
 #include "functions/format/date_template.h"
+#include "types/format_settings.h"
 
 namespace aerolith {
 
@@ -26,7 +27,7 @@ struct TemplateDateTime {
 /// the SQL standard requires for SQL/JSON.
 Result<TemplateDateTime> read_by_template(std::string_view text,
                                           const std::vector<TemplatePart>& parts,
-                                          bool strict = false);
+                                          AbbreviationSet set, bool strict = false);
 
 /// A date in days since 2000-01-01 and a time of day in microseconds.
 struct DayAndTime {

@@ -30,7 +30,7 @@ class NumberPrinter {
         if (!sign_written_ && spaces_ == 0) ++count_;
     }
 
-    Status print() {
+    Status print(char currency) {
         for (const NumberPart& part : format_.parts) {
             switch (part.mark) {
                 case NumberMark::kDigit:
@@ -45,7 +45,7 @@ class NumberPrinter {
                         out_ += ' ';
                     break;
                 case NumberMark::kCurrency:
-                    out_ += ' ';
+                    out_ += currency;
                     break;
                 case NumberMark::kOrdinalUpper:
                 case NumberMark::kOrdinalLower:
@@ -182,11 +182,13 @@ class NumberPrinter {
     bool sign_written_ = false, sign_behind_ = false, brackets_ = false, inside_ = false;
 };
 
-void print_roman(const NumberTemplate& format, std::int64_t value, std::string& out) {
+void print_roman(char currency, const NumberTemplate& format, std::int64_t value,
+                 std::string& out) {
     for (const NumberPart& part : format.parts) {
         const bool is_space = part.mark == NumberMark::kComma || part.mark == NumberMark::kMinus ||
                               part.mark == NumberMark::kPlus;
-        if (part.mark == NumberMark::kCurrency || (is_space && !format.fill)) out += ' ';
+        if (part.mark == NumberMark::kCurrency) out += currency;
+        if (is_space && !format.fill) out += ' ';
         out += part.text;
         if (part.mark != NumberMark::kRomanUpper && part.mark != NumberMark::kRomanLower) continue;
         std::string roman = roman_numeral(value);
@@ -214,13 +216,14 @@ std::string exponent_form(Numeric value, const NumberTemplate& format) {
 }
 
 /// `text` must have as many fractional digits as the template.
-Status print_digits(std::string_view text, NumberTemplate format, std::string& out) {
+Status print_digits(char currency, std::string_view text, NumberTemplate format, std::string& out) {
     format.before += format.multiplier;
     const bool negative = text.starts_with('-');
-    return NumberPrinter(format, negative, std::string(text.substr(negative)), out).print();
+    return NumberPrinter(format, negative, std::string(text.substr(negative)), out).print(currency);
 }
 
-Status print_exact(const Numeric& value, const NumberTemplate& format, std::string& out) {
+Status print_exact(char currency, const Numeric& value, const NumberTemplate& format,
+                   std::string& out) {
     if (format.roman) {
         if (!value.finite())
             return error(SqlState::kFeatureNotSupported, "cannot convert {} to integer",
@@ -228,24 +231,25 @@ Status print_exact(const Numeric& value, const NumberTemplate& format, std::stri
         const std::optional<std::int64_t> whole = numeric_to_int64(value);
         if (!whole || *whole != static_cast<std::int32_t>(*whole))
             return Error(SqlState::kNumericValueOutOfRange, "integer out of range");
-        print_roman(format, *whole, out);
+        print_roman(currency, format, *whole, out);
     } else if (format.exponent) {
         out += exponent_form(value, format);
     } else {
         const Numeric factor = Numeric::of(big_power_of_ten(format.multiplier), 0);
         const Numeric scaled = TRY(multiply_numerics(value, factor));
-        TRY(print_digits(numeric_text(round_numeric(scaled, format.after)), format, out));
+        TRY(print_digits(currency, numeric_text(round_numeric(scaled, format.after)), format, out));
     }
     return {};
 }
 
-Status numeric_to_char(std::string_view value, std::string_view text, std::string& out) {
-    return print_exact(decode_numeric(value),
+Status numeric_to_char(EvalContext& context, std::string_view value, std::string_view text,
+                       std::string& out) {
+    return print_exact(context.format().currency_symbol, decode_numeric(value),
                        *TRY(cached_template<NumberTemplate>(text, parse_number_template)), out);
 }
 
 template <class T>
-Status integer_to_char(T value, std::string_view text, std::string& out) {
+Status integer_to_char(EvalContext& context, T value, std::string_view text, std::string& out) {
     const NumberTemplate format =
         *TRY(cached_template<NumberTemplate>(text, parse_number_template));
     if (format.exponent && sizeof(T) == 4) {
@@ -257,15 +261,16 @@ Status integer_to_char(T value, std::string_view text, std::string& out) {
         if (__builtin_mul_overflow(scaled, 10, &scaled))
             return error(SqlState::kNumericValueOutOfRange, "{} out of range",
                          sizeof(T) == 4 ? "integer" : "bigint");
-    return print_exact(Numeric::of(value), format, out);
+    return print_exact(context.format().currency_symbol, Numeric::of(value), format, out);
 }
 
 /// Prints no more fractional digits than the precision of T guarantees.
 template <class T>
-Status float_to_char(T value, std::string_view text, std::string& out) {
+Status float_to_char(EvalContext& context, T value, std::string_view text, std::string& out) {
     NumberTemplate format = *TRY(cached_template<NumberTemplate>(text, parse_number_template));
     if (format.roman) {
-        print_roman(format, std::abs(value) < 1e6 ? std::llrint(value) : 0, out);
+        print_roman(context.format().currency_symbol, format,
+                    std::abs(value) < 1e6 ? std::llrint(value) : 0, out);
         return {};
     }
     if (format.exponent) {
@@ -280,7 +285,7 @@ Status float_to_char(T value, std::string_view text, std::string& out) {
     const auto whole = static_cast<int>(digits(std::abs(scaled), 0).size());
     format.after = std::clamp(std::numeric_limits<T>::digits10 - whole, 0, format.after);
     const std::string printed = digits(scaled, format.after);
-    return print_digits(printed, std::move(format), out);
+    return print_digits(context.format().currency_symbol, printed, std::move(format), out);
 }
 
 constexpr FunctionSpec kNumberFormats[] = {

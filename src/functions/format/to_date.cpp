@@ -10,13 +10,15 @@
 namespace aerolith {
 namespace {
 
-Result<TemplateDateTime> read_template(std::string_view text, std::string_view format) {
+Result<TemplateDateTime> read_template(EvalContext& context, std::string_view text,
+                                       std::string_view format) {
     return read_by_template(
-        text, *TRY(cached_template<std::vector<TemplatePart>>(format, parse_date_template)));
+        text, *TRY(cached_template<std::vector<TemplatePart>>(format, parse_date_template)),
+        context.format().abbreviations);
 }
 
-Result<std::int32_t> to_date(std::string_view text, std::string_view format) {
-    DayAndTime placed = TRY(resolve_datetime(TRY(read_template(text, format)), text));
+Result<std::int32_t> to_date(EvalContext& context, std::string_view text, std::string_view format) {
+    DayAndTime placed = TRY(resolve_datetime(TRY(read_template(context, text, format)), text));
     if (!is_valid_date(placed.days))
         return error(SqlState::kDatetimeFieldOverflow, "date out of range: \"{}\"", text);
     return static_cast<std::int32_t>(placed.days);
@@ -24,7 +26,7 @@ Result<std::int32_t> to_date(std::string_view text, std::string_view format) {
 
 Result<std::int64_t> to_timestamp(EvalContext& context, std::string_view text,
                                   std::string_view format) {
-    TemplateDateTime read = TRY(read_template(text, format));
+    TemplateDateTime read = TRY(read_template(context, text, format));
     DayAndTime placed = TRY(resolve_datetime(read, text));
     if (std::abs(placed.days) > kTimestampEnd / kMicrosPerDay)
         return Error(SqlState::kDatetimeFieldOverflow, "timestamp out of range");

@@ -109,7 +109,8 @@ class TimestampSeries final : public SetSource {
         if (infinity_sign(step))
             return Error(SqlState::kInvalidParameterValue, "step size cannot be infinite");
         Zone zone = with_zone ? session_zone(context.format()) : Zone();
-        if (arguments.size() > 3) zone = TRY(named_zone(arguments[3].as<std::string_view>()));
+        if (arguments.size() > 3)
+            zone = TRY(named_zone(arguments[3].as<std::string_view>(), context.format()));
         return std::unique_ptr<SetSource>(new TimestampSeries(arguments[0].as<std::int64_t>(),
                                                               arguments[1].as<std::int64_t>(), step,
                                                               span > 0, std::move(zone)));

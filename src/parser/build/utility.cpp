@@ -283,25 +283,11 @@ const ast::Statement* do_statement(BuildContext& b, Cursor c) {
     return statement;
 }
 
-// Builds an UnsupportedStatement. Its name consists of the keywords before anyTokens, omitting modifiers such as OR
-// REPLACE.
+// Builds an UnsupportedStatement. Its name consists of the keywords before anyTokens.
 const ast::Statement* unsupported(BuildContext& b, std::string_view verb, Cursor c, int location) {
     std::string name(verb);
-    auto add = [&](std::uint32_t token) {
-        switch (b.type(token)) {
-            case sql::K_OR:
-            case sql::K_REPLACE:
-            case sql::K_DEFAULT:
-            case sql::K_CONSTRAINT:
-            case sql::K_INTO:
-                return;
-            default:
-                break;
-        }
-        if (!name.empty()) name.push_back(' ');
-        name += upper(b.raw(token));
-    };
-    for (; !c.done() && !c.is_rule(); c.skip()) add(c.token());
+    for (; !c.done() && !c.is_rule(); c.skip())
+        name += (name.empty() ? "" : " ") + upper(b.raw(c.token()));
     auto* statement = b.make<ast::UnsupportedStatement>(location);
     statement->name = b.arena().copy(name);
     return statement;

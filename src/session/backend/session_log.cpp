@@ -1,6 +1,7 @@
 #include "session/backend/session_log.h"
 
 #include <boost/algorithm/string/replace.hpp>
+#include <random>
 
 #include "common/clip_text.h"
 #include "ddl/tables/storage_clauses.h"
@@ -72,6 +73,26 @@ bool has_taken(std::int64_t nanos, std::int64_t min_millis) {
     return min_millis >= 0 && nanos >= min_millis * 1'000'000;
 }
 
+[[gnu::noinline]] bool is_in_log_sample(double rate) {
+    thread_local std::minstd_rand generator(std::random_device{}());
+    return std::bernoulli_distribution(rate)(generator);
+}
+
+/// Returns whether a statement reaches log_min_duration_statement, or is in the sample of shorter statements.
+/// REQUIRES: it reaches one of the two thresholds.
+bool is_slow_or_sampled(std::int64_t nanos, const SessionSettings& settings) {
+    if (has_taken(nanos, settings.integer("log_min_duration_statement"))) return true;
+    return is_in_log_sample(
+        std::strtod(settings.value("log_statement_sample_rate").c_str(), nullptr));
+}
+
+void apply_log_verbosity(std::string_view verbosity, Diagnostic& diagnostic) {
+    if (verbosity == "verbose")
+        diagnostic.message = fmt::format("{}: {}", code_of(diagnostic), diagnostic.message);
+    if (verbosity == "terse")
+        diagnostic.detail = diagnostic.hint = diagnostic.internal_query = diagnostic.context = "";
+}
+
 /// Removes the parts of a message that can quote a statement with a credential.
 Diagnostic without_secrets(Diagnostic diagnostic, bool statement_has_secrets) {
     const bool is_quoted = may_contain_secrets(diagnostic.context);
@@ -108,7 +129,8 @@ void SessionLog::report(const Diagnostic& diagnostic, std::string_view statement
                            process_.activity->backend_start,
                            ++lines_};
     const std::string shown = hide_secrets(statement);
-    const Diagnostic logged = without_secrets(diagnostic, shown != statement);
+    Diagnostic logged = without_secrets(diagnostic, shown != statement);
+    apply_log_verbosity(settings_.value("log_error_verbosity"), logged);
     statement = passes(diagnostic.severity, "log_min_error_statement") ? shown : std::string_view();
     process_.node.options.log({logged, statement, &origin});
 }
@@ -188,7 +210,8 @@ void SessionLog::begins(const Request& request, std::span<const RawStatement> st
 
 void SessionLog::ended(const Request& request, std::int64_t nanos) {
     const HotSettings& settings = settings_.hot();
-    const bool is_slow = has_taken(nanos, settings.logged_statement_ms);
+    const bool is_slow =
+        has_taken(nanos, settings.logged_statement_ms) && is_slow_or_sampled(nanos, settings_);
     if (is_slow && !is_request_logged_)
         note_request(duration_text(nanos) + "  ", request);
     else if (is_slow || settings.logs_durations)

@@ -146,14 +146,22 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
     if (spec.name == "pg_stat_statements.track_planning") hot_.counts_planning = value == "on";
     if (spec.name == "log_statement") hot_.logs_statements = value != "none";
     if (spec.name == "log_duration") hot_.logs_durations = value == "on";
-    if (spec.name == "log_min_duration_statement") hot_.logged_statement_ms = std::stoll(value);
+    if (spec.name == "log_min_duration_statement" || spec.name == "log_min_duration_sample") {
+        // Keep the lower of the two thresholds that are enabled.
+        const std::int64_t own = std::stoll(value);
+        const std::int64_t other =
+            integer(spec.name == "log_min_duration_sample" ? "log_min_duration_statement"
+                                                           : "log_min_duration_sample");
+        hot_.logged_statement_ms =
+            own < 0 || other < 0 ? std::max(own, other) : std::min(own, other);
+    }
     if (spec.name == "auto_explain.log_min_duration") hot_.logged_plan_ms = std::stoll(value);
     if (spec.name == "synchronous_commit") hot_.synchronous_commit = value != "off";
 }
 
 Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
-    TRY(apply_format_setting(spec, value, format_));
     TRY(check_setting(spec, value));
+    TRY(apply_format_setting(spec, value, format_));
     if (spec.name == "DateStyle") value = date_style_text(format_);
     if (spec.name == "TimeZone") value = format_.time_zone_name;
     if (spec.name == "client_encoding")

@@ -61,7 +61,16 @@ std::string result_text(CatalogView& session, const FunctionDescriptor& function
     return (function.returns_set ? "SETOF " : "") + shown_type(session, {function.result});
 }
 
-std::string attributes(const FunctionDescriptor& function) {
+std::string transform_clause(CatalogView& session, const FunctionDescriptor& function) {
+    std::string text;
+    for (const Oid oid : function.transforms)
+        if (const auto transform = session.catalog().objects<TransformDescriptor>().find(oid))
+            text += (text.empty() ? " TRANSFORM FOR TYPE " : ", FOR TYPE ") +
+                    shown_type(session, {transform->type});
+    return text.empty() ? text : text + "\n";
+}
+
+std::string attributes(CatalogView& session, const FunctionDescriptor& function) {
     std::string text;
     if (function.kind == 'w') text += " WINDOW";
     if (function.volatility == 'i') text += " IMMUTABLE";
@@ -76,6 +85,10 @@ std::string attributes(const FunctionDescriptor& function) {
         text += fmt::format(" COST {:g}", function.cost);
     if (function.rows > 0 && function.rows != 1000)
         text += fmt::format(" ROWS {:g}", function.rows);
+    if (const RoutinePtr support = session.catalog().routines().find(function.support))
+        text += " SUPPORT " + shown_routine(session, support->descriptor);
+    else if (function.support != kInvalidOid)
+        text += " SUPPORT " + function_name(function.support);
     return text;
 }
 
@@ -84,7 +97,8 @@ std::string setting_text(const std::string& setting) {
     const std::string name = setting.substr(0, equals), value = setting.substr(equals + 1);
     std::string text = " SET " + name + " TO ";
     // Each element of a list setting is quoted separately.
-    if (name == "search_path" || name == "temp_tablespaces" || name == "local_preload_libraries") {
+    if (name == "search_path" || name == "temp_tablespaces" ||
+        name.ends_with("_preload_libraries")) {
         std::size_t from = 0;
         while (from <= value.size()) {
             std::size_t comma = std::min(value.find(',', from), value.size());
@@ -123,10 +137,11 @@ Result<Value> get_function_definition(CatalogView& session, const std::vector<Va
                     quoted_name(session.catalog().schema(function.schema)->name),
                     quoted_name(function.name), TRY(parameter_list(session, function, true)));
     if (function.kind != 'p') text += " RETURNS " + result_text(session, function) + "\n";
+    text += transform_clause(session, function);
     const auto language =
         session.catalog().objects<LanguageDescriptor>().find(function.user_language);
     text += " LANGUAGE " + quoted_name(language ? language->name : function.language) + "\n";
-    if (const std::string more = attributes(function); !more.empty()) text += more + "\n";
+    if (const std::string more = attributes(session, function); !more.empty()) text += more + "\n";
     for (const std::string& setting : function.settings) text += setting_text(setting);
     if (function.standard_body)
         return Value::text(text + TRY(standard_body(session, function)) + "\n");

@@ -7,6 +7,7 @@
 #include "extensions/support/definitions.h"
 #include "session/catalog_functions/list.h"
 #include "session/foreign/foreign_access.h"
+#include "session/foreign/newer_connection_options.h"
 #include "types/boolean/boolean.h"
 #include "types/text/database_encoding.h"
 
@@ -24,10 +25,11 @@ struct WrapperOption {
     Kind kind = kText;
 };
 
-constexpr WrapperOption kDblinkOptions[] = {{kOnMapping, "user, password, sslpassword"}};
+constexpr WrapperOption kDblinkOptions[] = {
+    {kOnMapping, "user, password, sslpassword, use_scram_passthrough"}};
 constexpr WrapperOption kPostgresOptions[] = {
-    {kOnMapping, "user, password, sslpassword, sslcert, sslkey"},
-    {kOnMapping, "password_required", WrapperOption::kBoolean},
+    {kOnMapping, "user, password, sslpassword, sslcert, sslkey, gssdelegation"},
+    {kOnMapping, "password_required, use_scram_passthrough", WrapperOption::kBoolean},
     {kOnServer, "extensions, analyze_sampling"},
     {kOnServer, "use_remote_estimate, updatable, truncatable, async_capable",
      WrapperOption::kBoolean},
@@ -69,6 +71,9 @@ Result<ForeignOptions> checked_wrapper_options(const std::vector<Value>& argumen
     if (connects && oid_at(arguments, 1) == kOnServer)
         for (const std::string& name : connection_parameters())
             if (name != "user" && !name.ends_with("password")) valid[name] = WrapperOption::kText;
+    if (connects && oid_at(arguments, 1) == kOnServer)
+        for (const NewerConnectionOption& each : kNewerConnectionOptions)
+            valid[each.name] = WrapperOption::kText;
     for (const WrapperOption& each : known)
         if (each.catalog == oid_at(arguments, 1))
             for (const std::string_view name : split_names(each.names)) valid[name] = each.kind;
@@ -110,19 +115,30 @@ Result<Value> postgres_fdw_validator(StatementContext& session,
 Result<Value> file_fdw_validator(StatementContext& session, const std::vector<Value>& arguments) {
     const ForeignOptions options = TRY(checked_wrapper_options(arguments, kFileOptions, false));
     if (oid_at(arguments, 1) != kOnForeignTable) return no_text();
-    if (options.contains("program")) return not_supported("the option \"program\" of file_fdw");
     TRY(file_copy_options(options));
-    if (!options.contains("filename"))
+    const bool has_program = options.contains("program");
+    if (has_program && options.contains("filename"))
+        return Error(SqlState::kSyntaxError, "conflicting or redundant options");
+    if (!has_program && !options.contains("filename"))
         return Error(SqlState::kFdwDynamicParameterValueNeeded,
                      "either filename or program is required for file_fdw foreign tables");
-    if (authority_of(session).acts_as(session.current_role(), kReadServerFilesRole))
+    if (authority_of(session).acts_as(
+            session.current_role(), has_program ? kExecuteServerProgramRole : kReadServerFilesRole))
         return no_text();
-    return Error(SqlState::kInsufficientPrivilege,
-                 "only superuser or a role with privileges of the pg_read_server_files role may "
-                 "specify the filename option of a file_fdw foreign table");
+    return error(SqlState::kInsufficientPrivilege,
+                 "only superuser or a role with privileges of the {} role may specify the {} "
+                 "option of a file_fdw foreign table",
+                 has_program ? "pg_execute_server_program" : "pg_read_server_files",
+                 has_program ? "program" : "filename");
+}
+
+/// A handler only identifies the code that reads a wrapper's tables; see handler_of_server().
+Result<Value> call_fdw_handler(StatementContext&, const std::vector<Value>&) {
+    return Error(SqlState::kFeatureNotSupported, "cannot display a value of type fdw_handler");
 }
 
 constexpr CatalogFunction kWrapperValidators[] = {
+    {"call_fdw_handler", call_fdw_handler},
     {"dblink_fdw_validator", dblink_fdw_validator},
     {"postgres_fdw_validator", postgres_fdw_validator},
     {"file_fdw_validator", file_fdw_validator}};
@@ -176,7 +192,8 @@ Result<ForeignOptions> mapped_server_options(Oid server, Oid role, const Catalog
 Result<CopyOptions> file_copy_options(const ForeignOptions& options) {
     std::vector<ast::Option> list;
     for (const auto& [name, value] : options)
-        if (name != "filename") list.push_back({name, {}, ast::Option::Type::kString, value});
+        if (name != "filename" && name != "program")
+            list.push_back({name, {}, ast::Option::Type::kString, value});
     ast::CopyStatement statement;
     statement.is_from = true;
     statement.options = list;

@@ -130,6 +130,7 @@ class ForeignFileRows final : public SetSource {
 /// The validator has checked that the role which named the file may read it.
 Result<std::unique_ptr<SetSource>> scan_foreign_file(const RelationDescriptor& table) {
     ForeignOptions stored = split_foreign_options(table.options);
+    if (stored.contains("program")) return not_supported("the option \"program\" of file_fdw");
     CopyOptions options = TRY(file_copy_options(stored));
     for (const ColumnDescriptor& column : table.columns) {
         for (const auto& [name, value] : split_foreign_options(column.foreign_options)) {

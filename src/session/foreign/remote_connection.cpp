@@ -10,6 +10,7 @@
 #include "extensions/support/definitions.h"
 #include "runtime/blocking.h"
 #include "session/foreign/connection_attempt.h"
+#include "session/foreign/newer_connection_options.h"
 #include "types/text/database_encoding.h"
 
 namespace aerolith {
@@ -98,6 +99,13 @@ Result<std::shared_ptr<RemoteConnection>> RemoteConnection::open(ForeignOptions 
     if (needs_password && options["password"].empty())
         return no_password().detail(
             "Non-superusers must provide a password in the connection string or user mapping.");
+    for (const auto& [name, supported] : kNewerConnectionOptions) {
+        const auto given = options.find(std::string(name));
+        if (given != options.end() && given->second != supported &&
+            std::ranges::count(connection_parameters(), name) == 0)
+            return not_supported(
+                fmt::format("the connection option {} = '{}'", name, given->second));
+    }
     std::erase_if(options, [](const auto& option) {
         return std::ranges::count(connection_parameters(), option.first) == 0;
     });

@@ -4,6 +4,7 @@
 #include "planner/rules/rule.h"
 #include "plpgsql/extra_checks.h"
 #include "session/audit/audit_classes.h"
+#include "session/settings/preload_libraries.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"
 #include "types/datetime/zone.h"
@@ -37,12 +38,15 @@ Status check_key_words(const SettingSpec& spec, std::string_view value,
     return {};
 }
 
-/// Accepts the locales that format values as the C locale does. American English differs only in its currency symbol.
+/// Accepts the locales that format values as the C locale does, apart from the currency symbol of en_US.
 Status check_format_locale(const SettingSpec& spec, std::string_view value) {
     const std::string_view name = value.substr(0, value.find('.'));
-    if (name.empty() || name == "C" || name == "POSIX" ||
-        (name == "en_US" && spec.name != "lc_monetary"))
-        return {};
+    if (name.empty() || name == "C" || name == "POSIX" || name == "en_US") return {};
+    if (spec.name == "lc_time" && name.starts_with("en_")) return {};
+    constexpr std::string_view kDecimalPoint[] = {"en_AU", "en_CA", "en_GB", "en_IE",
+                                                  "en_IN", "en_NZ", "en_SG", "ja_JP",
+                                                  "ko_KR", "zh_CN", "zh_TW"};
+    if (spec.name == "lc_numeric" && std::ranges::count(kDecimalPoint, name) > 0) return {};
     return not_supported(fmt::format("{} = '{}'", spec.name, value));
 }
 
@@ -65,10 +69,8 @@ Status check_setting(const SettingSpec& spec, std::string_view value) {
         TRY(plpgsql::parse_extra_checks(spec.name, value));
     if (spec.name == "lc_monetary" || spec.name == "lc_numeric" || spec.name == "lc_time")
         return check_format_locale(spec, value);
-    if (spec.name == "session_preload_libraries" && !value.empty() && value != "safeupdate")
-        return error(SqlState::kFeatureNotSupported,
-                     "parameter \"{}\" cannot have the value \"{}\" yet", spec.name, value)
-            .hint("The only available library is safeupdate.");
+    if (spec.name == "session_preload_libraries" || spec.name == "local_preload_libraries")
+        return check_preload_libraries(value);
     if (spec.name == "cron.timezone" && !find_zone(value)) return unknown_zone(value);
     if (spec.name == "aerolith.backup_to" && !value.empty()) return check_place(value);
     if (spec.name == "aerolith.ledger_checkpoint_to" && !value.empty()) return check_place(value);

@@ -17,6 +17,19 @@ std::string lower_case(std::string_view text) {
     return lower;
 }
 
+Status apply_abbreviations(const SettingSpec& spec, std::string_view value,
+                           FormatSettings& format) {
+    if (value == "Australia")
+        format.abbreviations = AbbreviationSet::kAustralia;
+    else if (value == "India")
+        format.abbreviations = AbbreviationSet::kIndia;
+    else if (same_setting_word(value, "Default"))
+        format.abbreviations = AbbreviationSet::kDefault;
+    else
+        return invalid_setting(spec, value).hint("Available values: Default, Australia, India.");
+    return {};
+}
+
 Status apply_date_style(const SettingSpec& spec, std::string_view value, FormatSettings& format) {
     std::string word, text = lower_case(value) + ",";
     bool ordered = false, german = false;
@@ -104,8 +117,10 @@ Status apply_format_setting(const SettingSpec& spec, std::string_view value,
                             FormatSettings& format) {
     if (spec.name == "DateStyle") return apply_date_style(spec, value, format);
     if (spec.name == "TimeZone") return apply_time_zone(spec, value, format);
+    if (spec.name == "timezone_abbreviations") return apply_abbreviations(spec, value, format);
     if (spec.name == "extra_float_digits")
         format.extra_float_digits = std::stoi(std::string(value));
+    if (spec.name == "lc_monetary") format.currency_symbol = value.starts_with("en_US") ? '$' : ' ';
     if (spec.name == "array_nulls") format.array_nulls = value == "on";
     if (spec.name == "quote_all_identifiers") format.quotes_all_names = value == "on";
     if (spec.name == "xmloption") format.xml_is_document = value == "document";

@@ -17,6 +17,7 @@ constexpr SettingSpec kSettings[] = {
     {name,    SettingType::type, value,      SettingContext::context, unit, minimum, \
      maximum, choices,           __VA_ARGS__},
 #include "common/tables/settings.def"
+#include "session/settings/preload_libraries.h"
 #undef SETTING
 };
 
@@ -269,11 +270,13 @@ Status Settings::set_initial(std::string_view name, std::string_view value, Sett
         wanted = this->value(spec->name);
     }
     initial_[std::string(spec->name)] = {std::move(wanted), source};
-    // Loading safeupdate, the only library, changes the default of its setting.
-    if (spec->name == "session_preload_libraries")
-        return set_initial("safeupdate.enabled", value.empty() ? "off" : "on",
-                           SettingSource::kDefault);
-    return {};
+    if (spec->name != "session_preload_libraries" && spec->name != "local_preload_libraries")
+        return {};
+    // Loading safeupdate changes the default of its setting. The other libraries are always active.
+    const bool is_loaded =
+        preloads_library(initial_value(*find("session_preload_libraries")), "safeupdate") ||
+        preloads_library(initial_value(*find("local_preload_libraries")), "safeupdate");
+    return set_initial("safeupdate.enabled", is_loaded ? "on" : "off", SettingSource::kDefault);
 }
 
 void Settings::take_from_files(const std::map<std::string, std::string>& values) {

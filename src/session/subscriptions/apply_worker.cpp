@@ -196,7 +196,8 @@ class ApplyWorker {
         if (queued_.empty()) return {};
         for (Relation* relation : std::exchange(queued_, {})) {
             const std::vector<RemoteChange> changes = std::exchange(relation->queue, {});
-            Status applied = applier_->apply(*relation->target, changes, is_separate());
+            const Oid role = applying_role(subscription_, relation->target->table());
+            Status applied = applier_->apply(*relation->target, role, changes, is_separate());
             if (!applied.ok())
                 return applied.take_error().context(
                     fmt::format("replication target relation \"{}.{}\"", relation->remote.schema,
@@ -224,7 +225,7 @@ class ApplyWorker {
                 return each.enabled == 'A' || each.enabled == 'R';
             };
             if (!session_.roles().is_superuser() || std::ranges::any_of(table.triggers, fires))
-                owners.insert(table.owner);
+                owners.insert(applying_role(subscription_, table));
         }
         if (names.empty()) return {};
         ++epoch_;

@@ -28,10 +28,10 @@ Status record_conflicts(Oid subscription, std::vector<ConflictRecord> conflicts,
     return {};
 }
 
-Status ChangeApplier::apply(ApplyTarget& target, std::span<const RemoteChange> changes,
+Status ChangeApplier::apply(ApplyTarget& target, Oid role, std::span<const RemoteChange> changes,
                             bool one_by_one) {
     constexpr std::size_t kMinBatchRows = 4;
-    const ScopedRoleSwitch owner(target.table().owner, session_);
+    const ScopedRoleSwitch applying(role, session_);
     target_ = &target;
     while (!changes.empty()) {
         TRY(session_.eval().check_interrupts());

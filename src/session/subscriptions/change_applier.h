@@ -19,9 +19,10 @@ class ChangeApplier {
                   std::optional<ConflictRecord>& fatal)
         : session_(session), remote_wins_ties_(remote_wins_ties), fatal_(fatal) {}
 
-    /// Applies changes to one table, as its owner. With `one_by_one` it uses no batches, and looks up the row that a
+    /// Applies changes to one table, as `role`. With `one_by_one` it uses no batches, and looks up the row that a
     /// change collides with.
-    Status apply(ApplyTarget& target, std::span<const RemoteChange> changes, bool one_by_one);
+    Status apply(ApplyTarget& target, Oid role, std::span<const RemoteChange> changes,
+                 bool one_by_one);
     /// Returns the conflicts that were resolved since the last call.
     std::vector<ConflictRecord> take_conflicts() { return std::exchange(conflicts_, {}); }
 

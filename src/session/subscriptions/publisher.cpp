@@ -135,10 +135,27 @@ Result<std::vector<Publisher::TableName>> Publisher::tables() {
     return names;
 }
 
+Result<bool> Publisher::takes_failover_option() const {
+    const bool takes_option = major_ >= 17 || is_aerolith_;
+    if (!takes_option && subscription_->failover)
+        return Error(SqlState::kFeatureNotSupported,
+                     "failover = true requires PostgreSQL 17 or later on the publisher");
+    return takes_option;
+}
+
+Status Publisher::set_slot_failover() {
+    if (TRY(takes_failover_option()))
+        TRY(connection_->run(fmt::format("ALTER_REPLICATION_SLOT {} (FAILOVER {})",
+                                         quoted_name(subscription_->slot, true),
+                                         subscription_->failover)));
+    return {};
+}
+
 Status Publisher::create_slot() {
-    const RemoteResult result = TRY(connection_->attempt(
-        fmt::format("CREATE_REPLICATION_SLOT {} LOGICAL pgoutput NOEXPORT_SNAPSHOT",
-                    quoted_name(subscription_->slot, true))));
+    const bool fails_over = TRY(takes_failover_option()) && subscription_->failover;
+    const RemoteResult result = TRY(connection_->attempt(fmt::format(
+        "CREATE_REPLICATION_SLOT {} LOGICAL pgoutput {}", quoted_name(subscription_->slot, true),
+        fails_over ? "(SNAPSHOT 'nothing', FAILOVER)" : "NOEXPORT_SNAPSHOT")));
     if (!result.failure) return {};
     return error(SqlState::kProtocolViolation,
                  "could not create replication slot \"{}\": ERROR:  {}", subscription_->slot,

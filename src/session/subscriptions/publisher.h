@@ -34,6 +34,9 @@ class Publisher {
     /// Returns the published tables, without partitions that are also published through an ancestor.
     Result<std::vector<TableName>> tables();
     Status create_slot();
+    /// Sets the failover property of the slot to that of the subscription. Like create_slot(), fails with 0A000 if
+    /// the subscription requests failover from a PostgreSQL publisher before version 17.
+    Status set_slot_failover();
     /// Waits until the subscription's slot is unused, and drops it. Returns false if it does not exist.
     Result<bool> drop_slot();
     /// Starts to copy the published rows of a table. The connection serves no other purpose afterwards.
@@ -48,6 +51,8 @@ class Publisher {
 
     Result<std::vector<std::vector<std::string>>> rows(const std::string& sql, std::size_t width);
     std::string in_publications() const;
+    /// Returns whether slot commands take the FAILOVER option.
+    Result<bool> takes_failover_option() const;
     Result<std::string> copy_source(const TableName& table, std::vector<std::string>& columns);
 
     const SubscriptionRecord* subscription_;

@@ -14,8 +14,9 @@ bool clause_takes_option(SubscriptionClause clause, std::string_view name) {
     constexpr std::string_view kAlterable[] = {
         "binary",    "disable_on_error",  "failover",
         "origin",    "password_required", "run_as_owner",
-        "slot_name", "streaming",         "synchronous_commit"};
-    constexpr std::string_view kAtCreation[] = {"connect", "create_slot", "enabled", "two_phase"};
+        "slot_name", "streaming",         "synchronous_commit",
+        "two_phase"};
+    constexpr std::string_view kAtCreation[] = {"connect", "create_slot", "enabled"};
     if (name == "lsn") return clause == kSkip;
     if (name == "refresh") return clause == kPublications;
     if (name == "copy_data") return clause != kSet && clause != kSkip;
@@ -74,17 +75,14 @@ Status set_subscription_option(const ast::Option& option, SubscriptionRecord& su
         {"password_required", &subscription.password_required},
         {"refresh", &actions.refresh},
         {"streaming", &subscription.streaming},
-        {"failover", nullptr},
-        {"run_as_owner", nullptr},
-        {"two_phase", nullptr}};
+        {"failover", &subscription.failover},
+        {"run_as_owner", &subscription.run_as_owner},
+        {"two_phase", &subscription.two_phase}};
     Result<std::string> text = option.text == "none" ? std::string("none") : option_value(option);
     for (const auto& [name, flag] : flags) {
         if (name != option.name) continue;
-        const bool is_on = (name == "streaming" && text.ok() && *text == "parallel") ||
-                           TRY(option_boolean(option));
-        if (!flag && is_on)
-            return not_supported(fmt::format("the subscription parameter {} = true", name));
-        if (flag) *flag = is_on;
+        *flag = (name == "streaming" && text.ok() && *text == "parallel") ||
+                TRY(option_boolean(option));
         return {};
     }
     return set_subscription_text(option.name, TRY(std::move(text)), subscription);

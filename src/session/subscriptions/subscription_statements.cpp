@@ -37,6 +37,7 @@ class SubscriptionCommand {
         TRY(check_subscription_name(record_.name, session_));
         TRY(set_connection(statement.connection));
         record_.publications = TRY(distinct_names(statement.publications));
+        TRY(check_two_phase());
         if (actions_.connect) return create_connected();
         session_.notice(Severity::kWarning,
                         "tables were not subscribed, you will have to run ALTER SUBSCRIPTION ... "
@@ -49,11 +50,13 @@ class SubscriptionCommand {
         TRY(check_password_rule());
         TRY(change(statement));
         TRY(check_password_rule());
+        TRY(check_two_phase());
         if (record_.enabled && record_.slot.empty())
             return Error(SqlState::kObjectNotInPrerequisiteState,
                          statement.action == Action::kEnable
                              ? "cannot enable subscription that does not have a slot name"
                              : "cannot set slot_name = NONE for enabled subscription");
+        if (actions_.given.contains("failover")) TRY(change_failover());
         return store_.put(record_);
     }
 
@@ -92,6 +95,22 @@ class SubscriptionCommand {
     Status check_password_rule() {
         if (record_.password_required || session_.roles().is_superuser()) return {};
         return Error(SqlState::kInsufficientPrivilege, "password_required=false is superuser-only");
+    }
+
+    Status check_two_phase() const {
+        if (!record_.two_phase || !record_.enabled) return {};
+        return not_supported("an enabled subscription with two_phase = true")
+            .hint("Set two_phase = false to apply prepared transactions when they commit.");
+    }
+
+    Status change_failover() {
+        if (record_.enabled || record_.slot.empty())
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "cannot set option \"failover\" for {}",
+                         record_.enabled ? "enabled subscription"
+                                         : "a subscription that does not have a slot name");
+        TRY(require_own_transaction("ALTER SUBSCRIPTION ... SET (failover)"));
+        return TRY(Publisher::connect(record_, session_)).set_slot_failover();
     }
 
     Status set_connection(std::string_view text) {

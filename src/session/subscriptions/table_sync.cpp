@@ -32,9 +32,9 @@ class PublishedRowsClient final : public CapturingClient {
     bool is_open_ = true;
 };
 
-Status copy_published_rows(const RelationPtr& table, const Publisher::Copy& copy,
+Status copy_published_rows(const RelationPtr& table, Oid role, const Publisher::Copy& copy,
                            Publisher& publisher, Backend& session) {
-    const ScopedRoleSwitch owner(table->owner, session);
+    const ScopedRoleSwitch applying(role, session);
     std::vector<ast::Identifier> columns;
     for (const std::string& name : copy.columns) columns.push_back({name});
     PublishedRowsClient rows(publisher.connection());
@@ -61,7 +61,7 @@ Status synchronize_table(const SubscriptionRecord& subscription, Oid oid, Backen
     const Publisher::Copy copy = TRY(publisher.begin_copy(name));
     TRY(begin_worker_transaction(session));
     table = TRY(lock_replication_target(oid, session));
-    TRY(copy_published_rows(table, copy, publisher, session));
+    TRY(copy_published_rows(table, applying_role(subscription, *table), copy, publisher, session));
     return commit_sync_state(
         subscription, {subscription.oid, oid, SubscribedTable::State::kCopied, copy.lsn}, session);
 }

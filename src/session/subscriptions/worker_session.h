@@ -37,6 +37,11 @@ inline std::string subscription_origin_name(const SubscriptionRecord& subscripti
     return fmt::format("pg_{}", subscription.oid);
 }
 
+/// Returns the role as which the subscription changes `table`.
+inline Oid applying_role(const SubscriptionRecord& subscription, const RelationDescriptor& table) {
+    return subscription.run_as_owner ? subscription.owner : table.owner;
+}
+
 /// Rolls back the open transaction, if any, and begins a READ COMMITTED one.
 Status begin_worker_transaction(Backend& session);
 /// Keeps the subscription from changing until the transaction ends. Fails with 40001 if it has changed already.
@@ -44,7 +49,7 @@ Status hold_subscription(const SubscriptionRecord& subscription, Backend& sessio
 /// Returns the local table for a published one. Fails with 42P01, or with 42809 for another kind of relation.
 Result<RelationPtr> find_replication_target(std::string_view schema, std::string_view name,
                                             const Catalog& catalog);
-/// Locks a table for writing and returns its definition. Changes run as the table's owner, so this fails with 42501
+/// Locks a table for writing and returns its definition. Changes use the rights of its owner, so this fails with 42501
 /// unless the current role may become that owner, or if doing so would lend its privileges to a partition's owner.
 Result<RelationPtr> lock_replication_target(Oid table, Backend& session);
 

@@ -65,7 +65,7 @@ Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit&
         show_built_in_acl(row, "lanacl", context.session, AclKind::kLanguage, oid);
         return row.set("oid", oid)
             .set("lanname", name)
-            .set("lanowner", kBootstrapRole)
+            .set("lanowner", built_in_owner(context.session.catalog(), AclKind::kLanguage, oid))
             .set("lanvalidator", validator);
     };
     TRY(language(12, "internal", 2246).emit());
@@ -73,7 +73,10 @@ Status produce_pg_language(SystemViewContext& context, const VirtualTable::Emit&
     TRY(language(14, "sql", 2248).set("lanpltrusted", true).emit());
     for (const auto& [oid, each] : context.session.catalog().objects<LanguageDescriptor>()) {
         row.set("oid", oid).set("lanname", each->name).set("lanowner", each->owner);
-        row.set("lanispl", true).set("lanplcallfoid", each->handler);
+        if (each->acl) row.set("lanacl", acl_array(context.session, *each->acl));
+        row.set("lanispl", true)
+            .set("lanpltrusted", each->is_trusted)
+            .set("lanplcallfoid", each->handler);
         TRY(row.set("laninline", each->inline_handler).set("lanvalidator", each->validator).emit());
     }
     if (!has_plpgsql(context.session)) return {};

@@ -14,6 +14,7 @@ Status produce_pg_foreign_data_wrapper(SystemViewContext& context, const Virtual
         TRY(row.set("oid", oid)
                 .set("fdwname", wrapper->name)
                 .set("fdwowner", wrapper->owner)
+                .set("fdwhandler", wrapper->handler)
                 .set("fdwvalidator", wrapper->validator)
                 .emit());
     }

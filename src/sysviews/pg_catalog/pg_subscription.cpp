@@ -44,7 +44,7 @@ Status produce_pg_subscription(SystemViewContext& context, const VirtualTable::E
         row.set("subname", each.name).set("subowner", each.owner).set("subenabled", each.enabled);
         row.set("subbinary", each.binary)
             .set("substream", each.streaming)
-            .set("subtwophasestate", 'd');
+            .set("subtwophasestate", each.two_phase ? 'p' : 'd');
         row.set("subdisableonerr", each.disable_on_error)
             .set("subconninfo", dumped_connection(each));
         if (!each.slot.empty()) row.set("subslotname", each.slot);

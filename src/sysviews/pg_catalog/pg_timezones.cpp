@@ -28,7 +28,8 @@ Status produce_pg_timezone_names(SystemViewContext& context, const VirtualTable:
 Status produce_pg_timezone_abbrevs(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_timezone_abbrevs", emit);
     const std::int64_t now = context.session.eval().transaction_time();
-    for (const ZoneOffsetInfo& zone : abbreviations_at(now)) {
+    for (const ZoneOffsetInfo& zone :
+         abbreviations_at(now, context.session.format().abbreviations)) {
         row.set("abbrev", zone.abbreviation).set("utc_offset", interval_of(zone.seconds));
         TRY(row.set("is_dst", zone.is_daylight_saving).emit());
     }

@@ -97,7 +97,7 @@ Status DateTimeReader::time_with_offset(std::string_view text, unsigned known) {
 }
 
 Status DateTimeReader::named_zone(std::string_view name) {
-    zone_ = find_zone(name);
+    zone_ = find_zone(name, settings_.abbreviations);
     if (!zone_) {
         std::string lower(name);
         for (char& c : lower)
@@ -208,7 +208,7 @@ Status DateTimeReader::read_word(std::string_view letters) {
             daylight_ = 3600;
             return {};
         case DateTimeWordKind::kNone:
-            zone_ = find_zone(letters);
+            zone_ = find_zone(letters, settings_.abbreviations);
             current_flags_ = kZonePart;
             return zone_ ? Status() : Status(syntax_error());
         default:
@@ -219,11 +219,11 @@ Status DateTimeReader::read_word(std::string_view letters) {
 bool DateTimeReader::is_abbreviation(std::string_view letters) {
     std::string lower(letters);
     for (char& c : lower) c = static_cast<char>(c | 0x20);
-    if (auto offset = abbreviation_offset(lower)) {
+    if (auto offset = abbreviation_offset(lower, settings_.abbreviations)) {
         offset_ = offset;
         return true;
     }
-    zone_ = abbreviated_zone(lower);
+    zone_ = abbreviated_zone(lower, settings_.abbreviations);
     return zone_.has_value();
 }
 

@@ -9,6 +9,7 @@ using date::hh_mm_ss;
 #include <date/ptz.h>
 
 #include <algorithm>
+#include <boost/algorithm/string/case_conv.hpp>
 #include <charconv>
 #include <chrono>
 #include <map>
@@ -40,6 +41,10 @@ constexpr Abbreviation kAbbreviations[] = {
 #undef AEROLITH_ZONE
 };
 
+constexpr std::pair<AbbreviationSet, Abbreviation> kRegionalAbbreviations[] = {
+#include "postgresql/regional_abbreviations.def"
+};
+
 /// The abbreviations that denote daylight saving time, sorted for binary search.
 constexpr std::string_view kDstAbbreviations[] = {
     "acdt", "acsst", "adt",  "aedt", "aesst",  "akdt",   "almst",  "awsst",  "azost",
@@ -49,7 +54,9 @@ constexpr std::string_view kDstAbbreviations[] = {
     "must", "ndt",   "nzdt", "pdt",  "pkst",   "pmdt",   "pyst",   "sadt",   "ulast",
     "uyst", "uzst",  "wadt", "wdt",  "wetdst", "wgst",   "yekst"};
 
-const Abbreviation* find_abbreviation(std::string_view lower) {
+const Abbreviation* find_abbreviation(std::string_view lower, AbbreviationSet set) {
+    for (const auto& [region, entry] : kRegionalAbbreviations)
+        if (region == set && entry.name == lower) return &entry;
     auto found = std::ranges::find(kAbbreviations, lower, &Abbreviation::name);
     return found == std::end(kAbbreviations) ? nullptr : &*found;
 }
@@ -240,14 +247,14 @@ bool Zone::is_fixed() const {
     return year_of(info.begin) < kLongAgo && year_of(info.end) > kFarAhead;
 }
 
-std::optional<std::int32_t> abbreviation_offset(std::string_view lower) {
-    const Abbreviation* found = find_abbreviation(lower);
+std::optional<std::int32_t> abbreviation_offset(std::string_view lower, AbbreviationSet set) {
+    const Abbreviation* found = find_abbreviation(lower, set);
     if (!found || !found->zone.empty()) return std::nullopt;
     return found->seconds;
 }
 
-std::optional<Zone> abbreviated_zone(std::string_view lower) {
-    const Abbreviation* found = find_abbreviation(lower);
+std::optional<Zone> abbreviated_zone(std::string_view lower, AbbreviationSet set) {
+    const Abbreviation* found = find_abbreviation(lower, set);
     if (!found || found->zone.empty()) return std::nullopt;
     auto named = zones_by_name().find(lowered(found->zone));
     if (named == zones_by_name().end()) return std::nullopt;
@@ -257,9 +264,9 @@ std::optional<Zone> abbreviated_zone(std::string_view lower) {
     return zone;
 }
 
-std::optional<Zone> find_zone(std::string_view name) {
+std::optional<Zone> find_zone(std::string_view name, AbbreviationSet set) {
     std::string lower = lowered(trim_spaces(name));
-    if (auto offset = abbreviation_offset(lower)) {
+    if (auto offset = abbreviation_offset(lower, set)) {
         Zone zone;
         zone.fixed_seconds = *offset;
         zone.abbreviation = name;
@@ -267,7 +274,7 @@ std::optional<Zone> find_zone(std::string_view name) {
             if (c >= 'a' && c <= 'z') c = static_cast<char>(c & ~0x20);
         return zone;
     }
-    if (auto zone = abbreviated_zone(lower)) return zone;
+    if (auto zone = abbreviated_zone(lower, set)) return zone;
     auto found = zones_by_name().find(lower);
     if (found != zones_by_name().end()) {
         Zone zone;
@@ -309,18 +316,22 @@ std::vector<ZoneOffsetInfo> zones_at(std::int64_t utc) {
     return zones;
 }
 
-std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc) {
+std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc, AbbreviationSet set) {
     std::vector<ZoneOffsetInfo> all;
     for (const Abbreviation& known : kAbbreviations) {
+        if (find_abbreviation(known.name, set) != &known) continue;
         ZoneOffsetInfo& zone = all.emplace_back();
         for (char c : known.name)
             zone.abbreviation += c >= 'a' && c <= 'z' ? static_cast<char>(c & ~0x20) : c;
         zone.seconds = known.seconds;
         zone.is_daylight_saving = std::ranges::binary_search(kDstAbbreviations, known.name);
         if (known.zone.empty()) continue;
-        if (const std::optional<Zone> named = abbreviated_zone(known.name))
+        if (const std::optional<Zone> named = abbreviated_zone(known.name, set))
             zone.seconds = named->offset_at(utc);
     }
+    for (const auto& [region, entry] : kRegionalAbbreviations)
+        if (region == set)
+            all.push_back({{}, boost::to_upper_copy(std::string(entry.name)), entry.seconds});
     return all;
 }
 

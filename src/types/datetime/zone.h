@@ -37,7 +37,8 @@ Zone session_zone(const FormatSettings& settings);
 /// Looks up a time zone by its database name ("Europe/Berlin", case-insensitive), by abbreviation ("CEST"), or as a
 /// POSIX specification ("UTC+3", "-02:00", "CET-1CEST,M3.5.0,M10.5.0/3", where positive offsets are west of UTC).
 /// Returns nullopt if `name` is none of these.
-std::optional<Zone> find_zone(std::string_view name);
+std::optional<Zone> find_zone(std::string_view name,
+                              AbbreviationSet set = AbbreviationSet::kDefault);
 /// Like find_zone(), but for the TimeZone setting, which does not accept abbreviations. Rewrites `name` to PostgreSQL's
 /// canonical spelling, such as "Europe/Berlin" or "UTC+3".
 std::optional<Zone> find_setting_zone(std::string& name);
@@ -45,10 +46,10 @@ std::optional<Zone> find_setting_zone(std::string& name);
 std::string offset_zone_name(std::int32_t seconds_east);
 /// Returns the offset in seconds east of UTC of a lowercase abbreviation, or nullopt if it is unknown or its offset has
 /// varied over time.
-std::optional<std::int32_t> abbreviation_offset(std::string_view lower);
+std::optional<std::int32_t> abbreviation_offset(std::string_view lower, AbbreviationSet set);
 /// Returns the zone that defines a lowercase abbreviation whose offset has varied over time, or nullopt for any other
 /// name.
-std::optional<Zone> abbreviated_zone(std::string_view lower);
+std::optional<Zone> abbreviated_zone(std::string_view lower, AbbreviationSet set);
 
 /// The UTC offset and abbreviation of a time zone at one point in time.
 struct ZoneOffsetInfo {
@@ -58,8 +59,8 @@ struct ZoneOffsetInfo {
 };
 /// Returns the name and offset at timestamp `utc` of every zone in the time zone database.
 std::vector<ZoneOffsetInfo> zones_at(std::int64_t utc);
-/// Returns the offset at timestamp `utc` of every known abbreviation, in the order of the abbreviation table.
-std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc);
+/// Returns the offset at timestamp `utc` of every abbreviation of `set`.
+std::vector<ZoneOffsetInfo> abbreviations_at(std::int64_t utc, AbbreviationSet set);
 /// Returns error 22023: `time zone "<name>" not recognized`.
 Error unknown_zone(std::string_view name);
 

@@ -62,11 +62,12 @@ Result<DateTimeTemplate> parse_template(std::string_view text) {
     return result;
 }
 
-Result<PathDateTime> read_moment(std::string_view text, const DateTimeTemplate& format) {
+Result<PathDateTime> read_moment(std::string_view text, const DateTimeTemplate& format,
+                                 AbbreviationSet set = AbbreviationSet::kDefault) {
     auto invalid = [](std::string_view message) {
         return Error(SqlState::kInvalidDatetimeFormat, std::string(message));
     };
-    TemplateDateTime read = TRY(read_by_template(text, format.parts, true));
+    TemplateDateTime read = TRY(read_by_template(text, format.parts, set, true));
     DayAndTime placed = TRY(resolve_datetime(read, text));
     if (format.is_zoned && !format.is_timed)
         return invalid("datetime format is zoned but not timed");
@@ -121,11 +122,11 @@ std::optional<PathDateTime> read_iso(std::string_view text) {
 }
 
 /// The methods added after PostgreSQL 15 also accept a time zone abbreviation, as in 12:00:00Z.
-std::optional<PathDateTime> read_with_abbreviation(std::string_view text) {
+std::optional<PathDateTime> read_with_abbreviation(std::string_view text, AbbreviationSet set) {
     const std::size_t end = text.find_last_of("0123456789 ") + 1;
     std::string name(text.substr(end));
     for (char& letter : name) letter |= 0x20;
-    const std::optional<std::int32_t> offset = abbreviation_offset(name);
+    const std::optional<std::int32_t> offset = abbreviation_offset(name, set);
     if (!offset) return read_iso(text);
     const int minutes = std::abs(*offset) / 60;
     return read_iso(fmt::format("{}{}{:02}:{:02}", text.substr(0, end), *offset < 0 ? '-' : '+',
@@ -161,7 +162,7 @@ PathOutcome datetime(Path& path, const PathStep& step, const PathItem& item, Pat
     // An invalid template fails for every document, so the error is never suppressed.
     Result<DateTimeTemplate> format = parse_template(path.step(step.left).text);
     if (!format.ok()) return path.fail(format.take_error());
-    Result<PathDateTime> moment = read_moment(text, *format);
+    Result<PathDateTime> moment = read_moment(text, *format, path.context().format().abbreviations);
     if (!moment.ok()) return path.report_error(moment.take_error());
     return path.continue_after(step, *moment, found);
 }
@@ -205,7 +206,7 @@ template <Oid target>
 PathOutcome as_type(Path& path, const PathStep& step, const PathItem& item, PathSequence* found) {
     if (!item.is(JsonKind::kString)) return wants_string(path, step);
     std::string_view text = item.json().text();
-    auto moment = read_with_abbreviation(text);
+    auto moment = read_with_abbreviation(text, path.context().format().abbreviations);
     if (!moment) return not_recognized(path, step, text);
     auto converted = convert(*moment, target, path.zones());
     if (!converted.ok()) return path.fail(converted.take_error());

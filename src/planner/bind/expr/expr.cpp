@@ -68,6 +68,39 @@ Result<ExprPtr> bind_null_test(BindContext& context, const ast::NullTest& test, 
     return std::move(let).around(conjunction(std::move(tests)));
 }
 
+/// Returns whether transform_null_equals applies. A stored definition records the setting as a constant, so that its
+/// meaning does not depend on the session that uses it.
+Result<bool> transforms_null_equals(BindContext& context) {
+    using namespace std::string_view_literals;
+    constexpr auto kMarker = "\0transform_null_equals"sv;  // no literal contains a zero byte
+    if (TRY(context.symbols.find_constant(kMarker, {type_oid::kBool}))) return true;
+    if (context.symbols.is_replaying() || !context.environment.constrained_tables.empty())
+        return false;
+    const Result<std::string> setting =
+        context.environment.eval.setting("transform_null_equals", true);
+    if (!setting.ok() || *setting != "on") return false;
+    context.symbols.note_constant(kMarker, {type_oid::kBool}, Value::boolean(true));
+    return true;
+}
+
+/// Binds an operator. With transform_null_equals, `x = NULL` and `NULL = x` mean `x IS NULL`.
+Result<ExprPtr> bind_operator_or_null_test(BindContext& context, const ast::Operator& op,
+                                           const Scope& scope, ExprPlace place) {
+    const auto is_null = [](const ast::Expr* operand) {
+        const auto* constant = operand->try_as<ast::Constant>();
+        return constant && constant->type == ast::Constant::Type::kNull;
+    };
+    const bool equals_null = op.op_kind == ast::OperatorKind::kPlain && op.left && op.right &&
+                             (is_null(op.left) || is_null(op.right)) && !op.name.qualified() &&
+                             op.name.base() == "=";
+    if (!equals_null || !TRY(transforms_null_equals(context)))
+        return bind_operator(context, op, scope, place);
+    ast::NullTest test;
+    test.location = op.location;
+    test.operand = is_null(op.left) ? op.right : op.left;
+    return bind_null_test(context, test, scope, place);
+}
+
 Result<ExprPtr> bind_boolean_test(BindContext& context, const ast::BooleanTest& test,
                                   const Scope& scope, ExprPlace place) {
     const SetCalls calls = context.set_calls;
@@ -332,7 +365,7 @@ static Result<ExprPtr> bind_expr_of_kind(BindContext& context, const ast::Expr& 
         case ast::ExprKind::kTypeCast:
             return bind_cast(context, expr.as<ast::TypeCast>(), scope, place);
         case ast::ExprKind::kOperator:
-            return bind_operator(context, expr.as<ast::Operator>(), scope, place);
+            return bind_operator_or_null_test(context, expr.as<ast::Operator>(), scope, place);
         case ast::ExprKind::kBool:
             return bind_bool(context, expr.as<ast::BoolExpr>(), scope, place);
         case ast::ExprKind::kNullTest:

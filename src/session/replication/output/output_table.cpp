@@ -21,7 +21,8 @@ bool same_identity_value(const Value& left, const Value& right, Physical physica
 
 }  // namespace
 
-OutputTable::OutputTable(const RelationDescriptor& table) : is_full(table.replica_identity == 'f') {
+OutputTable::OutputTable(const RelationDescriptor& table)
+    : is_full(published_identity(table) == 'f') {
     const std::set<std::string> identity = identity_columns(table);
     has_identity = is_full || !identity.empty();
     for (std::size_t at = 0; at < table.columns.size(); ++at)

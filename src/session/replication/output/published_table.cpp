@@ -77,8 +77,8 @@ Status PublishedTable::choose_columns(const Publications& publications, const Ca
                 output_schema_name(*target_, catalog), target_->name);
     // Old rows are complete, so an ancestor's identity can replace the partition's.
     const std::set<std::string> key = identity_columns(*target_);
-    const bool uses_target = target_->replica_identity == 'f' || !key.empty();
-    if (uses_target) identity_kind_ = target_->replica_identity;
+    const bool uses_target = published_identity(*target_) == 'f' || !key.empty();
+    if (uses_target) identity_kind_ = published_identity(*target_);
     is_full = identity_kind_ == 'f';
     // Such changes precede the table's publication, or they would have been rejected.
     if (!uses_target && !has_identity)

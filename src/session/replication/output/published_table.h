@@ -1,5 +1,6 @@
 #pragma once
 
+#include "catalog/publications.h"
 #include "executor/expression/evaluator.h"
 #include "session/replication/output/output_plugin.h"
 #include "session/replication/output/output_table.h"
@@ -41,7 +42,7 @@ class PublishedTable : public OutputTable {
         : OutputTable(*table),
           table_(table),
           target_(table),
-          identity_kind_(table->replica_identity) {}
+          identity_kind_(published_identity(*table)) {}
     /// Sets `target_` and `events_`, and returns the publications that publish under that name.
     Result<Publications> choose_target(const std::vector<std::string>& names,
                                        const Catalog& catalog);
