@@ -66,7 +66,10 @@ Status Maintenance::erase_retention(std::uint32_t index) {
 Status Maintenance::vacuum(bool keep_history, std::span<const std::string> prefixes,
                            std::atomic<bool>* cancelled, bool is_full) {
     (void)transactions_.advance_horizon(keep_history);
-    TRY(remove_dropped_indexes());
+    // Only the leader can purge dropped indexes, and it does so periodically.
+    if (Status purged = remove_dropped_indexes();
+        !purged.ok() && purged.error().state() != SqlState::kCannotConnectNow)
+        return purged;
     if (!is_full) {
         TRY(store_.garbage().collect(prefixes, SIZE_MAX, cancelled));
         return {};
