@@ -32,7 +32,31 @@ static Result<bool> has_same_rows(MvccStore& store, const SpanVersions& wanted) 
     return !rows->valid();
 }
 
+/// Returns the versions that earlier entries have logged in chunks, and erases the chunks.
+static Result<SpanVersions> take_staged_versions(const SpanVersions& staged,
+                                                 ApplyContext& context) {
+    const std::string prefix = state_names::group_record(context.group(), staged.chunk_prefix);
+    std::string encoded, chunk;
+    for (const std::string& name : staged.chunks) {
+        if (!TRY(context.batch().get_state(prefix + name, chunk)))
+            return error(SqlState::kDataCorrupted,
+                         "cannot apply entry {} of commit group {}: the adopted rows are missing",
+                         context.index(), context.group());
+        encoded += chunk;
+    }
+    context.erase_states(prefix);
+    SpanVersions rows{staged.span, {}};
+    FieldReader reader(encoded);
+    reader(rows.versions);
+    TRY(reader.finish());
+    return rows;
+}
+
 Status ChangeOwnership::apply(ApplyContext& context) const {
+    if (!adopted.chunks.empty()) {
+        SpanVersions rows = TRY(take_staged_versions(adopted, context));
+        return ChangeOwnership{next, std::move(rows), erased}.apply(context);
+    }
     const std::uint64_t group = context.group();
     ApplyBatch& batch = context.batch();
     SpanSet replaced, dropped;

@@ -14,10 +14,13 @@ struct SpanVersions {
     };
     SpanField span;
     std::vector<Version> versions;
-    void fields(auto& archive) { archive(span, versions); }
+    /// If not empty, the group's records with these names after `chunk_prefix` hold the encoded `versions`.
+    std::vector<std::string> chunks{};
+    std::string chunk_prefix{};
+    void fields(auto& archive) { archive(span, versions, chunks, chunk_prefix); }
 };
 
-/// One step of a handover of keys in the log of a commit group. It ends its batch. Body: the fields in order.
+/// One step of a handover of keys in the log of a commit group. It has its own batch. Body: the fields in order.
 struct ChangeOwnership {
     static constexpr CommandKind kId = CommandKind::kChangeOwnership;
     GroupOwnership next;

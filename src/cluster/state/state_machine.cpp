@@ -37,7 +37,8 @@ bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
 
 /// ApplyContext::read_state() does not see the writes of its own batch.
 bool reads_own_batch(const LogRecord& first, const LogRecord& entry) {
-    return entry.kind == LogRecordKind::kEntry && required_applied_index(entry.data) >= first.index;
+    return entry.kind == LogRecordKind::kEntry &&
+           (changes_ownership(entry.data) || required_applied_index(entry.data) >= first.index);
 }
 
 void record_dropped_locks(RaftNode node, RaftIndex index, ApplyBatch& batch) {

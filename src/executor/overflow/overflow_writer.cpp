@@ -9,6 +9,19 @@
 namespace aerolith {
 namespace {
 
+// A stored row has to fit into one log entry. These limits apply regardless of the column's storage mode.
+constexpr std::size_t kMaxInlineLargeBytes = 2u << 20, kMaxStoredPieceBytes = 8u << 20;
+
+/// Returns the pieces of a large jsonb value, or nullopt if the value is to be stored in fixed-size chunks.
+std::optional<DocumentPieces> pieces_to_store(Type type, std::string_view value) {
+    if (value.size() < kLargeDocumentBytes || base_type(type).oid != type_oid::kJsonb)
+        return std::nullopt;
+    DocumentPieces pieces = split_document(JsonbView(value));
+    for (const auto& [name, piece] : pieces.by_name)
+        if (piece.size() > kMaxStoredPieceBytes) return std::nullopt;
+    return pieces;
+}
+
 /// Returns the value if it could be stored out of line or be a reference, else an empty string.
 std::string_view large_value_at(const IndexedRow& row, std::size_t position) {
     const Vector& column = row.rows.columns[position];
@@ -24,9 +37,11 @@ char storage_mode_of(const ColumnDescriptor& column) {
     return column.storage ? column.storage : type_info(column.type.oid).storage;
 }
 
-bool belongs_out_of_line(const ColumnDescriptor& column, std::string_view value) {
+bool belongs_out_of_line(const ColumnDescriptor& column, std::string_view value,
+                         std::size_t inline_bytes) {
     constexpr std::size_t kLargeMainBytes = 32 * 1024;
-    if (ValueReference::matches(value)) return true;
+    if (ValueReference::matches(value) || inline_bytes + value.size() > kMaxInlineLargeBytes)
+        return true;
     const char mode = storage_mode_of(column);
     return mode != 'p' && value.size() >= (mode == 'm' ? kLargeMainBytes : kLargeValueBytes);
 }
@@ -60,12 +75,17 @@ Status OverflowWriter::encode_row(const IndexedRow* before, const IndexedRow& af
     }
     OldValues old = TRY(old_values(before));
     Chunk stored;
+    std::size_t inline_bytes = 0;
     for (const TableFormat::LargeColumn& column : format_.large_columns()) {
         if (!column.position) continue;
         const std::string_view value = large_value_at(after, *column.position);
         if (value.empty()) continue;
-        const std::optional<ValueReference> reference = TRY(place(column, value, before, old));
-        if (!reference) continue;
+        const std::optional<ValueReference> reference =
+            TRY(place(column, value, before, old, inline_bytes));
+        if (!reference) {
+            inline_bytes += value.size();
+            continue;
+        }
         if (stored.size == 0)
             (stored = after.rows)
                 .select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(after.row)));
@@ -81,7 +101,8 @@ Status OverflowWriter::encode_row(const IndexedRow* before, const IndexedRow& af
 Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::LargeColumn& column,
                                                             std::string_view value,
                                                             const IndexedRow* before,
-                                                            OldValues& old) {
+                                                            OldValues& old,
+                                                            std::size_t inline_bytes) {
     using Form = ValueReference::Form;
     const auto is_unread = [&](auto UnreadValues::*rows) {
         return before && unread_ && std::ranges::count(unread_->*rows, column.number) > 0;
@@ -101,22 +122,21 @@ Result<std::optional<ValueReference>> OverflowWriter::place(const TableFormat::L
         return std::optional(take_old());
 
     const ColumnDescriptor& described = format_.table().column(column.number);
-    if (!belongs_out_of_line(described, value)) return std::optional<ValueReference>();
+    if (!belongs_out_of_line(described, value, inline_bytes))
+        return std::optional<ValueReference>();
     TRY(lock_storage());
-    const bool is_document =
-        value.size() >= kLargeDocumentBytes && base_type(described.type).oid == type_oid::kJsonb;
-    ValueReference reference{is_document ? Form::kDocument : Form::kChunks,
+    const std::optional<DocumentPieces> pieces = pieces_to_store(described.type, value);
+    ValueReference reference{pieces ? Form::kDocument : Form::kChunks,
                              TRY(compression_of(described))};
-    if (is_document && has_old && had->second.form == Form::kDocument &&
+    if (pieces && has_old && had->second.form == Form::kDocument &&
         had->second.compression == reference.compression)
         reference = take_old();
     else
         reference.number = static_cast<std::uint64_t>(TRY(context_.node.row_ids.next_row_ids(1)));
     reference.size = value.size();
-    if (is_document) {
-        const DocumentPieces pieces = split_document(JsonbView(value));
-        TRY(replace_pieces(reference, old.snapshot, pieces));
-        reference.top = pieces.top;
+    if (pieces) {
+        TRY(replace_pieces(reference, old.snapshot, *pieces));
+        reference.top = pieces->top;
     } else {
         TRY(write_chunks(value, reference));
     }

@@ -36,10 +36,11 @@ class OverflowWriter {
     };
     Result<OldValues> old_values(const IndexedRow* row);
     /// Stores `value` out of line if necessary and returns its reference, or `nullopt` if the value stays inline.
-    /// Removes the column from `old` if the old value's keys are still in use.
+    /// Removes the column from `old` if the old value's keys are still in use. `inline_bytes` is the size of
+    /// the large values that the row already has inline.
     Result<std::optional<ValueReference>> place(const TableFormat::LargeColumn& column,
                                                 std::string_view value, const IndexedRow* before,
-                                                OldValues& old);
+                                                OldValues& old, std::size_t inline_bytes);
     /// Locks the TOAST table (catalog/toast_tables.h), so that its maintenance waits for this transaction.
     Status lock_storage();
     Result<Compression> compression_of(const ColumnDescriptor& column);

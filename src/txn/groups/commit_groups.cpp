@@ -254,6 +254,8 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
             return measure_keys(*own, reader.rest());
         case GroupMessage::kListOwned:
             return serve_group_request<ListOwnedKeys>(*own, reader.rest(), cancel);
+        case GroupMessage::kStageHandover:
+            return serve_group_request<StageHandover>(*own, reader.rest(), cancel);
         case GroupMessage::kAdopt:
             return serve_group_request<AdoptKeys>(*own, reader.rest(), cancel);
         default:

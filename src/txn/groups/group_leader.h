@@ -6,6 +6,7 @@
 #include "txn/groups/lock_inheritance.h"
 #include "txn/groups/prepared_holds.h"
 #include "txn/groups/span_versions.h"
+#include "txn/groups/staged_handover.h"
 #include "txn/groups/staged_writes.h"
 
 namespace aerolith {
@@ -37,6 +38,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Result<ReadCurrentRow::Answer> serve(const ReadCurrentRow& request, CancelToken& cancel);
     Result<ListKeyLocks::Answer> serve(const ListKeyLocks& request, CancelToken& cancel);
     Result<SpanSet> serve(const ListOwnedKeys& request, CancelToken& cancel);
+    Result<bool> serve(const StageHandover& request, CancelToken& cancel);
     Result<bool> serve(const AdoptKeys& request, CancelToken& cancel);
     Result<GroupVote> serve(const RequestGroupVote& request, CancelToken& cancel) {
         return vote(request, Deadline::after(kGroupWaitSlice), cancel);

@@ -6,8 +6,8 @@ namespace aerolith {
 
 /// The size of the row versions in a handover. They are unavailable while two groups log one entry each.
 constexpr std::size_t kHandoverBytes = 512u << 10;
-/// A row and its history have to fit into one message and one log entry.
-constexpr std::size_t kMaxHandoverBytes = 17u << 20;
+/// A row and its history are applied in one batch, in memory.
+constexpr std::size_t kMaxHandoverBytes = 256u << 20;
 
 bool GroupLeader::owns(const RowReadRequest& read) const {
     return reads_within(read, ownership_.owned) || !guards(GroupGuard::kOwnerCheck);

@@ -21,6 +21,7 @@ enum class GroupMessage : std::uint8_t {
     kListOwned = 8,
     kAdopt = 9,  ///< from a leader to another
     kMeasure = 10,
+    kStageHandover = 28,  ///< from a leader to another
     kStage = 14,
     kFinish = 15,
     kInheritLocks = 16,  ///< from a leader to its predecessor

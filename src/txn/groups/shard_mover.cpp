@@ -81,11 +81,13 @@ Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
     std::map<GroupId, AdoptKeys> requests;
     AdoptKeys& request = requests[state.recipient];
     request = TRY(leader_->export_outgoing());
+    const std::size_t versions = request.rows.versions.size();
+    TRY(stage_large_handover(request, state.recipient, client_, cancel));
     request.map_index = host_.find(kSystemGroup)->applied_index();
     const Result<bool> adopted = std::move(client_.call_all(requests, cancel).at(state.recipient));
     if (!adopted.ok() || !*adopted) return GroupClient::unavailable(state.recipient);
     TRY(leader_->forget_outgoing(cancel));
-    return request.rows.versions.size();
+    return versions;
 }
 
 void ShardMover::finish_jobs(const SpanSet& movable) {

@@ -39,9 +39,14 @@ Status WriteSplitter::extract(CommitRequest& request) {
 }
 
 Status WriteSplitter::add(GroupId group, const EncodedWrite& write) {
+    // OverflowWriter keeps rows below this, except for their keys and the types that are always stored inline.
     constexpr std::size_t kMaxWriteBytes = 16u << 20;
-    if (write.key.size() + write.row.size() > kMaxWriteBytes)
-        return unsupported_with_commit_groups("a stored row of more than 16 MB");
+    if (const std::size_t bytes = write.key.size() + write.row.size(); bytes > kMaxWriteBytes)
+        return error(SqlState::kProgramLimitExceeded, "row is too big: size {}, maximum size {}",
+                     bytes, kMaxWriteBytes)
+            .hint(
+                "Indexed values are not stored out of line. Consider an index on a hash of the "
+                "value.");
     std::string& writes = unstaged_[group];
     append_write(writes, write);
     return writes.size() > part_bytes_ ? stage_full_parts() : cancel_.check();
