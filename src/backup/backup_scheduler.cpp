@@ -3,6 +3,7 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "runtime/timeout_scale.h"
+#include "txn/rows/row_locator.h"
 
 namespace aerolith {
 namespace {
@@ -161,6 +162,7 @@ Status BackupScheduler::begin_archive() {
     const auto begin_at = [&](Timestamp from) -> Result<bool> {
         auto begun = Archiver::begin(repository, storage, place_->timeline, from, stop_);
         if (!begun.ok() && begun.error().state() == SqlState::kSnapshotTooOld) return false;
+        if (has_group_lost_history(storage.transactions().rows(), from, stop_)) return false;
         archiver_.reset();
         archiver_ = TRY(std::move(begun));
         return true;

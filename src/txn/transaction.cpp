@@ -350,6 +350,10 @@ Result<Snapshot> Transaction::snapshot_with(const LatestVersion& version) {
     return Snapshot{moment, UINT32_MAX};
 }
 
+CommittedRows& Transaction::committed_rows() const {
+    return manager_.rows_;
+}
+
 Timestamp Transaction::visible() const {
     return manager_.visible();
 }

@@ -81,6 +81,7 @@ struct PreparedTransaction;
 class SessionSlot;
 class SpillSpace;
 class SsiTransaction;
+class CommittedRows;
 class TransactionManager;
 class WriteSet;
 class ReadSpans;
@@ -286,6 +287,8 @@ class Transaction {
     std::size_t lock_ahead(std::span<const RowToLock> rows);
     /// Returns whether commit groups own the rows of user tables, so that any read may need a network call.
     bool has_commit_groups() const;
+    /// Returns the reader of committed rows, which knows where they are stored.
+    CommittedRows& committed_rows() const;
     /// Locks and fetches, in one call, a table row for which get() and then lock_row() are about to be called. Does
     /// nothing if the row is absent, locked, or newer than the snapshot.
     /// REQUIRES: has_commit_groups(), and `mode` is stronger than FOR KEY SHARE.

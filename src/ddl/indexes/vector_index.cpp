@@ -5,6 +5,7 @@
 #include "ddl/maintenance/gather_rows.h"
 #include "executor/vectors/vector_cache.h"
 #include "runtime/blocking.h"
+#include "txn/rows/row_locator.h"
 #include "txn/transaction_manager.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -53,7 +54,10 @@ Status build_vector_graph(const RelationDescriptor& table, const IndexDescriptor
                           const CachedIndex::EntrySource& entries, StatementContext& context) {
     const VectorSpace space = VectorSpace::of(index);
     VectorCache* cache = context.make_exec_context()->node.vectors;
-    if (!cache || !context.storage().transactions().rows().is_on_all_nodes(space.span)) return {};
+    // Otherwise the first search of each range builds its graph, on a node that stores the range.
+    const RowLocator::Range stored =
+        RowLocator(context.storage().transactions().rows()).first_range(space.span);
+    if (!cache || !stored.is_local || stored.span.end != space.span.end) return {};
     const WorkerGroup workers = maintenance_workers(table, context);
     const TransactionId creator = entries ? context.transaction().transaction_id() : 0;
     CancelToken& cancel = context.cancel_token();

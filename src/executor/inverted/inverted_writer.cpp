@@ -20,7 +20,8 @@ class InvertedWriter final : public IndexWriter {
         : context_(table.context),
           index_(index),
           table_(table.format.table()),
-          is_away_(may_be_remote(table.format.table())),
+          is_away_(may_be_remote(table.format.table()) ||
+                   table.context.transaction.has_commit_groups()),
           terms_(table, index),
           tail_(index.storage, table.context.transaction) {}
 

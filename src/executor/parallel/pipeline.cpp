@@ -8,6 +8,7 @@
 #include "planner/fragment/fragment.h"
 #include "planner/physical/parallel.h"
 #include "runtime/fiber.h"
+#include "txn/rows/row_locator.h"
 
 namespace aerolith {
 namespace {
@@ -132,12 +133,13 @@ void ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& node
 
 void ParallelPipeline::find_replicas() {
     if (remotes_.empty() || sides_) return;
-    const Placement& placement = context_.node.cluster->rows().placement();
+    const RowLocator locator(context_.transaction.committed_rows());
     for (std::size_t part = 0; part < parts_.size(); ++part) {
         std::vector<const RemoteFragment*>& replicas = parts_[part].replicas;
-        if (placement.is_at(placement.self(), spans_[part])) replicas.push_back(nullptr);
+        const RowLocator::Range range = locator.first_range(spans_[part]);
+        if (range.is_local) replicas.push_back(nullptr);
         for (const std::unique_ptr<RemoteFragment>& remote : remotes_)
-            if (placement.is_at(remote->node(), spans_[part])) replicas.push_back(remote.get());
+            if (range.is_at(remote->node())) replicas.push_back(remote.get());
     }
 }
 

@@ -186,7 +186,7 @@ Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
         if (std::ranges::adjacent_find(sorted) != sorted.end()) return false;
     }
     if (!transaction.claim_rows(keys)) return false;
-    const bool is_remote = may_be_remote(format_->table());
+    const bool is_remote = may_be_remote(format_->table()) || transaction.has_commit_groups();
     if (ascend && !is_remote) return transaction.untouched(keys.front(), keys.back());
     const PrefetchedVersions versions = transaction.prefetch_latest(keys);
     for (std::string_view key : ascend ? keys : sorted) {

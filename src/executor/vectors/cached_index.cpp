@@ -13,6 +13,20 @@ namespace {
 /// Segments without a graph stay below this size, so that copying one takes milliseconds.
 constexpr std::size_t kMaxFlatBytes = 4u << 20;
 
+/// Returns the newest commit that has written or deleted a stored key of `span`, and at least `floor`.
+Result<Timestamp> newest_stored_commit(MvccStore& store, const KeySpan& span, Timestamp floor,
+                                       const std::function<Status()>& check) {
+    const auto rows = store.engine().iterate_newer(span.start, span.end, floor.value);
+    Timestamp newest = floor;
+    std::size_t seen = 0;
+    for (rows->seek(span.start); rows->valid(); rows->next()) {
+        if (++seen % kVectorSize == 0) TRY(check());
+        newest = std::max(newest, TRY(read_version_head(rows->value())).timestamp);
+    }
+    TRY(rows->status());
+    return newest;
+}
+
 }  // namespace
 
 CachedIndex::State CachedIndex::catch_up() {
@@ -157,6 +171,9 @@ Status CachedIndex::synchronize(Timestamp at, const std::function<VectorSegments
     // A write that is both read and queued is applied again, with the same result.
     Timestamp from = std::max(feed->since(), transactions_.visible());
     if (at < from && !store.may_have_changed(space_.span.start, at)) from = at;
+    // Commit groups apply only the commits of each key in order, and moved rows can be newer than all local commits.
+    if (transactions_.rows().is_in_group(space_.span.start))
+        from = TRY(newest_stored_commit(store, space_.span, at, limits.check));
     TRY(reconcile(
         segments, [&](const EntryVisitor& visit) { return read_entries(from, visit); }, from,
         limits));

@@ -5,9 +5,8 @@
 #include "executor/distributed/fragment_run.h"
 #include "executor/distributed/messages.h"
 #include "executor/vectors/vector_cache.h"
-#include "txn/groups/group_layout.h"
 #include "txn/node/cluster_node.h"
-#include "txn/rows/node_rows.h"
+#include "txn/rows/row_locator.h"
 #include "txn/session_slot.h"
 #include "txn/transaction_manager.h"
 
@@ -17,20 +16,18 @@ namespace {
 using MaybeNear = std::optional<NearEntries>;
 
 Result<MaybeNear> search_this_node(const SearchVectors& request, VectorCache& cache,
-                                   ClusterNode* cluster, const VectorCache::Check& check) {
-    const auto is_stored = [&] {
-        return !cluster || cluster->rows().placement().serves(request.space.span, request.query.at);
-    };
-    // The cache needs all commits of an index in timestamp order.
-    if (!is_stored() || (cluster && configured_commit_groups > 0)) return MaybeNear();
+                                   CommittedRows& rows, CancelToken& cancel,
+                                   const VectorCache::Check& check) {
+    const LocalRead read(rows, request.space.span, request.query.at, cancel);
+    if (!read.is_valid()) return MaybeNear();
     MaybeNear nearest = TRY(cache.search(request.space, request.query, check));
-    if (!is_stored()) nearest.reset();
+    if (!read.is_valid()) nearest.reset();
     return nearest;
 }
 
 /// All nodes ask the holders in the same order, so that only one holder needs the index in memory.
 Result<MaybeNear> search_other_nodes(const SearchVectors& request,
-                                     const std::vector<RaftNode>& holders, ExecContext& context) {
+                                     const std::set<RaftNode>& holders, ExecContext& context) {
     // The first search reads the index. The network itself detects a node that has failed.
     constexpr std::chrono::minutes kTimeout{10};
     FieldWriter writer;
@@ -93,21 +90,21 @@ Result<MaybeNear> search_vector_index(const VectorSpace& space, const VectorQuer
                                       ExecContext& context) {
     if (!context.node.vectors) return MaybeNear();
     TRY(context.transaction.note_read(context.snapshot, space.span));
-    ClusterNode* cluster = context.node.cluster;
+    CommittedRows& rows = context.transaction.committed_rows();
+    const RowLocator locator(rows);
+    CancelToken& cancel = context.transaction.session().cancel();
     const auto check = [&] { return context.eval.check_interrupts(); };
     NearEntries nearest;
     for (KeySpan rest = space.span; rest.start < rest.end;) {
-        const Placement::Piece piece =
-            cluster ? cluster->rows().placement().first_piece(rest, Direction::kForward, query.at)
-                    : Placement::Piece{rest, true, {}};
+        const RowLocator::Range range = locator.first_range(rest);
         SearchVectors request{space, query};
-        request.space.span = piece.span;
-        MaybeNear found =
-            TRY(piece.here ? search_this_node(request, *context.node.vectors, cluster, check)
-                           : search_other_nodes(request, piece.elsewhere, context));
+        request.space.span = range.span;
+        MaybeNear found = TRY(
+            range.is_local ? search_this_node(request, *context.node.vectors, rows, cancel, check)
+                           : search_other_nodes(request, range.nodes, context));
         if (!found) return MaybeNear();
         nearest.merge(std::move(*found), query.count);
-        rest.start = piece.span.end;
+        rest.start = range.span.end;
     }
     if (context.transaction.has_written_in(space.span))
         TRY(add_own_writes(space, query, nearest, context));
@@ -124,8 +121,8 @@ Result<SearchVectorsResponse> serve_vector_search(const SearchVectors& request,
         return FieldReader::corrupt();
     if (host.transactions.visible() < query.at) TRY(host.transactions.catch_up(cancel));
     if (!host.vectors || host.transactions.visible() < query.at) return SearchVectorsResponse();
-    MaybeNear nearest =
-        TRY(search_this_node(request, *host.vectors, host.cluster, [&] { return cancel.check(); }));
+    MaybeNear nearest = TRY(search_this_node(request, *host.vectors, host.transactions.rows(),
+                                             cancel, [&] { return cancel.check(); }));
     // No snapshot of this node protects the versions that the search may have read from the store.
     if (host.transactions.store().horizon_of(request.space.span.start) > query.at) nearest.reset();
     return SearchVectorsResponse{std::move(nearest)};

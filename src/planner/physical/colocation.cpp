@@ -2,6 +2,7 @@
 
 #include "planner/nodes/project.h"
 #include "planner/nodes/scan.h"
+#include "planner/physical/remote_rows.h"
 
 namespace aerolith {
 namespace {
@@ -57,11 +58,12 @@ bool match_within_slots(const PhysicalScan& left, const PhysicalScan& right,
 }
 
 /// Affects only the cost: a work unit reads the rows of `right` from other nodes if it has to.
-bool is_worth_colocating(const PhysicalScan& left, const PhysicalScan& right) {
+bool is_worth_colocating(const PhysicalScan& left, const PhysicalScan& right, EvalContext& eval) {
     // A small table is cheap to send to all nodes, and suggests few distinct keys, which would divide the work badly.
     constexpr double kSmallRows = 1000, kSmallShare = 0.01;
     if (right.scanned_rows < std::min(kSmallRows, kSmallShare * left.scanned_rows)) return false;
-    if (!may_be_remote(*right.table) || left.table->oid == right.table->oid) return true;
+    if (!expects_remote_rows(*right.table, eval) || left.table->oid == right.table->oid)
+        return true;
     // Colocation can be indirect, through tables that the plan does not contain.
     const Sharding &one = left.table->sharding, &other = right.table->sharding;
     return one.shards == other.shards &&
@@ -78,7 +80,7 @@ bool is_divisible_by_slots(const PhysicalNode& pipeline) {
            !scan.by_ctid && !scan.uses_index() && !scan.gate;
 }
 
-bool should_colocate(const PhysicalHashJoin& join) {
+bool should_colocate(const PhysicalHashJoin& join, EvalContext& eval) {
     if (!is_divisible_by_slots(join.child(0)) || !is_divisible_by_slots(join.child(1)))
         return false;
     std::vector<EqualColumns> equalities;
@@ -93,7 +95,8 @@ bool should_colocate(const PhysicalHashJoin& join) {
     }
     return std::ranges::any_of(equalities, [&](const EqualColumns& equal) {
         const PhysicalScan &left = *equal.first.scan, &right = *equal.second.scan;
-        return match_within_slots(left, right, equalities) && is_worth_colocating(left, right);
+        return match_within_slots(left, right, equalities) &&
+               is_worth_colocating(left, right, eval);
     });
 }
 

@@ -5,6 +5,7 @@
 
 #include "planner/fragment/fragment.h"
 #include "planner/nodes/hash_join.h"
+#include "planner/physical/remote_rows.h"
 
 namespace aerolith {
 namespace {
@@ -16,12 +17,8 @@ struct Input {
 Input input_of(const PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (pipeline.kind == PlanKind::kScan) {
         const auto& scan = static_cast<const PhysicalScan&>(pipeline);
-        const double replicas = scan.table->replicas;
-        const double local =
-            replicas == 0
-                ? 1
-                : std::min(replicas / static_cast<double>(settings.eval.other_nodes() + 1), 1.0);
-        return {scan.scanned_bytes, 0, scan.scanned_rows * (1 - local)};
+        return {scan.scanned_bytes, 0,
+                scan.scanned_rows * remote_row_fraction(*scan.table, settings.eval)};
     }
     Input left = input_of(pipeline.child(), settings);
     if (pipeline.kind == PlanKind::kExchange) left.exchanged += pipeline.rows;

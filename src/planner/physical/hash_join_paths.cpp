@@ -1,5 +1,6 @@
 #include "planner/physical/builder.h"
 #include "planner/physical/join_inputs.h"
+#include "planner/physical/remote_rows.h"
 
 namespace aerolith {
 namespace {
@@ -9,29 +10,29 @@ bool is_filter_key(const EquiCondition& equi) {
 }
 
 /// Predicts PhysicalNode::filterable_source() for a side that is not built yet.
-bool reaches_local_scan(const LogicalOp& op, ColumnId column) {
+bool reaches_local_scan(const LogicalOp& op, ColumnId column, EvalContext& eval) {
     const auto through = [&](const std::vector<ProjectItem>& items) {
         return std::ranges::any_of(items, [&](const ProjectItem& item) {
             return item.column.id == column && item.expr->kind == ExprKind::kColumn &&
-                   reaches_local_scan(op.child(), item.expr->column());
+                   reaches_local_scan(op.child(), item.expr->column(), eval);
         });
     };
     switch (op.kind) {
         case LogicalKind::kScan: {
             const auto& scan = static_cast<const LogicalScan&>(op);
             return std::ranges::count(scan.columns, column, &ScanColumn::id) > 0 &&
-                   !may_be_remote(*scan.table);
+                   !expects_remote_rows(*scan.table, eval);
         }
         case LogicalKind::kFilter:
-            return reaches_local_scan(op.child(), column);
+            return reaches_local_scan(op.child(), column, eval);
         case LogicalKind::kProject:
             return through(static_cast<const LogicalProject&>(op).items);
         case LogicalKind::kAggregate:
             return through(static_cast<const LogicalAggregate&>(op).groups);
         case LogicalKind::kJoin:
-            return reaches_local_scan(op.child(0), column) ||
+            return reaches_local_scan(op.child(0), column, eval) ||
                    (static_cast<const LogicalJoin&>(op).join == JoinKind::kInner &&
-                    reaches_local_scan(op.child(1), column));
+                    reaches_local_scan(op.child(1), column, eval));
         default:
             return false;
     }
@@ -68,7 +69,7 @@ PhysicalPtr hash_join_node(const JoinInputs& inputs, PhysicalPtr left, PhysicalP
         const std::optional<ScanSlot> source =
             right->filterable_source(slot_of(right->columns, key));
         // Runtime filters are not sent to other nodes.
-        return source && !may_be_remote(*source->scan->table);
+        return source && !expects_remote_rows(*source->scan->table, inputs.search.methods.eval);
     });
     join->left_first = join->right_fraction < 1;
     if (drops_unneeded) right = without_unneeded(std::move(right), op);
@@ -109,7 +110,7 @@ void offer_hash_join(const JoinInputs& join, PathSet& set) {
                              std::ranges::any_of(join.equalities, is_filter_key);
     for (const PlanPath* left : join.paths(0, {}, join.goal.stops_early)) {
         const double share = matching_fraction(join, left->rows, right->rows, [&](ColumnId key) {
-            return reaches_local_scan(op.child(1), key);
+            return reaches_local_scan(op.child(1), key, join.search.methods.eval);
         });
         const double build = right->total_cost +
                              right->rows * share * PhysicalHashJoin::kBuildRowCost +

@@ -48,7 +48,7 @@ void partition_joins(PhysicalNode& pipeline, EvalContext& eval) {
     const bool is_safe = all_parallel_safe(join.left_keys) && all_parallel_safe(join.right_keys) &&
                          all_parallel_safe(join.conditions) && left->pipeline_source() &&
                          right->pipeline_source();
-    join.is_colocated = is_safe && should_colocate(join);
+    join.is_colocated = is_safe && should_colocate(join, eval);
     if (join.is_colocated) return;
     if (!is_safe || !needs_exchanges) return unpartition_joins(*right);
     left = exchange(std::move(left), join.left_keys, join.key_types);

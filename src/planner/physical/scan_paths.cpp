@@ -7,6 +7,7 @@
 #include "planner/physical/contradictions.h"
 #include "planner/physical/first_match.h"
 #include "planner/physical/operator_paths.h"
+#include "planner/physical/remote_rows.h"
 #include "planner/physical/scan_costs.h"
 #include "planner/rules/condition_order.h"
 #include "planner/rules/prune_partitions.h"
@@ -116,7 +117,7 @@ bool is_enabled(const AccessPath& path, const PlanMethods& methods) {
 /// Returns the fraction of an index range whose rows are fetched; see PhysicalScan::entry_filter.
 double fetched_fraction(const LogicalScan& scan, const ConditionList& conditions,
                         const AccessPath& path, const Estimator& estimator) {
-    if (!path.index || path.unique_lookup || path.distance || may_be_remote(*scan.table)) return 1;
+    if (!path.index || path.unique_lookup || path.distance) return 1;
     ConditionList tested;
     for (std::size_t i = 0; i < conditions.size(); ++i) {
         if (std::ranges::count(path.consumed, i) + std::ranges::count(path.implied, i) > 0)
@@ -321,19 +322,20 @@ PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const Pat
         return path.search && path.search->rows.kind == RowSearch::Kind::kTerms;
     });
     PathSet set(goal);
+    const bool is_remote = expects_remote_rows(*op.table, search.methods.eval);
     for (std::size_t i = 0; i < paths.size(); ++i) {
         const AccessPath& path = paths[i];
         const ProvidedOrder order = provided_order(op, conditions, path, goal.order);
         ScanChoice choice{i, order.reverse,
                           search.methods.index_only_scan && is_covered(op, conditions, path)};
-        if (!choice.index_only && (order.sorted_keys > 0 || !path.consumed.empty()))
+        if (!choice.index_only && !is_remote && (order.sorted_keys > 0 || !path.consumed.empty()))
             choice.fetched_fraction = fetched_fraction(op, conditions, path, search.estimator);
         PathProperties properties{
             .rows = std::max(1.0, table_rows * selectivity),
             .sorted_keys = order.sorted_keys,
             .is_parameterized = std::ranges::any_of(
                 path.consumed, [&](std::size_t position) { return position >= own.all.size(); }),
-            .remote_scans = may_be_remote(*op.table) ? 1.0 : 0.0,
+            .remote_scans = is_remote ? 1.0 : 0.0,
             .is_key_lookup = path.unique_lookup,
             .has_open_range = order.has_open_range};
         const bool is_risky = goal.stops_early && order.sorted_keys > 0 && !path.unique_lookup &&

@@ -193,7 +193,8 @@ Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
         timestamp = backend_.transaction().snapshot().timestamp;
     const AsTableOwner owner(table, backend_);
     GuardedReads reads(backend_.transaction());
-    if (!timestamp && is_by_row_key && may_be_remote(table) && !table.partition_key &&
+    const bool is_remote = may_be_remote(table) || backend_.transaction().has_commit_groups();
+    if (!timestamp && is_by_row_key && is_remote && !table.partition_key &&
         !table.partition_bound) {
         // Remote rows that were locked in a batch are cached for the statement's snapshot. The locking clause
         // rechecks a row that has changed since then, so only a miss needs a newer snapshot.

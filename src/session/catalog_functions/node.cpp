@@ -7,6 +7,7 @@
 #include "session/catalog_functions/list.h"
 #include "session/statements/transaction_statements.h"
 #include "txn/locks/lock_manager.h"
+#include "txn/rows/row_locator.h"
 #include "types/array/array.h"
 #include "types/datetime/epoch.h"
 #include "types/type_info.h"
@@ -293,7 +294,17 @@ Result<Value> reset_config(Backend& session, const std::vector<Value>& arguments
     return Value::text(shown);
 }
 
+/// Called only by the planner, with the id of a table's storage; see remote_row_fraction().
+Result<Value> remote_fraction_of_storage(CatalogView& session,
+                                         const std::vector<Value>& arguments) {
+    const auto storage = static_cast<IndexId>(arguments[0].as<std::int64_t>());
+    return Value::of<double>({type_oid::kFloat8},
+                             remote_fraction(session.storage().transactions().rows(),
+                                             KeySpan::of_prefix(index_prefix(storage))));
+}
+
 constexpr CatalogFunction kNodeFunctions[] = {
+    {"remote_row_fraction", remote_fraction_of_storage},
     {"pg_extension_config_dump", extension_config_dump},
     {"pg_export_snapshot", export_snapshot},
     {"pg_relation_size", relation_fork_size},
