@@ -25,7 +25,7 @@ const std::string kSerial =
 /// on other columns, or not at all, and must not be joined with them by slots.
 constexpr const char* kTables[] = {"tenant", "invoice", "line", "wide", "pair", "swapped", "plain"};
 constexpr const char* kSchema = R"(
-    SET aerolith.default_replicas = 2;
+    SET aerolith.default_replicas = 3;
     CREATE TABLE tenant (t int PRIMARY KEY, id int, v int) WITH (sharding = hash, shards = 6);
     CREATE TABLE invoice (t int, id int, v int, PRIMARY KEY (t, id))
         WITH (sharding = hash, hash_columns = 1, colocated_with = tenant);
@@ -35,7 +35,7 @@ constexpr const char* kSchema = R"(
     CREATE TABLE pair (LIKE invoice INCLUDING INDEXES) WITH (sharding = hash);
     CREATE TABLE swapped (LIKE invoice, PRIMARY KEY (id, t)) WITH (sharding = hash);
     CREATE TABLE plain (LIKE invoice);
-    CREATE TABLE word (w varchar PRIMARY KEY) WITH (sharding = hash, shards = 2, replicas = 2);
+    CREATE TABLE word (w varchar PRIMARY KEY) WITH (sharding = hash, shards = 2, replicas = 3);
     INSERT INTO word SELECT n || pad FROM generate_series(1, 200) n, unnest('{""," "}'::text[]) pad UNION SELECT '';
     INSERT INTO tenant SELECT n, n % 5, nullif(n % 7, 0) FROM generate_series(1, 900) n;
     INSERT INTO invoice SELECT t + 50, generate_series(0, t % 6), v FROM tenant WHERE t % 11 > 0;
@@ -120,7 +120,7 @@ void expect_no_rows_sent(Cluster& cluster) {
     };
     (void)scalar(cluster, 1,
                  "CREATE TABLE body (t int PRIMARY KEY, pad text) WITH (sharding = hash, "
-                 "colocated_with = tenant, replicas = 2)");
+                 "colocated_with = tenant, replicas = 3)");
     for (const int rows : {2000, 8000}) {
         (void)scalar(cluster, 1,
                      fmt::format("INSERT INTO body SELECT generate_series(1, {}), repeat('x', "
@@ -143,7 +143,7 @@ void expect_no_rows_sent(Cluster& cluster) {
 }
 
 void expect_split_count(Cluster& cluster) {
-    (void)scalar(cluster, 1, "CREATE TABLE event WITH (replicas = 2) AS TABLE body");
+    (void)scalar(cluster, 1, "CREATE TABLE event WITH (replicas = 3) AS TABLE body");
     for (const char* shards : {"4", "8"}) {
         (void)scalar(cluster, 1, fmt::format("ALTER TABLE event SPLIT INTO {}", shards));
         await(cluster, 1,
@@ -160,7 +160,8 @@ int main(int argc, char** argv) {
     const unsigned seed = argc > 2 ? static_cast<unsigned>(std::stoul(argv[2])) : 1;
     std::printf("seed %u\n", seed);
     return run_test([&] {
-        Cluster cluster(argv[1], 3, {kStableLeader});
+        Cluster cluster(argv[1], 4, {kStableLeader, "--commit-groups=1"});
+        await(cluster, 1, "SELECT count(*) FROM aerolith.nodes WHERE role <> 'spare'", "4");
         (void)scalar(cluster, 1, kSchema);
         await_complete_replicas(cluster);
         expect_plans(cluster);

@@ -45,10 +45,11 @@ endforeach()
 # Further configurations, each in three suites. `./dev test` runs one third, chosen by the commit; `--full` runs all.
 # The thirds differ in cost, so each configuration starts its rotation at another one.
 set(offset 0)
+set(slices 3)
 function(configuration name)
   foreach(turn 0 1 2)
     math(EXPR third "(${turn} + ${offset}) % 3")
-    aerolith_suite(${name}.${third} sql_runner --binary ${server} --sample ${third}/3 ${ARGN} COST 100 LABELS turn${turn})
+    aerolith_suite(${name}.${third} sql_runner --binary ${server} --sample ${third}/${slices} ${ARGN} COST 100 LABELS turn${turn})
   endforeach()
   math(EXPR offset "${offset} + 1")
   return(PROPAGATE offset)
@@ -67,8 +68,12 @@ configuration(sql.as_written ${corpus} --option=--set=aerolith.disabled_fast_pat
 configuration(cluster.sql.tiny_shards --server cluster ${corpus}
   --option=--shard-size=64KB --option=--commit-record-size=0 --option=--tiny-segments
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 "PGOPTIONS=-c aerolith.default_replicas=1 -c aerolith.min_online_alter_size=0")
-# Distributed plans wherever they are possible.
+# Distributed plans wherever they are possible, over keys in three commit groups. Each new table moves keys, which is
+# slow, so the three suites cover half of the files.
+set(slices 6)
 configuration(cluster.scattered --server cluster ${corpus} --option=--tiny-segments ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5
+  AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1
   "PGOPTIONS=-c aerolith.min_distributed_scan_size=0 -c aerolith.distributed_setup_cost=0 -c aerolith.distributed_tuple_cost=0")
+set(slices 3)
 # Repeated failover, with clients on the other nodes. A node that registers late with the new leader loses its locks.
 configuration(cluster.sql.kill_leader --server cluster --kill-leader 2 ${replicated} ENVIRONMENT AEROLITH_TIMEOUT_SCALE=3)
