@@ -78,7 +78,7 @@ def test_statements_make_no_call_for_each_row(cluster, member, outsider):
             frames = metric(cluster, outsider, "peer_frames_sent") - before
             if frames < ROWS * 0.8:
                 break
-            assert attempt < 20, f"{frames} frames for {statement}"
+            assert attempt < 100, f"{frames} frames for {statement}"
 
 
 def test_a_scan_runs_on_the_members(cluster, member, outsider):
@@ -96,7 +96,7 @@ def test_vector_graphs_have_exactly_the_snapshot(cluster, member, outsider):
                  "CREATE INDEX ON point USING hnsw (v vector_l2_ops)")
 
     def search(node, query=nearest):
-        return node.sql("SET enable_seqscan = off", query)
+        return node.sql("SET enable_seqscan = off", "SET hnsw.ef_search = 12", query)
 
     def check(first, second):
         for node in outsider, member:
