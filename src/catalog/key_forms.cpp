@@ -38,6 +38,11 @@ void choose_key_forms(IndexDescriptor& index, std::span<const std::string> exclu
             spatial_family(column.type.oid) &&
             (excluding.empty() || excluding[i] != "=" || !type_info(column.type.oid).encode_key))
             column.form = KeyForm::kSpatial;
+        // Only the spatial form can represent values that have no key encoding.
+        if (!type_info(column.type.oid).encode_key && column.form == KeyForm::kPlain &&
+            index.method != "gin" &&
+            (column.user_class || spatial_family(column.type.oid) == SpatialFamily::kRange))
+            column.form = KeyForm::kSpatial;
     }
 }
 

@@ -56,7 +56,7 @@ struct TypeDescriptor : ObjectHead {
     StoredTree default_value;
     std::vector<DomainCheck> checks;
     /// For an extension's base type, the name of its NativeType. Renaming the type does not change it.
-    /// For a range type, kUserDefinedOrder or empty.
+    /// For a range or multirange type, kUserDefinedOrder or empty.
     std::string implementation;
     /// The Collation::name of a domain or range; empty means that of its built-in base type.
     std::string collation;

@@ -73,6 +73,10 @@ bool StatementMeter::fails_now() {
     return true;
 }
 
+const StatementMeter* StatementMeter::running() {
+    return current_meter();
+}
+
 const StatementUse* StatementMeter::running_use() {
     const StatementMeter* meter = current_meter();
     return meter ? &meter->use_ : nullptr;

@@ -57,6 +57,8 @@ class StatementMeter {
     /// switching fibers.
     static StatementMeter* exchange(StatementMeter* meter);
 
+    /// Returns the calling fiber's meter, or nullptr if it has none.
+    static const StatementMeter* running();
     /// Returns the statement that the calling thread works for, or nullptr if there is none.
     static const StatementUse* running_use();
     /// Reports that the running statement has nearly exhausted its stack, so that its next allocation aborts it with

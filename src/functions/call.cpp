@@ -1,5 +1,6 @@
 #include "functions/eval_context.h"
 #include "functions/function.h"
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -22,7 +23,8 @@ Status call_function(const ScalarFunction& function, EvalContext& context,
                      std::span<const Vector> arguments, std::size_t count, Vector& out) {
     if (!function.spec->kernel)
         return context.call_routine(*function.routine, arguments, count, out);
-    return function.spec->kernel(context, arguments, count, out);
+    return catch_bound_failure(
+        [&] { return function.spec->kernel(context, arguments, count, out); });
 }
 
 Result<std::unique_ptr<SetSource>> open_set(const SetFunction& function, EvalContext& context,

@@ -1,6 +1,7 @@
 #include "plpgsql/function_sql.h"
 
 #include "ddl/catalog/catalog_view.h"
+#include "planner/logical/operator_order.h"
 #include "planner/physical/plan.h"
 #include "planner/planner.h"
 #include "plpgsql/capturing_client.h"
@@ -14,6 +15,7 @@ namespace aerolith {
 PreparedExpression::PreparedExpression(std::shared_ptr<const Expr> expr) : expr_(std::move(expr)) {
     walk(*expr_, [&](const Expr& node) {
         calls_routines_ |=
+            may_compare_user_bounds(node) ||
             (node.kind == ExprKind::kFunction && node.call().function->routine) ||
             (node.kind == ExprKind::kAnyAll && node.get<AnyAllCall>().comparison->routine);
     });

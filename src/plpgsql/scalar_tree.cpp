@@ -1,6 +1,7 @@
 #include "plpgsql/scalar_tree.h"
 
 #include "functions/eval_context.h"
+#include "planner/logical/operator_order.h"
 #include "types/array/array_in_place.h"
 #include "types/type_info.h"
 
@@ -31,6 +32,7 @@ bool is_scalar_node(const Expr& expr) {
         case ExprKind::kFunction: {
             const FunctionSpec& spec = *expr.call().function->spec;
             return !expr.call().function->routine && !expr.call().variadic_array &&
+                   !may_compare_user_bounds(expr) &&
                    (spec.volatility == Volatility::kImmutable || spec.format_dependent);
         }
         default:

@@ -5,6 +5,7 @@
 
 #include "common/scoped_value.h"
 #include "runtime/fiber.h"
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -29,7 +30,10 @@ struct CursorRun::Shared {
     std::function<Status(PushTarget&)> body;
     StatementMeter meter;
 
-    explicit Shared(StatementUse& use) : meter(use) {}
+    explicit Shared(StatementUse& use) : meter(use) {
+        set_bound_comparator(meter, running_bound_comparator());
+    }
+    ~Shared() { set_bound_comparator(meter, nullptr); }
 };
 
 CursorRun::CursorRun(FiberExecutor& executor, StatementUse& use, std::string name,

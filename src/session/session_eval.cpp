@@ -20,6 +20,7 @@
 #include "session/ledger/ledger_functions.h"
 #include "session/names.h"
 #include "session/replication/sender/slot_functions.h"
+#include "session/routines/bound_comparator.h"
 #include "session/routines/routine_calls.h"
 #include "txn/node/cluster_node.h"
 #include "types/datetime/epoch.h"
@@ -61,10 +62,12 @@ Result<std::optional<std::int64_t>> next_of_batch(TriggerBatch& batch, SequenceI
 
 }  // namespace
 
-SessionEval::SessionEval(Backend& session)
-    : session_(session), names_(make_object_names(session)) {}
+SessionEval::SessionEval(Backend& session) : session_(session), names_(make_object_names(session)) {
+    set_bound_comparator(session.process().meter, make_bound_comparator(session));
+}
 
 SessionEval::~SessionEval() {
+    set_bound_comparator(session_.process().meter, nullptr);
     ObjectNames::detach(*format_);
 }
 

@@ -55,6 +55,7 @@ Coordinate element_coordinate(Oid type, Datum value) {
 
 Coordinate bound_coordinate(const RangeTypeInfo& range, Datum value) {
     const BoundOrder order(range);
+    if (order.ordering().is_user_defined) return kSignBit;  // a constant agrees with every order
     return order.collations().empty() ? element_coordinate(range.element, value)
                                       : key_coordinate(order, value);
 }
@@ -152,6 +153,7 @@ Extent extent_of(Oid type, Datum value) {
     type = base_type({type}).oid;
     const std::optional<SpatialFamily> family = spatial_family(type);
     if (!family) {
+        if (!type_info(type).encode_key) return Extent::everything(1);
         const Coordinate at = element_coordinate(type, value);
         return {.low = {at}, .high = {at}};
     }

@@ -6,6 +6,7 @@
 #include "ddl/handlers.h"
 #include "ddl/names.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/version_columns.h"
 #include "planner/bind/masks/mask_value.h"
 
 namespace aerolith {
@@ -48,9 +49,11 @@ Status set_conditions(const ast::PolicyStatement& statement, const RelationDescr
                       PolicyDescriptor& policy, StatementContext& context) {
     for (auto [syntax, tree] : {std::pair(statement.visible, &policy.visible),
                                 std::pair(statement.writable, &policy.writable)})
-        if (syntax)
+        if (syntax) {
             *tree = TRY(define_expression(*syntax, BoundTree::Kind::kPolicy, &table,
                                           context.bind_environment()));
+            warn_of_version_columns(**tree, context);
+        }
     return {};
 }
 

@@ -1,5 +1,6 @@
 #include "ddl/indexes/exclusion_operators.h"
 
+#include "catalog/class_members.h"
 #include "catalog/native_code.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "ddl/access/authorize.h"
@@ -31,6 +32,35 @@ Status check_commutative_name(std::string_view name) {
     return not_commutative(name);
 }
 
+/// Returns the entry of ConstraintDescriptor::operators for a column with a user-defined class.
+Result<std::string> class_entry(const ast::ObjectName& written, const IndexColumn& column,
+                                StatementContext& context) {
+    const Catalog& catalog = context.catalog();
+    const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+    const OperatorSpec* op =
+        exact_operator(QualifiedName(written), chosen->type, chosen->type, context);
+    if (!op) TRY(resolve_excluding(operator_text(written), column.type, context));
+    const std::string name =
+        fmt::format("{0}({1},{1})", written.base(), display_type_name(chosen->type, context));
+    if (op) {
+        const auto own = catalog.operators().find(op->oid);
+        if (own ? own->descriptor.commutator !=
+                      OperatorName{own->descriptor.schema, own->descriptor.name}
+                : !check_commutative_name(op->name).ok())
+            return not_commutative(name);
+        for (const FamilyMember& member : members_of_class(*chosen, catalog))
+            if (!member.is_function && member.object == op->oid)
+                return own ? fmt::format("{}{}", kClassStrategy, member.number)
+                           : std::string(op->name);
+    }
+    return error(SqlState::kWrongObjectType,
+                 "operator {} is not a member of operator family \"{}\"", name,
+                 catalog.objects<OperatorFamilyDescriptor>().find(chosen->family)->name)
+        .detail(
+            "The exclusion operator must be related to the index operator class for the "
+            "constraint.");
+}
+
 }  // namespace
 
 const OperatorSpec* extension_operator_of(std::string_view name, const IndexColumn& column,
@@ -57,40 +87,29 @@ const OperatorSpec* extension_operator_of(std::string_view name, const IndexColu
 
 Status check_excluding(std::string_view name, const IndexColumn& column,
                        StatementContext& context) {
-    if (name == kClassEquality) {
-        if (class_equality(column, context.catalog())) return {};
-        return not_supported(
-            "an exclusion constraint whose user-defined operator is for another type");
-    }
+    if (name.starts_with(kClassStrategy)) return {};
     TRY(resolve_excluding(name, column.type, context));
     return check_commutative_name(name);
 }
 
-Result<std::string_view> stored_exclusion_operator(const ast::ObjectName& written,
-                                                   const IndexDescriptor& index,
-                                                   StatementContext& context) {
+Result<std::string> stored_exclusion_operator(const ast::ObjectName& written,
+                                              const IndexDescriptor& index,
+                                              StatementContext& context) {
     const std::string schema = QualifiedName(written).schema;
     if (written.qualified() && !context.catalog().find_schema(schema))
         return error(SqlState::kInvalidSchemaName, "schema \"{}\" does not exist", schema);
     TRY(require_schema_usage(schema, context));
     const IndexColumn& column = index.columns.back();
-    if (const OperatorDescriptor* own = class_equality(column, context.catalog())) {
-        const OperatorSpec* named =
-            exact_operator(QualifiedName(written), own->left, own->right, context);
-        if (named && named->oid == own->oid) {
-            if (own->commutator.name != own->name) return not_commutative(own->name);
-            return kClassEquality;
-        }
-    }
+    if (column.user_class) return class_entry(written, column, context);
     const std::string name = operator_text(written);
     const ResolvedScalar found = TRY(resolve_excluding(name, column.type, context));
     TRY(check_commutative_name(written.base()));
     const OperatorSpec* added =
         extension_operator_of(written.base(), column, index.method, context);
-    if (added && added->function == found.function->spec->oid) return written.base();
+    if (added && added->function == found.function->spec->oid) return std::string(written.base());
     const bool is_of_extension_type = added && added->left >= kFirstUserOid;
     if (!is_of_extension_type && found.op && found.op->name == written.base())
-        return written.base();
+        return std::string(written.base());
     return not_supported(
         fmt::format("an exclusion constraint whose operator {} is not that of type {}", name,
                     format_type({column.type.oid})));

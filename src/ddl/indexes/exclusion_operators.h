@@ -14,8 +14,8 @@ Status check_excluding(std::string_view name, const IndexColumn& column, Stateme
 
 /// Returns the entry of ConstraintDescriptor::operators for the last column of `index`. Fails like check_excluding(),
 /// and with 0A000 if `written` denotes another operator than the one that the constraint would enforce.
-Result<std::string_view> stored_exclusion_operator(const ast::ObjectName& written,
-                                                   const IndexDescriptor& index,
-                                                   StatementContext& context);
+Result<std::string> stored_exclusion_operator(const ast::ObjectName& written,
+                                              const IndexDescriptor& index,
+                                              StatementContext& context);
 
 }  // namespace aerolith

@@ -20,6 +20,7 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -88,6 +89,8 @@ Status check_method(const IndexDescriptor& index, bool unique = false) {
 
 Status check_has_order(Type type) {
     if (type_info(type.oid).encode_key) return {};
+    if (contains_user_order(type.oid))
+        return user_order_unsupported("a unique or ordered key", type.oid);
     return error(SqlState::kUndefinedObject,
                  "data type {} has no default operator class for access method \"btree\"",
                  format_type({type.oid}))
@@ -99,6 +102,7 @@ Status check_has_order(Type type) {
 /// GiST, SP-GiST and bloom are implemented as ordered indexes, for the types that PostgreSQL supports with them.
 Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
                         StatementContext& context) {
+    if (!index.unique && is_user_ordered_range(type.oid)) return {};
     if (index.method == "brin" && type_info(base_type(type).oid).name == "box" &&
         spatial_family(type.oid) == SpatialFamily::kShape)
         return {};
@@ -357,8 +361,10 @@ std::vector<std::string> TableBuilder::exclusion_operators(const IndexDescriptor
 }
 
 Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
-    if (const ConstraintDescriptor* key = table_.constraint_of(index); key && key->has_period)
-        TRY(check_period_column(index, table_));
+    if (const ConstraintDescriptor* key = table_.constraint_of(index); key && key->kind != 'x') {
+        if (key->has_period) TRY(check_period_column(index, table_));
+        for (const IndexColumn& column : index.columns) TRY(check_has_order(column.type));
+    }
     for (const ConstraintDescriptor& constraint : table_.constraints)
         for (std::size_t i = 0; constraint.index == index.oid && i < constraint.operators.size();
              ++i)

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <set>
+#include "types/range/user_order.h"
 
 namespace aerolith {
 
@@ -29,7 +30,7 @@ ColumnStatistics summarise(ColumnSample sample, std::size_t sampled_rows, double
     double rows = static_cast<double>(sampled_rows);
     statistics.null_fraction = static_cast<double>(sample.nulls) / rows;
     if (sample.count() > 0) statistics.average_width = sample.width / sample.count();
-    if (!info.compare || sample.count() == 0) return statistics;
+    if (!info.compare || contains_user_order(info.oid) || sample.count() == 0) return statistics;
     std::ranges::sort(sample.values, [&](const Value& a, const Value& b) {
         return info.compare(a.datum(), b.datum()) < 0;
     });

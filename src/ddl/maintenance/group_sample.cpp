@@ -5,6 +5,7 @@
 #include <cmath>
 #include <numeric>
 #include <unordered_map>
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -76,7 +77,9 @@ class GroupSummariser {
             const std::int16_t number = sample_.columns[position].number;
             const TypeInfo& type = type_info(sample_.columns[position].type.oid);
             const auto& members = number < 0 ? group_.expression_numbers : object_.columns;
-            if (!type.compare || std::ranges::count(members, number) == 0) continue;
+            if (!type.compare || contains_user_order(type.oid) ||
+                std::ranges::count(members, number) == 0)
+                continue;
             TRY(eval_.check_interrupts());
             group_.columns.push_back(number);
             positions_.push_back(position);

@@ -16,6 +16,7 @@
 #include "executor/rows/table_format.h"
 #include "planner/physical/division.h"
 #include "runtime/jobs.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -330,7 +331,8 @@ ColumnStatistics RowSample::summarise_column(std::size_t position, std::size_t t
     ColumnStatistics summary =
         summarise(std::move(column), rows_.size(), static_cast<double>(seen_), target, info);
     summary.terms = std::move(terms);
-    if (info.compare) summary.sample = sample_codes(summary, joint, info);
+    if (info.compare && !contains_user_order(info.oid))
+        summary.sample = sample_codes(summary, joint, info);
     return summary;
 }
 

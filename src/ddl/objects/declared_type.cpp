@@ -1,4 +1,5 @@
 #include "ddl/objects/declared_type.h"
+#include "planner/bind/context/removed_types.h"
 
 namespace aerolith {
 
@@ -20,6 +21,17 @@ Result<Type> bind_declared_type(const ast::TypeName& type, Binder& binder) {
                 .hint(hint)
                 .at(type.location);
     return found;
+}
+
+Result<Type> bind_stored_type(const ast::TypeName& type, Binder& binder, EvalContext& eval) {
+    Result<Type> found = bind_declared_type(type, binder);
+    if (found.ok() || found.error().state() != SqlState::kFeatureNotSupported) return found;
+    const TypeInfo* successor = replace_removed_type(type.name, eval);
+    if (!successor) return found;
+    const std::string_view parts[] = {"pg_catalog", successor->name};
+    ast::TypeName replaced = type;
+    replaced.name.parts = parts;
+    return binder.bind_type_name(replaced);
 }
 
 }  // namespace aerolith

@@ -174,7 +174,7 @@ Oid user_class_of_column(const ast::ObjectName& name, std::string_view method, T
     const OperatorClassDescriptor* used = nullptr;
     if (!name.empty())
         used = find_for_method<OperatorClassDescriptor>(QualifiedName(name), method, context).get();
-    else if (!type_info(base).compare)
+    else if (!type_info(base).compare || method == "gist" || method == "spgist")
         used = default_user_class(method, base, context.catalog());
     return used ? used->oid : kInvalidOid;
 }

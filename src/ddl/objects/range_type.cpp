@@ -210,13 +210,8 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
     range.collation = stored_range_collation(collation, definition.subtype, context.catalog());
     if (const auto chosen =
             context.catalog().objects<OperatorClassDescriptor>().find(definition.operator_class);
-        chosen && !has_built_in_order(*chosen, context.catalog())) {
+        chosen && !has_built_in_order(*chosen, context.catalog()))
         range.implementation = kUserDefinedOrder;
-        context.notice(Severity::kWarning,
-                       fmt::format("range type {} cannot have finite bounds, because operator "
-                                   "class \"{}\" has a user-defined order",
-                                   range.name, chosen->name));
-    }
     if (const ast::Option* option = options["subtype_diff"])
         definition.difference = TRY(range_difference(*option, definition.subtype, context));
     std::string name = default_multirange_name(range.name);
@@ -236,6 +231,7 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
                 "You can manually specify a multirange type name using the "
                 "\"multirange_type_name\" attribute.");
     TypeDescriptor multirange = TRY(std::move(claimed));
+    multirange.implementation = range.implementation;
     definition.range = range.oid;
     definition.multirange = multirange.oid;
     range.range = multirange.range = definition;

@@ -57,7 +57,7 @@ Result<Type> type_named(const ast::TypeName& name, StatementContext& context) {
     BindEnvironment environment = context.bind_environment();
     ParameterTypes parameters;
     Binder binder(environment, parameters);
-    const Type type = TRY(bind_declared_type(name, binder));
+    const Type type = TRY(bind_stored_type(name, binder, context.eval()));
     TRY(require_usage(type.oid, context));
     return type;
 }

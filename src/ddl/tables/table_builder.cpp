@@ -169,8 +169,9 @@ Status TableBuilder::add_column(const ast::ColumnDefinition& syntax) {
     BindEnvironment environment = context_.bind_environment();
     ParameterTypes parameters;
     Binder binder(environment, parameters);
-    column.type =
-        serial != kInvalidOid ? Type{serial} : TRY(bind_declared_type(*syntax.type, binder));
+    column.type = serial != kInvalidOid
+                      ? Type{serial}
+                      : TRY(bind_stored_type(*syntax.type, binder, context_.eval()));
     TRY(check_column_type(column.name, column.type));
     column.collation = TRY(stored_collation(syntax.collation, column.type, context_));
     if (!syntax.storage.empty()) column.storage = TRY(column_storage(syntax.storage, column.type));

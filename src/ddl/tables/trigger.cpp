@@ -10,6 +10,7 @@
 #include "ddl/objects/objects.h"
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
+#include "ddl/tables/version_columns.h"
 #include "planner/bind/binder.h"
 #include "planner/bind/stored/stored_trees.h"
 
@@ -123,8 +124,8 @@ Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement
         return refused("INSERT trigger's WHEN condition cannot reference OLD values");
     if (statement.events.remove && reads_new)
         return refused("DELETE trigger's WHEN condition cannot reference NEW values");
-    if (statement.timing == ast::TriggerTiming::kBefore &&
-        read.contains(kNewRowOffset + kRowTableOid))
+    if (statement.timing == ast::TriggerTiming::kBefore && reads_new &&
+        row_system_column(*read.rbegin()))
         return Error(SqlState::kFeatureNotSupported,
                      "BEFORE trigger's WHEN condition cannot reference NEW system columns")
             .at(statement.when->location);
@@ -133,6 +134,7 @@ Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement
             read.contains(kNewRowOffset + column.number))
             return refused("BEFORE trigger's WHEN condition cannot reference NEW generated columns")
                 .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
+    warn_of_version_columns(*tree, context);
     return tree;
 }
 

@@ -1,6 +1,7 @@
 #include "common/machine.h"
 #include "executor/expression/dictionary_call.h"
 #include "executor/expression/nodes.h"
+#include "executor/expression/order_key_node.h"
 #include "executor/expression/slices.h"
 #include "functions/text/masking.h"
 #include "types/type_info.h"
@@ -135,6 +136,7 @@ EvaluatorPtr make_function_node(const Expr& expr, ExecContext& context) {
     if (spreads_array(expr)) return make_variadic_node(expr, context);
     if (expr.call().function->spec->oid == kMaskedValueFunction)
         return make_mask_node(expr, context);
+    if (EvaluatorPtr key = make_order_key_node(expr, context)) return key;
     if (expr.children.size() > 3) {
         if (EvaluatorPtr lazy = make_json_default_node(expr, context)) return lazy;
     }

@@ -2,11 +2,13 @@
 
 #include <fmt/ranges.h>
 
+#include "catalog/class_members.h"
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/spatial/extent.h"
 #include "executor/rows/table_format.h"
 #include "functions/text/text_functions.h"
+#include "planner/deparse/catalog_names.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -38,8 +40,7 @@ class Exclusion {
             return std::vector<Value>();
         std::string claimed = index_prefix(index_.storage);
         for (std::size_t i = 0; i < key.size(); ++i)
-            if (constraint_.operators[i] == "=" && !key[i].is_null() &&
-                spatial_family(key[i].type().oid) != SpatialFamily::kShape)
+            if (constraint_.operators[i] == "=" && !key[i].is_null())
                 append_claimed_value(index_.columns[i], key[i], claimed);
         TRY(queries_.claim(claimed));
         return key;
@@ -52,8 +53,7 @@ class Exclusion {
             fmt::format("SELECT 1 FROM ({}) other WHERE true", keys_of("", only_table()));
         for (std::size_t i = 0; i < key.size(); ++i)
             sql += key[i].is_null() ? fmt::format(" AND other.k{} IS NULL", i + 1)
-                                    : fmt::format(" AND other.k{0} {1} ${0}", i + 1,
-                                                  operator_at(i, constraint_.operators[i]));
+                                    : TRY(conflicts_with(i, "$"));
         sql += " LIMIT 1";
         if (TRY(queries_.inspect({table_.oid}, sql, key, nullptr, embedded_)) == 0) return false;
         if (!needs_visible || TRY(queries_.finds_in_snapshot(table_.oid, sql, key, embedded_)))
@@ -67,11 +67,8 @@ class Exclusion {
         if (key.empty()) return {};
         std::string same;
         for (std::size_t i = 0; i < key.size(); ++i) {
-            const bool is_shape = spatial_family(key[i].type().oid) == SpatialFamily::kShape;
-            same += key[i].is_null() ? both_null(i)
-                                     : fmt::format(" AND one.k{0} {1} ${0} AND other.k{0} {2} ${0}",
-                                                   i + 1, operator_at(i, is_shape ? "~=" : "="),
-                                                   operator_at(i, constraint_.operators[i]));
+            same += key[i].is_null() ? both_null(i) : is_written(i);
+            if (!key[i].is_null()) same += TRY(conflicts_with(i, "$"));
         }
         return find_pair(same, std::move(key), "conflicting key value violates", "existing key");
     }
@@ -120,9 +117,7 @@ class Exclusion {
     Status verify_rows(const std::string& nulls) const {
         std::string conflict;
         for (std::size_t i = 0; i < index_.columns.size(); ++i)
-            conflict += nulls[i] == '1' ? both_null(i)
-                                        : fmt::format(" AND other.k{0} {1} one.k{0}", i + 1,
-                                                      operator_at(i, constraint_.operators[i]));
+            conflict += nulls[i] == '1' ? both_null(i) : TRY(conflicts_with(i, "one.k"));
         return find_pair(conflict, {}, "could not create", "key");
     }
 
@@ -135,15 +130,38 @@ class Exclusion {
     }
 
     std::string operator_at(std::size_t column, std::string_view name) const {
-        if (name == kClassEquality) {
-            const Catalog& catalog = queries_.catalog();
-            const OperatorDescriptor* op = class_equality(index_.columns[column], catalog);
-            ASSERT(op);
-            return fmt::format("OPERATOR({}.{})", quoted_name(catalog.schema(op->schema)->name),
-                               op->name);
-        }
         const Type type = index_.columns[column].type;
         return qualified_operator(name, type, type, queries_.catalog());
+    }
+
+    /// Returns the condition that a column of the row `other` conflicts with `prefix` followed by the column's number.
+    Result<std::string> conflicts_with(std::size_t column, std::string_view prefix) const {
+        const std::string& entry = constraint_.operators[column];
+        if (!entry.starts_with(kClassStrategy))
+            return fmt::format(" AND other.k{0} {1} {2}{0}", column + 1, operator_at(column, entry),
+                               prefix);
+        const CatalogNames names{queries_.catalog(), {}};
+        const OperatorSpec& op =
+            *TRY(strategy_operator(entry, index_.columns[column], names.catalog));
+        // With exactly the operator's types, the name cannot resolve to an operator over a domain.
+        const std::string cast =
+            op.left == index_.columns[column].type.oid ? "" : "::" + names.type({op.left});
+        const auto user_defined = names.catalog.operators().find(op.oid);
+        const Oid schema = user_defined ? user_defined->descriptor.schema : kPgCatalogSchema;
+        return fmt::format(" AND other.k{0}{1} OPERATOR({2}.{3}) {4}{0}{1}", column + 1, cast,
+                           quoted_name(names.catalog.schema(schema)->name), op.name, prefix);
+    }
+
+    /// Returns the condition that a column of the row `one` has the written value.
+    std::string is_written(std::size_t column) const {
+        // A class may distinguish values that the type's own equality, if there is one, does not.
+        if (constraint_.operators[column].starts_with(kClassStrategy))
+            return fmt::format(" AND pg_catalog.record_image_eq(ROW(one.k{0}), ROW(${0}))",
+                               column + 1);
+        const bool is_shape =
+            spatial_family(index_.columns[column].type.oid) == SpatialFamily::kShape;
+        return fmt::format(" AND one.k{0} {1} ${0}", column + 1,
+                           operator_at(column, is_shape ? "~=" : "="));
     }
 
     /// Returns a query that selects the index columns as k1, k2, ...
@@ -206,7 +224,7 @@ class Exclusion {
 void append_claimed_value(const IndexColumn& column, const Value& value, std::string& key) {
     if (column.form == IndexColumn::Form::kComparisonKey)
         append_formed_key(column, value.datum(), key);
-    else
+    else if (type_info(value.type().oid).encode_key)
         append_key_value(value.type().oid, value.datum(), key);
 }
 
@@ -239,16 +257,16 @@ Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,
     return Exclusion(use, queries, settings).verify();
 }
 
-const OperatorDescriptor* class_equality(const IndexColumn& column, const Catalog& catalog) {
+Result<const OperatorSpec*> strategy_operator(std::string_view entry, const IndexColumn& column,
+                                              const Catalog& catalog) {
     const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
-    // For another type, such as a domain, the operator's name could resolve to another operator.
-    if (!chosen || chosen->type != column.type.oid) return nullptr;
-    const int strategy = chosen->method == "btree" ? 3 : 1;
-    for (const FamilyMember& member : chosen->members)
-        if (const auto op = catalog.operators().find(member.object);
-            op && member.number == strategy)
-            return &op->descriptor;
-    return nullptr;
+    ASSERT(chosen);
+    const int strategy = std::stoi(std::string(entry.substr(kClassStrategy.size())));
+    if (const OperatorSpec* op = class_operator(*chosen, strategy, catalog)) return op;
+    return error(
+        SqlState::kUndefinedFunction,
+        "operator {} of operator class \"{}\", which an exclusion constraint uses, does not exist",
+        strategy, chosen->name);
 }
 
 }  // namespace aerolith

@@ -28,10 +28,13 @@ Error empty_period(const ForeignKeyUse& use);
 /// Appends a non-NULL value of an index column to the lock key that serializes the checks of equal keys.
 void append_claimed_value(const IndexColumn& column, const Value& value, std::string& key);
 
-/// The entry of ConstraintDescriptor::operators that stands for class_equality(), whose name and schema can change.
-inline constexpr std::string_view kClassEquality = "class equality";
+/// Followed by a strategy number, this entry of ConstraintDescriptor::operators stands for an operator of the column's
+/// user-defined class. The schema of such an operator can change.
+inline constexpr std::string_view kClassStrategy = "strategy ";
 
-/// Returns the user-defined equality operator of `column.user_class`, or null. The class depends on the operator.
-const OperatorDescriptor* class_equality(const IndexColumn& column, const Catalog& catalog);
+/// Returns the operator that `entry`, which starts with kClassStrategy, stands for. Fails with 42883 if the operator
+/// has been removed from its family.
+Result<const OperatorSpec*> strategy_operator(std::string_view entry, const IndexColumn& column,
+                                              const Catalog& catalog);
 
 }  // namespace aerolith

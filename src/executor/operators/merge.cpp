@@ -143,7 +143,8 @@ class MergeOperator final : public Operator, ModifyBase {
     }
 
     bool goes_row_by_row(Kind kind) const {
-        return router_ || node_.has_returning || triggers_.fires_before(operation_of(kind));
+        return router_ || node_.has_returning || needs_system_columns() ||
+               triggers_.fires_before(operation_of(kind));
     }
 
     /// Merges a chunk and returns the positions of the unmatched rows.
@@ -291,7 +292,7 @@ class MergeOperator final : public Operator, ModifyBase {
             } else {
                 // If the clause was chosen again after locking, the row has only the weaker lock.
                 TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-                TRY(writer_->erase(key, clause.before, at));
+                TRY(erase_row(key, clause.before, at));
             }
         }
         return {};
@@ -335,8 +336,7 @@ class MergeOperator final : public Operator, ModifyBase {
                          : admit_change(Change::kDelete, key, command_, before, nullptr)))
             return {};
         if (!updates) TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
-        TRY(updates ? update_row(key, before, after, 0, clause.keys)
-                    : writer_->erase(key, before, 0));
+        TRY(updates ? update_row(key, before, after, 0, clause.keys) : erase_row(key, before, 0));
         TRY(note(operation_of(kind), &before, updates ? &after : nullptr));
         if (updates) {
             TRY(push_returning(after, &joined, *target_));

@@ -1,11 +1,11 @@
 #include "executor/operators/modify.h"
 
 #include "catalog/conflict_resolution.h"
-#include "catalog/system_columns.h"
 #include "executor/expression/slices.h"
 #include "executor/operators/modifying_cte.h"
 #include "executor/operators/partition_router.h"
 #include "executor/rows/row_locker.h"
+#include "executor/rows/system_values.h"
 
 namespace aerolith {
 
@@ -43,7 +43,7 @@ void ModifyBase::begin_statement() {
     writer_.emplace(modify_.table, context_);
     writer_->count_in(context_.session.changes);
     writer_->begin_dml(unread_);
-    if (!modify_.system.empty()) writer_->record(written_);
+    if (needs_system_columns()) writer_->record(written_);
 }
 
 void ModifyBase::end_statement() {
@@ -66,10 +66,57 @@ RowChecks::Loader ModifyBase::loader_for(Triggers::Operation operation) const {
 }
 
 Status ModifyBase::check_for_target_relation(RowCheck::Kind kind, Triggers::Operation operation,
-                                             const Chunk& rows) const {
-    if (!origin_) return checks_.check(kind, operation, rows, loader_for(operation));
-    return origin_->change.checks_.check(kind, origin_->is_moved ? Change::kUpdate : operation,
-                                         (*as_origin_)(rows), loader_for(operation));
+                                             const Chunk& rows,
+                                             const std::vector<Vector>& system) const {
+    if (!origin_ && system.empty())
+        return checks_.check(kind, operation, rows, loader_for(operation));
+    Chunk input = origin_ ? (*as_origin_)(rows) : rows;
+    input.columns.insert(input.columns.end(), system.begin(), system.end());
+    return (origin_ ? origin_->change.checks_ : checks_)
+        .check(kind, origin_ && origin_->is_moved ? Change::kUpdate : operation, input,
+               loader_for(operation));
+}
+
+Result<WrittenRow> ModifyBase::stored_row(std::string_view key) {
+    // A function of the statement may have deleted the row.
+    const bool exists = TRY(context_.transaction.latest(key, latest_)).exists();
+    if (!exists) return already_modified("updated or deleted");
+    return WrittenRow{std::string(key), std::string(latest_.view())};
+}
+
+Status ModifyBase::check_old_row(Triggers::Operation operation, std::string_view key,
+                                 const Chunk& before) {
+    std::vector<Vector> system;
+    if (!modify_.system.empty() && modify_.kind != PlanKind::kUpdate) {
+        const WrittenRow stored = TRY(stored_row(key));
+        system = system_values(writer_->format(), modify_.system, {&stored, 1});
+    }
+    return check_for_target_relation(RowCheck::Kind::kPolicyOfOldRow, operation, before, system);
+}
+
+Status ModifyBase::keep_replaced(std::string_view key) {
+    if (triggers_read_system_) replaced_.push_back(TRY(stored_row(key)));
+    return {};
+}
+
+Result<bool> ModifyBase::fire_before(Triggers::Operation operation, std::string_view key,
+                                     const Chunk* before, Chunk* after) {
+    if (!before || !triggers_read_system_) return triggers_.before_row(operation, before, after);
+    const WrittenRow stored = TRY(stored_row(key));
+    const Chunk old_row = with_system_values(*before, writer_->format(), {&stored, 1});
+    return triggers_.before_row(operation, &old_row, after);
+}
+
+Status ModifyBase::queue_after(Triggers::Operation operation, const Chunk* before,
+                               const Chunk* after, Triggers::Operation of_statement,
+                               const Triggers::QueueConstraints& constraints) {
+    Chunk old_rows, new_rows;
+    if (before && triggers_read_system_)
+        before = &(old_rows = with_system_values(*before, writer_->format(),
+                                                 std::exchange(replaced_, {})));
+    if (after && triggers_read_system_)
+        after = &(new_rows = with_system_values(*after, writer_->format(), written_));
+    return triggers_.after_rows(operation, before, after, of_statement, constraints);
 }
 
 Status ModifyBase::check_partition(Triggers::Operation operation, const Chunk& rows) const {
@@ -92,10 +139,10 @@ Result<bool> ModifyBase::admit_update(std::string_view key, const Chunk& before,
                                       const Chunk* extra, PushTarget& target) {
     if (!router_) return admit_change(Change::kUpdate, key, command_, before, &after);
     TRY(check_not_self_modified(key, command_, "updated"));
-    TRY(checks_.check(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, before));
+    TRY(check_old_row(Change::kUpdate, key, before));
     if (triggers_.fires_before(Change::kUpdate)) {
         clear_generated(after);
-        if (!TRY(triggers_.before_row(Change::kUpdate, &before, &after))) return false;
+        if (!TRY(fire_before(Change::kUpdate, key, &before, &after))) return false;
     }
     TRY(check_not_self_modified(key, command_, "updated"));
     const bool stays = TRY(checks_.belong(after));
@@ -111,24 +158,26 @@ void ModifyBase::clear_generated(Chunk& rows) const {
 Status ModifyBase::move_row(std::string_view key, const Chunk& before, const Chunk& after,
                             const Chunk* extra, PushTarget& target) {
     if (triggers_.fires_before(Change::kDelete) &&
-        !TRY(triggers_.before_row(Change::kDelete, &before, nullptr)))
+        !TRY(fire_before(Change::kDelete, key, &before, nullptr)))
         return {};
     TRY(check_not_self_modified(key, command_, "deleted"));
     TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
     // Load the large values, because the other partition has its own overflow storage.
     const Chunk moved =
         TRY(unread_.load(after, 0, *modify_.table, modify_.table, context_.transaction));
+    TRY(keep_replaced(key));
     TRY(writer_->erase(key, before, 0, kToOtherPartition));
-    TRY(triggers_.after_rows(Change::kDelete, &before, nullptr, Change::kUpdate));
+    TRY(queue_after(Change::kDelete, &before, nullptr, Change::kUpdate));
     const std::optional<Chunk> arrived = TRY(router_->move(moved, extra, target));
     return foreign_keys_.moved(before, arrived ? &*arrived : nullptr);
 }
 
-Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* before, Chunk* after) {
-    if (before) TRY(check_for_target_relation(RowCheck::Kind::kPolicyOfOldRow, operation, *before));
+Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* before, Chunk* after,
+                               std::string_view key) {
+    if (before) TRY(check_old_row(operation, key, *before));
     if (triggers_.fires_before(operation)) {
         if (before && after) clear_generated(*after);
-        if (!TRY(triggers_.before_row(operation, before, after))) return false;
+        if (!TRY(fire_before(operation, key, before, after))) return false;
     }
     if (after) TRY(check_rows(operation, *after));
     return true;
@@ -137,7 +186,7 @@ Result<bool> ModifyBase::admit(Triggers::Operation operation, const Chunk* befor
 Result<bool> ModifyBase::admit_change(Triggers::Operation operation, std::string_view key,
                                       CommandId seen_at, const Chunk& before, Chunk* after) {
     if (triggers_.fires_before(operation)) TRY(check_not_self_modified(key, seen_at, "updated"));
-    if (!TRY(admit(operation, &before, after))) return false;
+    if (!TRY(admit(operation, &before, after, key))) return false;
     TRY(check_not_self_modified(key, seen_at, after ? "updated" : "deleted"));
     return true;
 }
@@ -179,8 +228,7 @@ Status ModifyBase::note(Triggers::Operation operation, const Chunk* before, cons
     }
     const bool is_moved = origin_ && origin_->is_moved;
     if (is_moved) origin_->arrived = (*as_origin_)(*after);
-    return triggers_.after_rows(operation, before, after, is_moved ? Change::kUpdate : operation,
-                                queue_row);
+    return queue_after(operation, before, after, is_moved ? Change::kUpdate : operation, queue_row);
 }
 
 Status ModifyBase::run_between(Triggers::Operation operation, Operator& child, PushTarget& target) {
@@ -195,7 +243,8 @@ Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
         if (operation != Change::kUpdate || triggers_.may_change(modify_.row[position]))
             rows.columns[position] = TRY(generated_[i]->evaluate(rows));
     }
-    TRY(check_for_target_relation(RowCheck::Kind::kPolicy, operation, rows));
+    TRY(check_for_target_relation(RowCheck::Kind::kPolicy, operation, rows,
+                                  unstored_system_values(modify_.table->oid, modify_.system)));
     TRY(checks_.check_nulls(rows, loader_for(operation)));
     TRY(checks_.check(RowCheck::Kind::kConstraint, operation, rows, loader_for(operation)));
     return modify_.table->partition_bound ? check_partition(operation, rows) : Status();
@@ -215,18 +264,18 @@ Status ModifyBase::update_row(std::string_view key, const Chunk& old_rows, const
                               std::size_t row, const KeyColumns& written) {
     if (written.differ(old_rows, new_rows, row))  // a key change needs the stronger lock
         TRY(context_.transaction.lock_row(key, RowLockMode::kUpdate));
+    TRY(keep_replaced(key));
     return writer_->update(key, old_rows, new_rows, row);
 }
 
+Status ModifyBase::erase_row(std::string_view key, const Chunk& old_rows, std::size_t row) {
+    TRY(keep_replaced(key));
+    return writer_->erase(key, old_rows, row);
+}
+
 std::vector<Vector> ModifyBase::system_columns() {
-    std::vector<Vector> columns;
-    for (std::int16_t number : modify_.system) {
-        Vector& column = columns.emplace_back(Type{system_column(number).type});
-        for (std::size_t row = 0; row < written_.size(); ++row) {
-            writer_->format().set_system_column(number, written_[row].key, written_[row].bytes,
-                                                deleter_, column, row);
-        }
-    }
+    std::vector<Vector> columns =
+        system_values(writer_->format(), modify_.system, written_, deleter_);
     written_.clear();
     return columns;
 }
@@ -235,7 +284,10 @@ Result<bool> ModifyBase::push_returning(const Chunk& rows, const Chunk* extra, P
                                         const Chunk* existing) {
     context_.statement.rows_affected += rows.size;
     ModifyBase& named = origin_ ? origin_->change : *this;
-    if (!named.modify_.has_returning || rows.size == 0) return true;
+    if (!named.modify_.has_returning || rows.size == 0) {
+        written_.clear();
+        return true;
+    }
     const auto as_named = [this](const Chunk& own) { return origin_ ? (*as_origin_)(own) : own; };
     if (origin_) extra = origin_->extra;
     Chunk conflict;

@@ -45,8 +45,9 @@ class ModifyBase {
     void set_updated(std::vector<std::int16_t> columns);
 
     /// Call before writing rows. Fires BEFORE ROW triggers, which may modify `after` (it must then have one row), and
-    /// calls check_rows(). Returns false if a trigger skipped the row.
-    Result<bool> admit(Triggers::Operation operation, const Chunk* before, Chunk* after);
+    /// calls check_rows(). Returns false if a trigger skipped the row. `key` is the storage key of `before`.
+    Result<bool> admit(Triggers::Operation operation, const Chunk* before, Chunk* after,
+                       std::string_view key = {});
     /// Like admit(), for the existing row `key`, which the statement read at command `seen_at`. Fails with SQLSTATE
     /// 27000 if a trigger or function has modified the row since, because that change would be lost.
     Result<bool> admit_change(Triggers::Operation operation, std::string_view key,
@@ -74,6 +75,12 @@ class ModifyBase {
     /// Writes the update of one row. REQUIRES: the row is locked at least FOR NO KEY UPDATE.
     Status update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
                       std::size_t row, const KeyColumns& written);
+    /// Deletes one row. REQUIRES: the row is locked FOR UPDATE.
+    Status erase_row(std::string_view key, const Chunk& old_rows, std::size_t row);
+    /// Checks the policies that the existing row `key` must satisfy in MERGE and ON CONFLICT DO UPDATE.
+    Status check_old_row(Triggers::Operation operation, std::string_view key, const Chunk& before);
+    /// Returns whether RETURNING, a policy or a trigger condition reads system columns.
+    bool needs_system_columns() const { return !modify_.system.empty() || triggers_read_system_; }
     /// Counts `rows` as affected and pushes their RETURNING list, evaluated over `rows` followed by the `extra`
     /// columns. Pushes nothing if there is no RETURNING. `existing` is the row that ON CONFLICT has updated, if any.
     Result<bool> push_returning(const Chunk& rows, const Chunk* extra, PushTarget& target,
@@ -95,9 +102,21 @@ class ModifyBase {
     std::unique_ptr<PartitionRouter> router_;  // set if rows are routed to partitions
     /// Runs the checks of the relation named in the statement, which for a routed row is not this partition.
     Status check_for_target_relation(RowCheck::Kind kind, Triggers::Operation operation,
-                                     const Chunk& rows) const;
+                                     const Chunk& rows,
+                                     const std::vector<Vector>& system = {}) const;
 
   private:
+    /// Returns the newest version of the locked row `key`.
+    Result<WrittenRow> stored_row(std::string_view key);
+    /// Keeps the row `key`, which is about to change, if the conditions of AFTER triggers need its system columns.
+    Status keep_replaced(std::string_view key);
+    /// Calls Triggers::before_row(), with the system columns of the row `key` if they are needed.
+    Result<bool> fire_before(Triggers::Operation operation, std::string_view key,
+                             const Chunk* before, Chunk* after);
+    /// Calls Triggers::after_rows() for the rows that were just written, with their system columns if they are needed.
+    Status queue_after(Triggers::Operation operation, const Chunk* before, const Chunk* after,
+                       Triggers::Operation of_statement,
+                       const Triggers::QueueConstraints& constraints = {});
     Status move_row(std::string_view key, const Chunk& before, const Chunk& after,
                     const Chunk* extra, PushTarget& target);
     /// Returns the callback that loads a row's out-of-line values for an error's detail message.
@@ -108,7 +127,9 @@ class ModifyBase {
 
     RowOrigin* const origin_;
     std::optional<ColumnOrder> as_origin_;
-    std::vector<WrittenRow> written_;  // only if RETURNING uses system columns
+    std::vector<WrittenRow> written_;   // only if needs_system_columns()
+    std::vector<WrittenRow> replaced_;  // see keep_replaced()
+    const bool triggers_read_system_ = triggers_.needs_system_columns();
     RowBuffer latest_;
     std::vector<EvaluatorPtr> generated_;
     std::vector<EvaluatorPtr> returning_;

@@ -174,7 +174,7 @@ Status RowInserter::update_existing(const TableWriter::Conflict& conflict, const
     if (context_.worker.statistics)
         (*context_.worker.statistics)[&node_].large_values_read += values.values_read();
     // Before any expression of the statement sees the row: an error or a notice could print it.
-    TRY(check_for_target_relation(RowCheck::Kind::kPolicyOfOldRow, Change::kUpdate, existing));
+    TRY(check_old_row(Change::kUpdate, conflict.row_key, existing));
     TRY(check_for_target_relation(RowCheck::Kind::kViewOfOldRow, Change::kUpdate, existing));
     Chunk both = existing;
     both.columns.insert(both.columns.end(), proposed.columns.begin(), proposed.columns.end());

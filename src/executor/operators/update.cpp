@@ -224,7 +224,7 @@ class DeleteOperator final : public ReusableOperator, ModifyBase {
         if (!TRY(admit_change(Change::kDelete, key(0), command_, old_rows, nullptr))) return true;
         for (std::size_t row = 0; row < chunk.size; ++row) {
             if (row > 0) TRY(check_not_self_modified(key(row), command_, "deleted"));
-            TRY(writer_->erase(key(row), old_rows, row));
+            TRY(erase_row(key(row), old_rows, row));
         }
         TRY(note(Change::kDelete, &old_rows, nullptr));
         return push_returning(old_rows, &chunk, target);

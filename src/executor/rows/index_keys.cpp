@@ -4,6 +4,7 @@
 #include "executor/rows/bound_index_cache.h"
 #include "functions/misc/domain_value.h"
 #include "planner/bind/binder.h"
+#include "planner/logical/operator_order.h"
 #include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
@@ -57,6 +58,7 @@ Result<IndexKeys::Index*> IndexKeys::prepare(const IndexDescriptor& index) {
         rewrite(expr, [&](ExprPtr& node) {
             // The constraints of a domain may call routines too.
             made->calls_routines |=
+                may_compare_user_bounds(*node) ||
                 (node->kind == ExprKind::kFunction &&
                  (node->call().function->routine ||
                   node->call().function->spec->oid == kDomainValueFunction)) ||

@@ -3,6 +3,7 @@
 #include "catalog/generated_columns.h"
 #include "executor/rows/column_order.h"
 #include "executor/spill/row_spool.h"
+#include "planner/bind/stored/row_system_columns.h"
 #include "types/text/collation.h"
 
 namespace aerolith {
@@ -10,6 +11,21 @@ namespace aerolith {
 namespace {
 
 constexpr std::uint32_t kFirstTransitionTable = 1u << 30;
+
+/// Evaluates the condition of a BEFORE trigger. `before` ends with its system columns; the new row has none yet.
+Result<bool> holds_for_stored_row(TriggerCall call, const Chunk& before, InternalQueries& queries) {
+    const std::vector<Value> old_row = row_of(before, 0);
+    std::vector<Value> new_row;
+    if (call.new_row) {
+        new_row = *call.new_row;
+        for (const SystemColumn& column : kSystemColumns)
+            new_row.push_back(Value::null({column.type}));
+        call.new_row = &new_row;
+    }
+    call.old_row = &old_row;
+    call.part = TriggerCall::Part::kCondition;
+    return TRY(queries.fire(call)).was_called;
+}
 
 }  // namespace
 
@@ -107,6 +123,12 @@ bool Triggers::fires_after(Operation operation) const {
     });
 }
 
+bool Triggers::needs_system_columns() const {
+    return std::ranges::any_of(triggers_, [](const TriggerDescriptor* trigger) {
+        return reads_row_version(trigger->when.get());
+    });
+}
+
 TriggerCall Triggers::call_for(Operation operation) const {
     TriggerCall call;
     call.table = table_;
@@ -134,7 +156,7 @@ Chunk Triggers::before_rows_batched(Operation operation, const Chunk* before, co
 
 Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chunk* after) {
     std::vector<Value> old_row, new_row;
-    if (before) old_row = row_of(*before, 0);
+    if (before) (old_row = row_of(*before, 0)).resize(row_.size());
     if (after) new_row = row_of(*after, 0);
     TriggerCall call = call_for(operation);
     call.old_row = before ? &old_row : nullptr;
@@ -145,6 +167,11 @@ Result<bool> Triggers::before_row(Operation operation, const Chunk* before, Chun
             if (const ColumnDescriptor& column = table_->column(row_[i]); is_virtual_column(column))
                 new_row[i] = Value::null(column.type);
         call.trigger = trigger;
+        call.part = TriggerCall::Part::kBoth;
+        if (before && reads_row_version(trigger->when.get())) {
+            if (!TRY(holds_for_stored_row(call, *before, *context_.session.internal))) continue;
+            call.part = TriggerCall::Part::kFunction;
+        }
         auto outcome = TRY(context_.session.internal->fire(call));
         if (!outcome.row) return false;
         if (after && outcome.was_called) new_row = std::move(*outcome.row);
@@ -194,18 +221,22 @@ Status Triggers::after_rows(Operation operation, const Chunk* before, const Chun
     if (triggers_.empty() && !root_) return {};
     const std::size_t count = before ? before->size : after->size;
     const std::shared_ptr<TableChange> change = change_with_rows(of_statement);
+    const auto live = [&](Chunk rows) {
+        rows.columns.resize(row_.size());
+        return rows;
+    };
     if (change) {
         const ColumnOrder as_named(*table_, root_ ? *root_ : *table_);
-        if (before) TRY(change->rows->before.spool.add(as_named(*before)));
-        if (after) TRY(change->rows->after.spool.add(as_named(*after)));
+        if (before) TRY(change->rows->before.spool.add(as_named(live(*before))));
+        if (after) TRY(change->rows->after.spool.add(as_named(live(*after))));
     }
     std::shared_ptr<const Chunk> old_rows, new_rows;
     std::vector<const TriggerDescriptor*> firing;
     for (const TriggerDescriptor* trigger : triggers_)
         if (fires(*trigger, 'a', true, operation)) firing.push_back(trigger);
     if (firing.empty()) return {};
-    if (before) old_rows = std::make_shared<const Chunk>(*before);
-    if (after) new_rows = std::make_shared<const Chunk>(*after);
+    if (before) old_rows = std::make_shared<const Chunk>(live(*before));
+    if (after) new_rows = std::make_shared<const Chunk>(live(*after));
     const bool has_conditions = std::ranges::any_of(
         firing, [](const TriggerDescriptor* trigger) { return trigger->when != nullptr; });
     TriggerCall test = has_conditions ? call_for(operation) : TriggerCall();

@@ -57,6 +57,9 @@ class Triggers {
     bool fires_before(Operation operation) const;
     /// Returns true if an AFTER ROW trigger fires for the operation.
     bool fires_after(Operation operation) const;
+    /// Returns true if a WHEN condition needs system columns. The rows that the caller passes as OLD, and to after_rows()
+    /// as NEW, must then end with their kSystemColumns.
+    bool needs_system_columns() const;
     /// Fires the BEFORE ROW (for a view, INSTEAD OF) triggers for single-row chunks, and may modify `after`. Returns
     /// false if a trigger skips the row.
     Result<bool> before_row(Operation operation, const Chunk* before, Chunk* after);

@@ -28,6 +28,7 @@ struct TriggerCall {
     std::map<std::uint32_t, CteSource*> tables;
     std::vector<std::string> table_names;  // in the order of their ids
     /// The WHEN condition of an AFTER ROW trigger is evaluated when the row changes, and its function is called later.
+    /// For kCondition, each row may be followed by the values of its kSystemColumns.
     enum class Part : std::uint8_t { kBoth, kCondition, kFunction } part = Part::kBoth;
 };
 

@@ -27,12 +27,14 @@ Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
     auto less = [&](Datum left, Datum right) { return order(left, right) < 0; };
     // With few elements to find, sorting costs more than it saves.
     constexpr std::size_t kFew = 16;
+    // A user-defined order could contradict itself, which sort() does not tolerate.
+    const bool sorts = wanted.size() > kFew && array.element_info().compare;
     std::vector<Datum> sorted;
-    for (auto element = array.elements(); wanted.size() > kFew && element.next();)
+    for (auto element = array.elements(); sorts && element.next();)
         if (!element.is_null()) sorted.push_back(element.datum());
     std::ranges::sort(sorted, less);
     auto has = [&](Datum value) {
-        if (wanted.size() > kFew) return std::ranges::binary_search(sorted, value, less);
+        if (sorts) return std::ranges::binary_search(sorted, value, less);
         for (ArrayView::Cursor element = array.elements(); element.next();)
             if (!element.is_null() && order(element.datum(), value) == 0) return true;
         return false;

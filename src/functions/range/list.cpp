@@ -43,7 +43,7 @@ Status construct_range(EvalContext&, std::span<const Vector> arguments, std::siz
 /// Returns the smallest range that contains all of `ranges`.
 Range span_of(const Multirange& ranges) {
     if (ranges.ranges.empty()) return {.facts = ranges.facts};
-    return enclosing_range(ranges.ranges.front(), ranges.ranges.back());
+    return {ranges.facts, false, ranges.ranges.front().lower, ranges.ranges.back().upper};
 }
 Range span_of(std::string_view stored) {
     return span_of(ranges_of(stored));

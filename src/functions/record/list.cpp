@@ -2,6 +2,7 @@
 
 #include "functions/families.h"
 #include "functions/json/to_json.h"
+#include "functions/misc/order_key.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 
@@ -59,7 +60,17 @@ Status row_to_json(EvalContext& context, std::span<const Vector> arguments, std:
     return {};
 }
 
+Status reject_order_call(EvalContext&, std::span<const Vector>, std::size_t, Vector&) {
+    return Error(SqlState::kFeatureNotSupported,
+                 "the functions of ORDER BY ... USING cannot be called directly");
+}
+
 constexpr FunctionSpec kRecordFunctions[] = {
+    volatile_(on_null(internal(
+        kOrderKeyFunction, "aerolith_order_key(anyelement, boolean) -> bytea", reject_order_call))),
+    volatile_(on_null(internal(kOrderOperandFunction,
+                               "aerolith_order_operand(anyelement, integer) -> anyelement",
+                               reject_order_call))),
     internal(2981, "record_eq(record, record) -> boolean",
              vectorise<order_records<RecordOrder::kEqual>>),
     internal(2982, "record_ne(record, record) -> boolean",

@@ -6,6 +6,7 @@
 #include "planner/cost/value_shares.h"
 #include "planner/logical/cast_value.h"
 #include "planner/logical/comparisons.h"
+#include "planner/logical/operator_order.h"
 #include "planner/physical/parallel_safety.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
@@ -85,7 +86,7 @@ std::optional<Value> estimated_value(const Expr& expr, EvalContext& eval) {
         return estimated_cast(expr, eval);
     if (expr.kind == ExprKind::kArray) return estimated_array(expr, eval);
     if (expr.kind != ExprKind::kFunction || expr.call().function->routine ||
-        expr.call().variadic_array)
+        expr.call().variadic_array || may_compare_user_bounds(expr))
         return std::nullopt;
     const FunctionSpec& spec = *expr.call().function->spec;
     if (spec.volatility != Volatility::kImmutable && !spec.format_dependent &&

@@ -3,6 +3,7 @@
 #include "functions/xml/sql_xml.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
+#include "planner/logical/operator_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -159,7 +160,7 @@ void Deparser::put_keys(const std::vector<SortKey>& keys) {
     for (std::size_t i = 0; i < keys.size(); ++i) {
         const SortKey& key = keys[i];
         if (i > 0) out_ += ", ";
-        put_sort_expression({}, *key.expr, false);
+        put_sort_expression({}, sorted_value(key), false);
         put_direction(key);
     }
 }

@@ -1,3 +1,4 @@
+#include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
@@ -18,7 +19,8 @@ void Deparser::name_row(const RelationDescriptor& table, const std::string& alia
                         ColumnId offset) {
     for (const ColumnDescriptor& column : table.columns)
         labels_[offset + static_cast<ColumnId>(column.number)] = {alias, column.name, false, alias};
-    labels_[offset + kRowTableOid] = {alias, "tableoid", false, alias};
+    for (const SystemColumn& column : kSystemColumns)
+        labels_[offset + row_system_id(column)] = {alias, std::string(column.name), false, alias};
 }
 
 void Deparser::put_whole_row(const Expr& row) {
@@ -43,7 +45,8 @@ void Deparser::name_row(const RelationDescriptor& table) {
     }
     row_name_ = table.name;
     taken_.insert(table.name);
-    labels_[kRowTableOid] = {"", "tableoid"};
+    for (const SystemColumn& column : kSystemColumns)
+        labels_[row_system_id(column)] = {"", std::string(column.name)};
     for (const ColumnDescriptor& column : table.columns) {
         if (!column.dropped) labels_[static_cast<ColumnId>(column.number)] = {"", column.name};
     }

@@ -1,6 +1,7 @@
 #include "common/scoped_value.h"
 #include "functions/text/text_functions.h"
 #include "planner/deparse/deparser.h"
+#include "planner/logical/operator_order.h"
 
 namespace aerolith {
 namespace {
@@ -320,6 +321,13 @@ void Deparser::put_sort_expression(const QueryRecord& query, const Expr& expr, b
 }
 
 void Deparser::put_direction(const SortKey& key) {
+    if (is_operator_order(*key.expr)) {
+        const OperatorSpec& op = *key.expr->children[1]->call().op;
+        const std::string name = names_.operator_name(op);
+        out_ += fmt::format(" USING {} NULLS {}", name == op.name ? name : "OPERATOR(" + name + ")",
+                            key.nulls_first ? "FIRST" : "LAST");
+        return;
+    }
     if (key.ignores_collation)
         out_ += fmt::format(" USING {} NULLS {}", key.descending ? "~>~" : "~<~",
                             key.nulls_first ? "FIRST" : "LAST");
@@ -334,7 +342,7 @@ void Deparser::put_order_by(const QueryRecord& query, const std::vector<SortKey>
     bool first = true;
     for (const SortKey& key : keys) {
         if (!std::exchange(first, false)) out_ += ", ";
-        put_sort_expression(query, *key.expr, ordinals || !query.values.empty());
+        put_sort_expression(query, sorted_value(key), ordinals || !query.values.empty());
         put_direction(key);
     }
 }

@@ -433,7 +433,7 @@ struct LogicalModify : LogicalOp {
     std::string alias;
     /// The columns of the row being written, in attnum order. Checks, RETURNING and index expressions read these ids.
     std::vector<ScanColumn> row;
-    std::vector<ScanColumn> system;  // system columns of the written row that RETURNING reads
+    std::vector<ScanColumn> system;  // system columns that RETURNING or policies read
     std::vector<RowCheck> checks;
     std::vector<std::int16_t> given;           // columns that the statement supplies values for
     std::vector<AssignmentTarget> generated;   // columns computed from the rest of the row

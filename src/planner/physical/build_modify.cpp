@@ -11,7 +11,7 @@ std::vector<ColumnId> ids_of(const std::vector<ScanColumn>& row) {
     return ids;
 }
 
-/// Returns the columns of a written row that RETURNING can read.
+/// Returns the columns of a written row that RETURNING and policies can read.
 std::vector<ColumnId> written_columns(const LogicalModify& op) {
     std::vector<ColumnId> ids = ids_of(op.row);
     for (const ScanColumn& column : op.system) ids.push_back(column.id);
@@ -67,8 +67,9 @@ void PhysicalBuilder::fill_modify(const LogicalModify& op, PhysicalModify& node,
     for (const ScanColumn& column : op.system) node.system.push_back(column.number);
     Slots row = ids_of(op.row);
     for (const RowCheck& check : op.checks)
-        node.checks.push_back({check.kind, check.name, resolve(*check.condition, row),
-                               check.operations, check.denial, check.policy_table});
+        node.checks.push_back({check.kind, check.name,
+                               resolve(*check.condition, written_columns(op)), check.operations,
+                               check.denial, check.policy_table});
     node.given = op.given;
     for (const AssignmentTarget& target : op.generated)
         node.generated.push_back({position_of(op.row, target.number), resolve(*target.expr, row)});
@@ -181,8 +182,8 @@ std::unique_ptr<PhysicalMerge> PhysicalBuilder::merge_into(const LogicalMerge& o
         if (is_member && check.kind != RowCheck::Kind::kConstraint &&
             check.kind != RowCheck::Kind::kPartition)
             merge->checks.push_back({check.kind, check.name,
-                                     resolve(*check.condition, ids_of(table.row)), check.operations,
-                                     check.denial, check.policy_table});
+                                     resolve(*check.condition, written_columns(table)),
+                                     check.operations, check.denial, check.policy_table});
     merge->mark = resolve_mark(table.mark, slots);
     merge->unread = merge->mark.unread = unread_in_mark(table.mark, op.mark);
     for (const MergeAction& action : op.actions) {

@@ -3,6 +3,7 @@
 #include <charconv>
 #include <cmath>
 
+#include "planner/logical/operator_order.h"
 #include "planner/physical/division.h"
 #include "planner/physical/parallel_safety.h"
 #include "planner/physical/partition.h"
@@ -17,7 +18,8 @@ bool can_divide(const PhysicalAggregate& node, bool by_groups) {
            std::ranges::all_of(node.aggregates, [&](const ExprPtr& expr) {
                const auto& call = expr->get<AggregateCall>();
                return call.function->spec->combine && (by_groups || !call.distinct) &&
-                      call.order.empty() && all_parallel_safe(expr->children) &&
+                      call.order.empty() && !may_compare_user_bounds(*expr) &&
+                      all_parallel_safe(expr->children) &&
                       (!call.filter || is_parallel_safe(*call.filter));
            });
 }

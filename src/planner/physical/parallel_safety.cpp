@@ -1,6 +1,7 @@
 #include "planner/physical/parallel_safety.h"
 
 #include "catalog/routine.h"
+#include "planner/logical/operator_order.h"
 #include "types/full_text/languages.h"
 #include "types/type_info.h"
 #include "types/xml/xml.h"
@@ -45,6 +46,7 @@ bool may_be_own_text_search(const ExprPtr& argument) {
 }
 
 bool node_runs_anywhere(const Expr& node) {
+    if (may_compare_user_bounds(node)) return false;
     switch (node.kind) {
         case ExprKind::kFunction: {
             if (is_session_routine(*node.call().function) ||

@@ -1,6 +1,7 @@
 #include "planner/rules/check_constants.h"
 
 #include "planner/logical/cast_value.h"
+#include "planner/logical/operator_order.h"
 
 namespace aerolith {
 namespace {
@@ -72,7 +73,9 @@ class ConstantCheck {
     Status check_call(const Expr& expr) {
         TRY(check_children(expr));
         const FunctionSpec& spec = *expr.call().function->spec;
-        if (spec.volatility != Volatility::kImmutable || expr.call().function->routine) return {};
+        if (spec.volatility != Volatility::kImmutable || expr.call().function->routine ||
+            may_compare_user_bounds(expr))
+            return {};
         if (spreads_array(expr)) return {};
         std::vector<Vector> arguments;
         for (const ExprPtr& child : expr.children) {

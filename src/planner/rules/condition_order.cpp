@@ -2,6 +2,7 @@
 
 #include "functions/text/collation_list.h"
 #include "planner/logical/comparisons.h"
+#include "planner/logical/operator_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -89,6 +90,7 @@ bool call_is_total(const Expr& expr) {
 }
 
 bool node_is_total(const Expr& expr) {
+    if (may_compare_user_bounds(expr)) return false;
     switch (expr.kind) {
         case ExprKind::kFunction:
             return call_is_total(expr);

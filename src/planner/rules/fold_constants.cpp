@@ -2,6 +2,7 @@
 #include "planner/logical/cast_value.h"
 #include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
+#include "planner/logical/operator_order.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
@@ -46,7 +47,7 @@ void fold_call(ExprPtr& expr, EvalContext& eval) {
         !std::ranges::all_of(expr->children,
                              [](const ExprPtr& child) { return child->is_constant(); }))
         return;
-    if (spreads_array(*expr)) return;
+    if (spreads_array(*expr) || may_compare_user_bounds(*expr)) return;
     Type type = expr->type;
     std::vector<Vector> arguments;
     for (const ExprPtr& child : expr->children)

@@ -476,11 +476,11 @@ std::string foreign_key_definition(CatalogView& session, const RelationDescripto
     return text;
 }
 
-std::string exclusion_operator_text(CatalogView& session, const std::string& name,
-                                    const IndexDescriptor& index, std::size_t position) {
-    if (name == kClassEquality) {
-        const Oid oid = class_equality(index.columns[position], session.catalog())->oid;
-        const OperatorSpec& op = session.catalog().operators().find(oid)->spec;
+Result<std::string> exclusion_operator_text(CatalogView& session, const std::string& name,
+                                            const IndexDescriptor& index, std::size_t position) {
+    if (name.starts_with(kClassStrategy)) {
+        const OperatorSpec& op =
+            *TRY(strategy_operator(name, index.columns[position], session.catalog()));
         const std::string shown = shown_names(session).operator_name(op);
         return shown == op.name ? shown : "OPERATOR(" + shown + ")";
     }
@@ -496,8 +496,9 @@ Result<std::string> exclusion_definition(CatalogView& session, const RelationDes
     std::string text = "EXCLUDE USING " + index.method + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
-                index_column_options(session, index, i) + " WITH " +
-                exclusion_operator_text(session, operators.empty() ? "=" : operators[i], index, i);
+                index_column_options(session, index, i) + " WITH ";
+        text +=
+            TRY(exclusion_operator_text(session, operators.empty() ? "=" : operators[i], index, i));
     }
     text += ")";
     if (!index.included.empty())

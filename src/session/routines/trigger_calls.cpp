@@ -1,6 +1,7 @@
 #include "common/scoped_value.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "executor/triggers/row_triggers.h"
+#include "planner/bind/stored/row_system_columns.h"
 #include "plpgsql/compiler.h"
 #include "session/routines/built_in_triggers.h"
 #include "session/routines/caller.h"
@@ -90,6 +91,17 @@ Result<bool> RoutineCalls::evaluate_condition(const TriggerCall& call) {
     for (const std::vector<Value>* row : {call.old_row, call.new_row})
         for (std::size_t i = 0; i < call.fields.size(); ++i)
             rows.push_back(row ? (*row)[i] : Value::null(call.fields[i].type));
+    if (reads_row_version(call.trigger->when.get())) {
+        for (const std::vector<Value>* row : {call.old_row, call.new_row}) {
+            std::size_t at = call.fields.size();
+            if (row && row->size() == at)
+                return not_supported(fmt::format(
+                    "a system column in the condition of trigger \"{}\" for this kind of change",
+                    call.trigger->name));
+            for (const SystemColumn& column : kSystemColumns)
+                rows.push_back(row ? (*row)[at++] : Value::null({column.type}));
+        }
+    }
     // A function that the condition calls may fire the trigger again and replace the entry.
     const FunctionSql::Condition when = known.when;
     const Value truth = TRY(when.expression->evaluate(sql_, rows));

@@ -1,5 +1,6 @@
 #include "session/run/point_statement.h"
 
+#include "planner/logical/operator_order.h"
 #include "planner/physical/plan.h"
 #include "portal/portal.h"
 
@@ -16,7 +17,7 @@ bool node_may_read_rows(const Expr& node) {
             return volatility_of(node) != Volatility::kImmutable;
         case ExprKind::kFunction: {
             const FunctionCall& call = node.call();
-            if (call.function->routine) return true;
+            if (call.function->routine || may_compare_user_bounds(node)) return true;
             const auto& spec = *call.function->spec;
             if (spec.volatility != Volatility::kStable)
                 return spec.volatility == Volatility::kVolatile;

@@ -223,6 +223,9 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     const std::int64_t begin = is_counted ? system_clock().monotonic_nanos() : 0;
     prepared.is_reusable = false;
     BindEnvironment environment = backend.bind_environment();
+    // Parsing a range literal can call a function, which may load a newer catalog.
+    const std::uint64_t catalog_number = backend.catalog().number(),
+                        catalog_version = backend.catalog().version();
     if (prepared.parse_again_at) TRY(parse_again(prepared, environment.parser));
     environment.variables = prepared.variables;
     if (!prepared.generated.tables.empty()) {
@@ -282,9 +285,8 @@ Status plan_prepared(Prepared& prepared, Backend& backend, LiteralParameters* li
     if (!allowed.ok()) prepared.denial = allowed.take_error();
     prepared.is_reusable = is_reusable && !prepared.denial && !prepared.plan->constant_error &&
                            (!prepared.plan->depends_on_setting || prepared.custom_plans);
-    prepared.catalog_number = backend.catalog().number();
-    prepared.catalog_version =
-        backend.catalog_state().has_own_changes() ? 0 : backend.catalog().version();
+    prepared.catalog_number = catalog_number;
+    prepared.catalog_version = backend.catalog_state().has_own_changes() ? 0 : catalog_version;
     prepared.search_path = backend.search_path();
     prepared.role = backend.current_role();
     prepared.row_security = backend.settings().hot().row_security;

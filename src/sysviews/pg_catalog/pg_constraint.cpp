@@ -44,9 +44,12 @@ void set_exclusion_operators(RowBuilder& row, const ConstraintDescriptor& constr
     for (const IndexColumn& column : index.columns) {
         const std::string name =
             constraint.operators.empty() ? "=" : constraint.operators[oids.size()];
-        oids.push_back(name == kClassEquality
-                           ? std::to_string(class_equality(column, session.catalog())->oid)
-                           : operator_between(name, column.type, column.type, session));
+        if (name.starts_with(kClassStrategy)) {
+            const auto op = strategy_operator(name, column, session.catalog());
+            oids.push_back(std::to_string(op.ok() ? (*op)->oid : kInvalidOid));
+        } else {
+            oids.push_back(operator_between(name, column.type, column.type, session));
+        }
     }
     row.set("conexclop", array_text(oids));
 }

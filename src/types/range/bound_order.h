@@ -1,6 +1,7 @@
 #pragma once
 
 #include "types/range/range.h"
+#include "types/range/user_order.h"
 #include "types/range/user_range.h"
 
 namespace aerolith {
@@ -9,7 +10,8 @@ namespace aerolith {
 /// by its collation. The fields of a composite subtype are looked up on each use, because ALTER TYPE can change them.
 class BoundOrder {
   public:
-    explicit BoundOrder(const RangeTypeInfo& facts) : element_(type_info(facts.element)) {
+    explicit BoundOrder(const RangeTypeInfo& facts)
+        : element_(type_info(facts.element)), range_(facts.range) {
         if (facts.range < kFirstUserOid) return;
         ordering_ = static_cast<const UserRangeType&>(type_info(facts.range)).ordering;
         if (element_.physical == Physical::kBytes) find_collations();
@@ -21,8 +23,9 @@ class BoundOrder {
     /// Returns the collation of a field of a composite type within the subtype, or null for byte order.
     const Collation* field_collation(const TypeInfo& row, std::size_t position) const;
 
-    /// Compares two values of the subtype, returning <0, 0 or >0.
+    /// Compares two values of the subtype, returning <0, 0 or >0. May throw BoundOrderFailure.
     int compare(Datum a, Datum b) const {
+        if (ordering_.is_user_defined) return compare_by_user_order(range_, a, b);
         return collations_.empty() ? element_.compare(a, b) : key_of(a).compare(key_of(b));
     }
     /// Compares two bounds. If the values are equal, an exclusive lower bound sorts just after the value and an
@@ -42,6 +45,7 @@ class BoundOrder {
     void append_key(Oid oid, Datum value, const Collation* collation, std::string& out) const;
 
     const TypeInfo& element_;
+    Oid range_;
     RangeOrdering ordering_;
     std::vector<const Collation*> collations_;
 };

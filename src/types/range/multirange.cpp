@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include <list>
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "types/range/bound_order.h"
@@ -38,8 +39,15 @@ void store_multirange(const Multirange& ranges, std::string& out) {
 
 Multirange make_multirange(const RangeTypeInfo& facts, std::vector<Range> ranges) {
     std::erase_if(ranges, [](const Range& range) { return range.is_empty; });
-    std::ranges::stable_sort(
-        ranges, [](const Range& a, const Range& b) { return compare_ranges(a, b) < 0; });
+    const auto less = [](const Range& a, const Range& b) { return compare_ranges(a, b) < 0; };
+    if (is_user_ordered_range(facts.range)) {
+        // Unlike stable_sort(), merging lists stays within bounds if the function contradicts itself.
+        std::list<Range> sorted(ranges.begin(), ranges.end());
+        sorted.sort(less);
+        ranges.assign(sorted.begin(), sorted.end());
+    } else {
+        std::ranges::stable_sort(ranges, less);
+    }
     Multirange made{&facts, {}};
     for (const Range& range : ranges) {
         const bool joins = !made.ranges.empty() && (do_ranges_overlap(made.ranges.back(), range) ||
@@ -82,6 +90,13 @@ Multirange subtract_ranges(const Multirange& from, const Multirange& what) {
     gap.upper = {.is_lower = false};
     if (is_open) outside.push_back(gap);
     return multirange_intersection(from, {from.facts, std::move(outside)});
+}
+
+int compare_multiranges(const Multirange& a, const Multirange& b) {
+    const std::size_t common = std::min(a.ranges.size(), b.ranges.size());
+    for (std::size_t i = 0; i < common; ++i)
+        if (int order = compare_ranges(a.ranges[i], b.ranges[i])) return order;
+    return a.ranges.size() < b.ranges.size() ? -1 : a.ranges.size() > b.ranges.size();
 }
 
 }  // namespace aerolith

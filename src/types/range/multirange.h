@@ -23,4 +23,7 @@ Multirange subtract_ranges(const Multirange& from, const Multirange& what);
 /// Returns the intersection of `a` and `b`.
 Multirange multirange_intersection(const Multirange& a, const Multirange& b);
 
+/// Compares two multiranges range by range, returning <0, 0 or >0.
+int compare_multiranges(const Multirange& a, const Multirange& b);
+
 }  // namespace aerolith

@@ -129,13 +129,11 @@ int compare_ranges(const Range& a, const Range& b) {
 Result<Range> make_range(const RangeTypeInfo& facts, RangeBound lower, RangeBound upper) {
     const TypeInfo& element = type_info(facts.element);
     const BoundOrder bounds(facts);
-    if (bounds.ordering().is_user_defined && !(lower.is_infinite && upper.is_infinite))
-        return error(SqlState::kFeatureNotSupported,
-                     "finite bounds are not supported for range type {}",
-                     type_info(facts.range).name)
-            .detail("Its operator class has a user-defined order.");
     if (!lower.is_infinite && !upper.is_infinite) {
-        const int order = bounds.compare(lower.value, upper.value);
+        const auto compare = [&]() -> Result<int> {
+            return bounds.compare(lower.value, upper.value);
+        };
+        const int order = TRY(catch_bound_failure(compare));
         if (order > 0)
             return Error(SqlState::kDataException,
                          "range lower bound must be less than or equal to range upper bound");
@@ -173,7 +171,7 @@ bool are_bounds_adjacent(const Range& of, RangeBound upper, RangeBound lower) {
     if (upper.is_infinite || lower.is_infinite) return false;
     const int order = BoundOrder(*of.facts).compare(upper.value, lower.value);
     if (order == 0) return upper.is_inclusive != lower.is_inclusive;
-    if (order > 0) return false;
+    if (order > 0 || of.facts->range >= kFirstUserOid) return false;
     // Build the range between the two bounds. It is empty if no discrete value lies in it.
     upper = {.is_lower = true,
              .is_infinite = false,

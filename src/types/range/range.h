@@ -43,7 +43,7 @@ void store_range(const Range& range, std::string& out);
 int compare_ranges(const Range& a, const Range& b);
 
 /// Builds a range in canonical form, which is [lower, upper) for integers and dates. Fails with 22000 if `lower` is
-/// greater than `upper`, and with 0A000 for a finite bound if RangeOrdering::is_user_defined is set.
+/// greater than `upper`.
 Result<Range> make_range(const RangeTypeInfo& facts, RangeBound lower, RangeBound upper);
 
 bool contains_range(const Range& outer, const Range& inner);

@@ -127,12 +127,15 @@ Result<std::vector<std::string_view>> split_ranges(std::string_view text) {
 
 struct MultirangeType {
     /// Stores the multirange made of the encoded ranges in `stored`. The decoded ranges point into those strings.
-    static void store(const TypeInfo& type, const std::vector<std::string>& stored,
-                      std::string& bytes) {
+    static Result<Datum> store(const TypeInfo& type, const std::vector<std::string>& stored,
+                               std::string& bytes) {
         std::vector<Range> ranges;
         ranges.reserve(stored.size());
         for (const std::string& range : stored) ranges.push_back(load_range(range));
-        store_multirange(make_multirange(facts_of_type(type), std::move(ranges)), bytes);
+        return catch_bound_failure([&]() -> Result<Datum> {
+            store_multirange(make_multirange(facts_of_type(type), std::move(ranges)), bytes);
+            return Datum();
+        });
     }
 
     static Result<Datum> parse(const TypeInfo& type, std::string_view text, std::int32_t,
@@ -143,8 +146,7 @@ struct MultirangeType {
             store_range(TRY(parse_range(range, facts_of_type(type), settings, memory)),
                         stored.emplace_back());
         }
-        store(type, stored, bytes);
-        return Datum();
+        return store(type, stored, bytes);
     }
     static Result<Datum> receive(const TypeInfo& type, std::string_view wire, std::int32_t,
                                  std::string& bytes) {
@@ -163,8 +165,7 @@ struct MultirangeType {
             wire.remove_prefix(size);
         }
         if (!wire.empty()) return invalid_binary();
-        store(type, stored, bytes);
-        return Datum();
+        return store(type, stored, bytes);
     }
 
     static void print(Datum value, const FormatSettings& settings, std::string& out) {
@@ -188,11 +189,7 @@ struct MultirangeType {
         }
     }
     static int compare(Datum left, Datum right) {
-        const Multirange a = ranges_in(left), b = ranges_in(right);
-        const std::size_t common = std::min(a.ranges.size(), b.ranges.size());
-        for (std::size_t i = 0; i < common; ++i)
-            if (int order = compare_ranges(a.ranges[i], b.ranges[i])) return order;
-        return a.ranges.size() < b.ranges.size() ? -1 : a.ranges.size() > b.ranges.size();
+        return compare_multiranges(ranges_in(left), ranges_in(right));
     }
     static std::uint64_t hash(Datum value) {
         std::uint64_t hash = 0;
@@ -238,6 +235,11 @@ std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array, 
     const TypeInfo* element = find_type(facts.element);
     type->alignment = element && element->alignment == 'd' ? 'd' : 'i';
     (oid == facts.range ? describe_range : describe_multirange)(*type);
+    if (ordering.is_user_defined) {
+        type->compare = nullptr;
+        type->hash = nullptr;
+        type->encode_key = nullptr;
+    }
     return type;
 }
 

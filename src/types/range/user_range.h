@@ -11,7 +11,7 @@ struct RangeOrdering {
     const Collation* collation = nullptr;
     /// Returns the part of a string of `type` that the collation applies to. The result may point into `buffer`.
     std::string_view (*sorted_text)(Oid type, std::string_view text, std::string& buffer) = nullptr;
-    /// Whether the operator class has an order of its own. Comparisons cannot call it, so bounds must be infinite.
+    /// Whether the operator class has an order of its own; see user_order.h.
     bool is_user_defined = false;
 };
 
@@ -19,7 +19,7 @@ struct RangeOrdering {
 struct UserRangeType final : UserDefinedType {
     using UserDefinedType::UserDefinedType;
     RangeTypeInfo facts{};
-    RangeOrdering ordering;  ///< not set for a multirange; see BoundOrder
+    RangeOrdering ordering;  ///< applies only to the range type; see BoundOrder
 };
 
 /// Creates the type `oid`, which is `facts.range` or `facts.multirange`. Its ranges are continuous: they are not

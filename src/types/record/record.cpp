@@ -4,6 +4,7 @@
 #include <optional>
 
 #include "types/behaviours.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/type_parts.h"
 #include "types/user_defined/user_defined_type.h"
@@ -209,6 +210,12 @@ Result<Datum> receive_row(const TypeInfo& type, std::string_view wire, std::int3
     return Datum();
 }
 
+/// Aborts the statement, because ignoring such a field would give a wrong order.
+void reject_user_ordered_field(Oid type) {
+    if (contains_user_order(type) && can_end_statement())
+        throw BoundOrderFailure{{user_order_unsupported("a comparison within a row", type)}};
+}
+
 int compare_record(Datum left, Datum right) {
     Result<int> order = compare_records(left.as<std::string_view>(), right.as<std::string_view>());
     return order.ok() ? *order : left.as<std::string_view>().compare(right.as<std::string_view>());
@@ -227,6 +234,7 @@ void encode_record_key(Datum value, std::string& out) {
     for (const RecordField& field : read_record(value.as<std::string_view>())) {
         out += field.is_null ? '\2' : '\1';
         const TypeInfo& info = type_info(field.type);
+        if (!field.is_null && !info.encode_key) reject_user_ordered_field(info.oid);
         if (!field.is_null && info.encode_key) info.encode_key(field.value, out);
     }
     out += '\0';
@@ -338,6 +346,7 @@ Result<int> compare_records(std::string_view left, std::string_view right, Recor
             continue;
         }
         if (!info.compare) {
+            reject_user_ordered_field(info.oid);
             return error(SqlState::kUndefinedFunction,
                          "could not identify a comparison function for type {}",
                          format_type({a[i].type}));

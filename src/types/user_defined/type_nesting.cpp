@@ -3,6 +3,7 @@
 #include <set>
 
 #include "types/range/bound_order.h"
+#include "types/range/user_order.h"
 #include "types/text/collation.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -43,6 +44,10 @@ std::string range_collation_versions(Oid type) {
         return false;
     });
     return versions;
+}
+
+bool contains_user_order(Oid type) {
+    return type >= kFirstUserOid && any_nested_type(type, is_user_ordered_range);
 }
 
 }  // namespace aerolith

@@ -181,8 +181,9 @@ Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& ca
                          "argument list")
                 .at(item.expr->location);
         }
-        TRY(check_ordered_type(*expr, item.expr->location));
-        aggregate.order.push_back(TRY(make_sort_key(item, std::move(expr))));
+        aggregate.order.push_back(TRY(make_sort_key(context, item, std::move(expr))));
+        if (call.distinct)
+            TRY(require_type_equality(context, aggregate.order.back(), "a DISTINCT aggregate"));
     }
     for (const ExprPtr& argument : arguments)
         if (call.distinct) TRY(check_comparable_type(argument->type.oid, argument->location));
@@ -227,9 +228,13 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
         arguments = TRY(convert_arguments(context, resolved, std::move(arguments)));
     TRY(check_no_inner_aggregates(arguments));
     for (std::size_t i = 0; i < call.order_by.size(); ++i) {
-        TRY(check_ordered_type(*arguments[direct + i], call.order_by[i].expr->location));
         aggregate.order.push_back(
-            TRY(make_sort_key(call.order_by[i], arguments[direct + i]->clone())));
+            TRY(make_sort_key(context, call.order_by[i], arguments[direct + i]->clone())));
+        // The other ordered-set aggregates compare their input themselves.
+        if (is_operator_order(*aggregate.order.back().expr) && context.uses.is_executable() &&
+            !std::string_view(aggregate.function->spec->signature).starts_with("percentile_"))
+            return not_supported(fmt::format("{}() with this ordering operator", name),
+                                 call.location);
     }
     if (is_hypothetical) {
         std::string orders;

@@ -46,6 +46,8 @@ Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
                         const WindowSpecification& window, const Scope& scope,
                         const ast::Expr& syntax) {
     const SortKey& order = window.order.front();
+    if (is_operator_order(*order.expr))
+        return not_supported("RANGE with an offset for this ordering operator", syntax.location);
     Oid key_type = order.expr->type.oid;
     ExprPtr offset = TRY(bind_expr(context, syntax, scope, ExprPlace::kWindowFrame));
     if (reads_columns(*offset)) {
@@ -188,9 +190,10 @@ Result<WindowSpecification> bind_window(BindContext& context, const ast::WindowD
     for (const ast::SortItem& item : syntax.order_by) {
         ExprPtr expr = TRY(context.coercer.resolve_unknown(
             TRY(bind_expr(context, *item.expr, scope, ExprPlace::kWindowDefinition))));
-        TRY(check_ordered_type(*expr, item.expr->location));
-        window.order.push_back(TRY(make_sort_key(item, std::move(expr))));
+        window.order.push_back(TRY(make_sort_key(context, item, std::move(expr))));
     }
+    if (!context.recorder.is_on() && !syntax.partition_by.empty())
+        for (ExprPtr& key : window.partition) key = equality_key(std::move(key), window.order);
     if (syntax.has_frame) TRY(bind_frame(context, syntax, window, scope));
     return window;
 }

@@ -6,6 +6,7 @@
 #include "catalog/virtual_table.h"
 #include "functions/text/collation_key.h"
 #include "parser/ast/expressions.h"
+#include "planner/bind/context/removed_types.h"
 #include "planner/bind/context/statement_uses.h"
 #include "planner/bind/context/symbols.h"
 #include "types/type_info.h"
@@ -178,6 +179,7 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used)
     const std::string key = symbols_.key(Symbols::Kind::kType, name.name.parts);
     const Oid known = symbols_.find(key);
     const TypeInfo* info = known ? find_type(known) : TRY(look_up_type(name.name));
+    if (!info && symbols_.is_recording()) info = replace_removed_type(name.name, environment_.eval);
     if (!info)
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", full)
             .at(name.location);

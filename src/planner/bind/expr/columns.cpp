@@ -7,6 +7,7 @@
 #include "planner/bind/expr/column_hints.h"
 #include "planner/bind/expr/rows.h"
 #include "planner/bind/resolve.h"
+#include "planner/bind/stored/row_system_columns.h"
 
 namespace aerolith {
 namespace {
@@ -54,16 +55,24 @@ Error missing_table(const BindContext& context, std::string_view alias, const Sc
         .at(location);
 }
 
-/// Returns tableoid of a row that a stored expression reads, or null. The scope of such an expression has one hidden
-/// entry of that name for each of its tables.
-ExprPtr table_oid_of_row(const Scope& scope, const Scope::FoundTable& found) {
+/// Returns a system column of a row that a stored expression reads, or null. The scope of such an expression has one
+/// hidden entry of that name for each of its tables.
+ExprPtr system_column_of_row(std::string_view name, const Scope& scope,
+                             const Scope::FoundTable& found) {
     const Scope* owner = &scope;
     for (int level = 0; level < found.levels_up; ++level) owner = owner->parent;
     std::ptrdiff_t earlier = found.table - owner->tables.data();
     for (const Scope::Visible& column : owner->visible)
-        if (!column.in_star && column.name == "tableoid" && earlier-- == 0)
-            return column.expr->clone();
+        if (!column.in_star && column.name == name && earlier-- == 0) return column.expr->clone();
     return nullptr;
+}
+
+/// If `value` is a system column of a policy's or trigger's row, records that in the definition being created.
+ExprPtr with_system_use(BindContext& context, ExprPtr value) {
+    if (context.symbols.is_recording() && value->kind == ExprKind::kColumn)
+        if (const SystemColumn* column = row_system_column(value->column()))
+            context.symbols.note(system_column_symbol(*column), column->type);
+    return value;
 }
 
 Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& ref,
@@ -83,7 +92,7 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
         }
         if (found.expr) {
             context.note_columns(*found.expr);
-            return std::move(found.expr);
+            return with_system_use(context, std::move(found.expr));
         }
         Scope::FoundTable table = TRY(scope.find_table("", column, ref.location));
         if (table.table) {
@@ -123,8 +132,9 @@ Result<ExprPtr> bind_query_column(BindContext& context, const ast::ColumnRef& re
     const SystemColumn* system = match ? nullptr : find_system_column(column);
     if (system && found.table->has_system_columns())
         return bind_system_column(context, *found.table, *system, ref.location);
-    if (system && system->number == kTableOidColumn)
-        if (ExprPtr oid = table_oid_of_row(scope, found)) return oid;
+    if (system)
+        if (ExprPtr value = system_column_of_row(column, scope, found))
+            return with_system_use(context, std::move(value));
     if (!match) {
         Result<ExprPtr> computed = bind_computed_column(context, ref, scope, place);
         if (computed.ok() || computed.error().state() == SqlState::kInsufficientPrivilege ||
@@ -156,7 +166,8 @@ Result<ExprPtr> bind_column_or_field(BindContext& context, const ast::ColumnRef&
     return select_field(context, std::move(row), ref.parts.back(), ref.location);
 }
 
-/// xmin is a checksum of the stored row, including the columns that only a child table has.
+}  // namespace
+
 Status require_unmasked_xmin(BindContext& context, Oid table) {
     const Catalog& catalog = context.environment.catalog;
     const RelationPtr parent = catalog.relation(table);
@@ -169,8 +180,6 @@ Status require_unmasked_xmin(BindContext& context, Oid table) {
                 .hint("Use a version column to detect concurrent changes.");
     return {};
 }
-
-}  // namespace
 
 Result<ExprPtr> bind_column_ref(BindContext& context, const ast::ColumnRef& ref, const Scope& scope,
                                 ExprPlace place) {

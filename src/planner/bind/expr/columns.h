@@ -34,4 +34,7 @@ Result<ExprPtr> bind_record_variable(BindContext& context, ast::List<std::string
 /// record evaluates to NULL rather than to a row of NULLs.
 ExprPtr variable_value(const Variables::Variable& variable, int location, bool is_value);
 
+/// Fails with 42501 if the reader has a mask on `table` or a descendant, because xmin is a checksum of the stored row.
+Status require_unmasked_xmin(BindContext& context, Oid table);
+
 }  // namespace aerolith

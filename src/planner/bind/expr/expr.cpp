@@ -303,11 +303,6 @@ Status check_system_column(const ast::ColumnRef& ref, ExprPlace place) {
     if (is_key)
         return Error(SqlState::kFeatureNotSupported,
                      "index creation on system columns is not supported");
-    const bool is_table_oid = ref.parts.back() == "tableoid";
-    if ((place == ExprPlace::kPolicy || place == ExprPlace::kTriggerWhen) && !is_table_oid)
-        return not_supported(
-            fmt::format("the system column \"{}\" in {}", ref.parts.back(), place_name(place)),
-            ref.location);
     if (place == ExprPlace::kPartitionKey)
         return Error(SqlState::kInvalidObjectDefinition,
                      "partition key expressions cannot contain system column references");

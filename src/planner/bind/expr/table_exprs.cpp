@@ -7,6 +7,7 @@
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
+#include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -14,14 +15,17 @@
 namespace aerolith {
 namespace {
 
-/// Returns the value of tableoid in a policy, or null if `row` lacks it and may belong to a child of `table`.
-ExprPtr table_oid_in_policy(BindContext& context, const RelationDescriptor& table,
-                            const std::vector<ScanColumn>& row) {
-    if (context.recorder.is_on()) return make_column(kRowTableOid, {type_oid::kOid});
-    if (const auto read = std::ranges::find(row, kTableOidColumn, &ScanColumn::number);
+/// Returns the value of a system column in a policy, or null if `row` lacks it.
+ExprPtr system_column_in_policy(BindContext& context, const SystemColumn& column,
+                                const RelationDescriptor& table,
+                                const std::vector<ScanColumn>& row) {
+    if (const auto read = std::ranges::find(row, column.number, &ScanColumn::number);
         read != row.end())
         return make_column(read->id, read->type);
-    if (context.uses.is_executable() && !context.environment.catalog.children(table.oid).empty())
+    if (context.recorder.is_on() || context.symbols.is_recording() || !context.uses.is_executable())
+        return make_column(row_system_id(column), {column.type});
+    if (column.number != kTableOidColumn ||
+        !context.environment.catalog.children(table.oid).empty())
         return nullptr;
     return make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table.oid)));
 }
@@ -52,16 +56,19 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
                                       const std::vector<ScanColumn>& row, ExprPlace place) {
     Scope& scope = context.new_scope();
     Collations collations(context);
-    bool lacks_table_oid = false;
+
     if (table) {
         ScopeTable& entry = add_row_to_scope(context, row, kOwnRow,
                                              context.symbols.own_table_name(*table), true, scope);
         if (place == ExprPlace::kPolicy) {
             entry.schema = context.symbols.schema_name(*table);
-            if (ExprPtr oid = table_oid_in_policy(context, *table, row))
-                scope.visible.push_back({"tableoid", std::move(oid), false});
-            else
-                lacks_table_oid = true;
+            for (const SystemColumn& column : kSystemColumns) {
+                if (ExprPtr value = system_column_in_policy(context, column, *table, row))
+                    scope.visible.push_back({std::string(column.name), std::move(value), false});
+                else if (context.symbols.find(system_column_symbol(column)))
+                    return not_supported(
+                        fmt::format("this statement with a policy that reads \"{}\"", column.name));
+            }
         }
         // Such an expression is bound again for each partition and child.
         if (table->oid != kInvalidOid &&
@@ -74,11 +81,7 @@ Result<ExprPtr> bind_table_expression(BindContext& context, const ast::Expr& syn
         collations.learn(*table, row);
         context.uses.note_collations_of(*table);
     }
-    Result<ExprPtr> bound = bind_in_row_scope(context, syntax, scope, collations, place);
-    // The policy was valid when it was stored, so no other column can be missing.
-    if (lacks_table_oid && !bound.ok() && bound.error().state() == SqlState::kUndefinedColumn)
-        return not_supported("ONLY or a data change on a parent table whose policy reads tableoid");
-    return bound;
+    return bind_in_row_scope(context, syntax, scope, collations, place);
 }
 
 Result<ExprPtr> bind_in_row_scope(BindContext& context, const ast::Expr& syntax, const Scope& scope,

@@ -4,6 +4,8 @@
 #include "catalog/row_security.h"
 #include "common/scoped_value.h"
 #include "planner/bind/context/bind_context.h"
+#include "planner/bind/expr/columns.h"
+#include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
 
 namespace aerolith {
@@ -33,6 +35,23 @@ void restore_accesses(const std::vector<RelationAccess>& before, StatementUses& 
         const Oid relation = uses.accesses()[i].relation, role = uses.accesses()[i].role;
         const auto as_role = uses.read_as(role);
         uses.access(relation) = i < before.size() ? before[i] : RelationAccess{relation, role};
+    }
+}
+
+/// Appends to `row` the system columns that it lacks and that a policy of `table` reads.
+void add_policy_columns(BindContext& context, const RelationDescriptor& table,
+                        std::vector<ScanColumn>& row) {
+    for (const SystemColumn& column : kSystemColumns) {
+        const auto reads = [&](const PolicyDescriptor& policy) {
+            return reads_system_column(policy.visible.get(), column) ||
+                   reads_system_column(policy.writable.get(), column);
+        };
+        if (std::ranges::none_of(table.policies, reads) ||
+            std::ranges::count(row, column.number, &ScanColumn::number) > 0)
+            continue;
+        row.push_back(
+            {column.number, context.new_column(), std::string(column.name), {column.type}});
+        context.uses.remember_source(row.back().id, table.oid, column.number);
     }
 }
 
@@ -71,6 +90,11 @@ Result<ExprPtr> RowSecurity::bind_policy(const BoundTree& tree, const RelationDe
     const InsideDefinition inside(context_);
     ExprPtr condition = TRY(bind_stored(context_, tree, &table, row));
     context_.uses.access(table.oid).selected = selected;
+    // The author of a policy does not expect that xmin, which is a checksum here, reveals the other columns.
+    if (reads_system_column(&tree, system_column(kXminColumn))) {
+        TRY(require_unmasked_xmin(context_, table.oid));
+        context_.uses.access(table.oid).selected.insert(kXminColumn);
+    }
     // A policy may read its own table if the policies for that read have no subquery.
     if (is_nested && contains_kind(*condition, ExprKind::kSubquery)) return recursion();
     TRY(context_.masks.read_stored(condition, tree, row));
@@ -129,6 +153,7 @@ Status RowSecurity::hide_rows(const ScopeTable& table, char command) {
 Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_target) {
     context_.masks.add_scan(table);
     if (!TRY(is_secured(*table.relation))) return {};
+    if (table.scan) add_policy_columns(context_, *table.relation, table.scan->columns);
     auto barrier = std::make_unique<LogicalFilter>();
     barrier->is_barrier = true;
     barrier->children.push_back(std::move(scan));
@@ -141,8 +166,16 @@ Status RowSecurity::secure_scan(LogicalPtr& scan, ScopeTable& table, bool is_tar
 Status RowSecurity::secure_change(LogicalModify& modify, const ScopeTable* target, bool reads) {
     TRY(context_.masks.add_change(modify, target));
     if (!TRY(is_secured(*modify.table))) return {};
+    if (modify.kind != LogicalKind::kDelete)
+        add_policy_columns(context_, *modify.table, modify.system);
+    // The members have just been created, and are not shared with a copy of the plan yet.
+    if (modify.kind == LogicalKind::kMerge)
+        for (const auto& member : static_cast<LogicalMerge&>(modify).members)
+            std::const_pointer_cast<LogicalMerge>(member)->system = modify.system;
+    std::vector<ScanColumn> row = modify.row;
+    row.insert(row.end(), modify.system.begin(), modify.system.end());
     auto add = [&](char command, std::uint8_t operation, CheckKind kind, bool is_write) -> Status {
-        for (RowCheck& check : TRY(policy_checks(*modify.table, command, modify.row, is_write))) {
+        for (RowCheck& check : TRY(policy_checks(*modify.table, command, row, is_write))) {
             check.kind = kind;
             check.policy_table = modify.table->name;
             check.operations = operation;

@@ -4,6 +4,7 @@
 #include "functions/text/masking.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/masks/search_paths.h"
+#include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/logical/make.h"
 
@@ -61,6 +62,8 @@ Result<ExprPtr> convert_mask_value(BindContext& context, ExprPtr value, Type typ
 Result<ExprPtr> bind_mask_value(BindContext& context, const BoundTree& mask,
                                 const RelationDescriptor& table, const std::vector<ScanColumn>& row,
                                 Type type) {
+    if (reads_row_version(&mask))
+        return not_supported("a system column other than tableoid in a mask");
     TRY(check_mask_functions(mask, context.environment.catalog));
     const auto unnoted = context.uses.pause_column_tracking();
     const ExprPtr call = TRY(bind_stored(context, mask, &table, row));

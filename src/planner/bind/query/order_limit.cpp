@@ -64,8 +64,15 @@ Result<std::vector<SortKey>> bind_order_by(BindContext& context, ast::List<ast::
     for (const ast::SortItem& item : items) {
         ExprPtr expr =
             TRY(bind_order_item(context, *item.expr, level, ExprPlace::kOrderBy, "ORDER BY"));
-        TRY(check_ordered_type(*expr, item.expr->location));
-        keys.push_back(TRY(make_sort_key(item, std::move(expr))));
+        keys.push_back(TRY(make_sort_key(context, item, std::move(expr))));
+        for (const ProjectItem& target : level.targets) {
+            if (!is_operator_order(*keys.back().expr) ||
+                target.column.id != sorted_value(keys.back()).column())
+                continue;
+            for (const ProjectItem& group : level.groups)
+                if (same_expr(*group.expr, *target.expr))
+                    TRY(require_type_equality(context, keys.back(), "GROUP BY"));
+        }
     }
     return keys;
 }
@@ -146,8 +153,7 @@ Status apply_order_and_limit(BindContext& context, const ast::SelectStatement& s
         }
         const OutputColumn& column = output.columns[ordinal - 1];
         ExprPtr expr = make_column(column.id, column.type, item.expr->location);
-        TRY(check_ordered_type(*expr, item.expr->location));
-        keys.push_back(TRY(make_sort_key(item, std::move(expr))));
+        keys.push_back(TRY(make_sort_key(context, item, std::move(expr))));
     }
     std::vector<SortKey> ties = keys_of_ties(select, keys);
     if (QueryRecord* record = context.recorder.current()) {

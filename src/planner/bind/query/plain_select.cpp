@@ -23,7 +23,7 @@ namespace {
 void add_missing_keys(const std::vector<ExprPtr>& keys, std::vector<SortKey>& order) {
     for (const ExprPtr& key : keys) {
         bool found = false;
-        for (const SortKey& given : order) found = found || same_expr(*key, *given.expr);
+        for (const SortKey& given : order) found = found || same_expr(*key, sorted_value(given));
         if (!found) order.push_back({key->clone(), false, false});
     }
 }
@@ -105,12 +105,12 @@ std::vector<OutputColumn> visible_columns(BindContext& context, const SelectLeve
 Status plan_locked_rows(BindContext& context, const ast::SelectStatement& select,
                         SelectLevel& level) {
     for (SortKey& key : level.order) {
-        for (const ProjectItem& item : level.targets) {
-            if (key.expr->kind != ExprKind::kColumn || key.expr->column() != item.column.id)
-                continue;
-            key.expr = item.expr->clone();
-            break;
-        }
+        rewrite(key.expr, [&](ExprPtr& node) {
+            if (node->kind != ExprKind::kColumn) return;
+            const ColumnId id = node->column();
+            for (const ProjectItem& item : level.targets)
+                if (item.column.id == id) node = item.expr->clone();
+        });
     }
     std::vector<SortKey> ties = keys_of_ties(select, level.order);
     plan_sort(std::exchange(level.order, {}), level.plan);
@@ -140,7 +140,7 @@ Status plan_targets(BindContext& context, const ast::SelectStatement& select, Se
 Status plan_distinct_on(SelectLevel& level) {
     for (std::size_t i = 0; i < std::min(level.order.size(), level.distinct_on.size()); ++i) {
         const auto is_same = [&](const ExprPtr& key) {
-            return same_expr(*key, *level.order[i].expr);
+            return same_expr(*key, sorted_value(level.order[i]));
         };
         if (std::ranges::any_of(level.distinct_on, is_same)) continue;
         return error(SqlState::kInvalidColumnReference,
@@ -148,6 +148,7 @@ Status plan_distinct_on(SelectLevel& level) {
             .at(level.distinct_on[0]->location);
     }
     if (!level.order.empty()) add_missing_keys(level.distinct_on, level.order);
+    for (ExprPtr& key : level.distinct_on) key = equality_key(std::move(key), level.order);
     plan_sort(std::move(level.order), level.plan);
     auto distinct = std::make_unique<LogicalDistinct>();
     distinct->keys = std::move(level.distinct_on);
@@ -156,10 +157,11 @@ Status plan_distinct_on(SelectLevel& level) {
     return {};
 }
 
-void plan_distinct(const std::vector<OutputColumn>& columns, LogicalPtr& plan) {
+void plan_distinct(const std::vector<OutputColumn>& columns, const std::vector<SortKey>& order,
+                   LogicalPtr& plan) {
     auto distinct = std::make_unique<LogicalDistinct>();
     for (const OutputColumn& column : columns)
-        distinct->keys.push_back(make_column(column.id, column.type));
+        distinct->keys.push_back(equality_key(make_column(column.id, column.type), order));
     put_on_top(std::move(distinct), plan);
 }
 
@@ -226,7 +228,7 @@ Result<SelectOutput> bind_plain_select(BindContext& context, const ast::SelectSt
         TRY(plan_distinct_on(level));
         if (!postponed.empty()) project_sets(context, std::move(postponed), level.plan);
     } else {
-        if (select.distinct) plan_distinct(columns, level.plan);
+        if (select.distinct) plan_distinct(columns, level.order, level.plan);
         plan_sort(std::move(level.order), level.plan);
     }
     TRY(apply_limit(context, select, level.plan, std::move(ties), level.scope));

@@ -1,44 +1,133 @@
 #include "planner/bind/query/sort_items.h"
 
+#include "catalog/class_members.h"
+#include "functions/registry.h"
+#include "planner/bind/context/bind_context.h"
+#include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
+namespace {
 
-Result<SortKey> make_sort_key(const ast::SortItem& item, ExprPtr expr) {
-    const std::string_view op =
-        item.direction == ast::SortDirection::kUsing ? item.using_operator.base() : "<";
-    const bool by_bytes = op == "~<~" || op == "~>~";
-    const Oid type = base_type(expr->type).oid;
-    const bool is_string =
-        type == type_oid::kText || type == type_oid::kVarchar || type == type_oid::kBpchar;
-    if ((by_bytes && !is_string) || op == "*<" || op == "*>")
-        return not_supported(fmt::format("ORDER BY ... USING {}", op));
-    if (op != "<" && op != ">" && !by_bytes)
-        return error(SqlState::kWrongObjectType, "operator {} is not a valid ordering operator", op)
-            .hint("Ordering operators must be \"<\" or \">\" members of btree operator families.");
-    SortKey key;
-    key.expr = std::move(expr);
-    key.descending = item.direction == ast::SortDirection::kDescending || op == ">" || op == "~>~";
-    key.ignores_collation = by_bytes;
+constexpr int kLessStrategy = 1, kGreaterStrategy = 5;
+
+ExprPtr generated_call(Oid function, Type result, ExprPtr first, ExprPtr second) {
+    ExprPtr call =
+        make_expr(ExprKind::kFunction, result, expr_list(std::move(first), std::move(second)));
+    call->payload =
+        FunctionCall{.function = Registry::instance().scalar(function), .implicit = true};
+    return call;
+}
+
+/// Returns a key that ascends in the order of the operator `name`.
+Result<ExprPtr> operator_order(BindContext& context, std::string_view name, const Expr& value,
+                               int location) {
+    const auto operand = [&](int side) {
+        return generated_call(kOrderOperandFunction, value.type, value.clone(),
+                              make_constant(Value::int4(side)));
+    };
+    ExprPtr precedes = TRY(make_operator(name, operand(0), operand(1), context.coercer, location,
+                                         OperatorUse::kWritten));
+    return generated_call(kOrderKeyFunction, {type_oid::kBytea}, value.clone(),
+                          std::move(precedes));
+}
+
+/// Returns the user-defined B-tree class that has the function of `call` as an operator with this strategy, or null.
+const OperatorClassDescriptor* ordering_class(const FunctionCall& call, int strategy,
+                                              const Catalog& catalog) {
+    for (const auto& [oid, each] : catalog.objects<OperatorClassDescriptor>()) {
+        const OperatorSpec* op =
+            each->method == "btree" ? class_operator(*each, strategy, catalog) : nullptr;
+        if (op && op->function == call.function->spec->oid) return each.get();
+    }
+    return nullptr;
+}
+
+SortKey with_nulls_order(SortKey key, const ast::SortItem& item, bool is_reversed) {
     key.nulls_first = item.nulls == ast::NullsOrder::kDefault
-                          ? key.descending
+                          ? is_reversed
                           : item.nulls == ast::NullsOrder::kFirst;
     return key;
 }
 
-Status check_ordered_type(const Expr& expr, int location) {
-    if (type_info(expr.type.oid).compare) return {};
-    return error(SqlState::kUndefinedFunction,
-                 "could not identify an ordering operator for type {}",
-                 format_type({expr.type.oid}))
-        .hint("Use an explicit ordering operator or modify the query.")
-        .at(location);
+Result<SortKey> key_of_type_order(BindContext& context, const ast::SortItem& item, ExprPtr expr,
+                                  bool descending) {
+    const Oid type = expr->type.oid;
+    if (is_user_ordered_range(type)) {
+        if (!context.recorder.is_on())
+            expr = TRY(operator_order(context, "pg_catalog.<", *expr, item.location));
+    } else if (contains_user_order(type)) {
+        return user_order_unsupported("ORDER BY", type).at(item.expr->location);
+    } else if (!type_info(type).compare) {
+        return error(SqlState::kUndefinedFunction,
+                     "could not identify an ordering operator for type {}", format_type({type}))
+            .hint("Use an explicit ordering operator or modify the query.")
+            .at(item.expr->location);
+    }
+    return with_nulls_order({std::move(expr), descending}, item, descending);
+}
+
+}  // namespace
+
+Result<SortKey> make_sort_key(BindContext& context, const ast::SortItem& item, ExprPtr expr) {
+    if (item.direction != ast::SortDirection::kUsing)
+        return key_of_type_order(context, item, std::move(expr),
+                                 item.direction == ast::SortDirection::kDescending);
+    ExprPtr key =
+        TRY(operator_order(context, operator_text(item.using_operator), *expr, item.location));
+    const FunctionCall& call = key->children[1]->call();
+    const std::string_view name = item.using_operator.base();
+    const TypeInfo& type = type_info(base_type(expr->type).oid);
+    // The classes of built-in types and of extensions have no descriptors.
+    const OperatorSpec* built_in = call.function->routine ? nullptr : call.op;
+    const bool is_standard = built_in ? built_in->oid < kFirstUserOid && built_in->name == name
+                                      : call.function->routine && call.function->routine->native;
+    const bool is_greater = name.find('>') != name.npos;
+    if (is_standard && (name == "<" || name == ">") &&
+        (type.compare || contains_user_order(type.oid)))
+        return key_of_type_order(context, item, std::move(expr), is_greater);
+    const bool by_bytes = name == "~<~" || name == "~>~";
+    if (is_standard && by_bytes &&
+        (type.oid == type_oid::kText || type.oid == type_oid::kVarchar ||
+         type.oid == type_oid::kBpchar))
+        return with_nulls_order({std::move(expr), is_greater, false, true}, item, is_greater);
+    if (is_standard && (by_bytes || name == "*<" || name == "*>" || name == "#<#" || name == "#>#"))
+        return with_nulls_order({std::move(key)}, item, is_greater);
+    for (const int strategy : {kLessStrategy, kGreaterStrategy})
+        if (ordering_class(call, strategy, context.environment.catalog))
+            return with_nulls_order({std::move(key)}, item, strategy == kGreaterStrategy);
+    // A view does not depend on the class, and must remain printable without it.
+    if (context.symbols.is_replaying() && !context.uses.is_executable())
+        return with_nulls_order({std::move(key)}, item, false);
+    return error(SqlState::kWrongObjectType, "operator {} is not a valid ordering operator", name)
+        .hint("Ordering operators must be \"<\" or \">\" members of btree operator families.");
+}
+
+ExprPtr equality_key(ExprPtr value, const std::vector<SortKey>& order) {
+    for (const SortKey& key : order)
+        if (same_expr(*value, sorted_value(key)))
+            return is_operator_order(*key.expr) ? key.expr->clone() : std::move(value);
+    return value;
+}
+
+Status require_type_equality(BindContext& context, const SortKey& key, std::string_view construct) {
+    if (!is_operator_order(*key.expr) || !context.uses.is_executable()) return {};
+    const Catalog& catalog = context.environment.catalog;
+    for (const int strategy : {kLessStrategy, kGreaterStrategy}) {
+        const auto* found = ordering_class(key.expr->children[1]->call(), strategy, catalog);
+        if (found && has_built_in_equality(*found, catalog)) return {};
+    }
+    return not_supported(
+        fmt::format("{} with an ordering operator whose class has its own equality", construct));
 }
 
 Status check_comparable_type(Oid type, int location) {
     const TypeInfo& info = type_info(type);
     if (info.compare && info.hash) return {};
+    if (contains_user_order(type))
+        return user_order_unsupported("grouping or removing duplicates", type).at(location);
     return error(SqlState::kUndefinedFunction,
                  "could not identify an equality operator for type {}", format_type({type}))
         .at(location);

@@ -6,6 +6,7 @@
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/statement.h"
+#include "planner/bind/stored/row_system_columns.h"
 
 namespace aerolith {
 namespace {
@@ -63,8 +64,10 @@ Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDe
         if (tree.kind != BoundTree::Kind::kTriggerCondition)
             entry.row_type = table.row_type;
         else
-            scope.visible.push_back(
-                {"tableoid", make_column(offset + kRowTableOid, {type_oid::kOid}), false});
+            for (const SystemColumn& column : kSystemColumns)
+                scope.visible.push_back({std::string(column.name),
+                                         make_column(offset + row_system_id(column), {column.type}),
+                                         false});
     }
     return scope;
 }
@@ -114,13 +117,16 @@ Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const Relati
     condition = TRY(context.virtual_columns.expand(context, std::move(condition)));
     rewrite(condition, [&](ExprPtr& node) {
         if (node->kind != ExprKind::kColumn) return;
-        if (node->column() % kNewRowOffset == kRowTableOid) {
+        const SystemColumn* system = row_system_column(node->column());
+        if (system && system->number == kTableOidColumn) {
             node = make_constant(Value::of({type_oid::kOid}, static_cast<std::int32_t>(table.oid)));
             return;
         }
         const auto column = std::ranges::find(row, node->column() % kNewRowOffset, &ScanColumn::id);
-        const auto position =
-            (column - row.begin()) + (node->column() > kNewRowOffset ? std::ssize(row) : 0);
+        const bool is_new = node->column() > kNewRowOffset;
+        const auto position = system ? 2 * std::ssize(row) + (system - kSystemColumns) +
+                                           (is_new ? std::ssize(kSystemColumns) : 0)
+                                     : (column - row.begin()) + (is_new ? std::ssize(row) : 0);
         node->kind = ExprKind::kParameter;
         node->payload = ParameterRef{static_cast<std::uint32_t>(position)};
     });

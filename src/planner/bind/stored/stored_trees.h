@@ -22,7 +22,8 @@ Result<ExprPtr> bind_stored(BindContext& context, const BoundTree& tree,
 Result<BoundStatement> bind_stored_statement(const BoundTree& tree, BindEnvironment& environment);
 
 /// Binds a trigger condition or a domain check as a SELECT of that one expression. The parameters
-/// are the live columns of OLD and then those of NEW, or the domain's VALUE.
+/// are the live columns of OLD and then those of NEW, or the domain's VALUE. If reads_row_version(), the
+/// kSystemColumns of OLD and of NEW follow.
 Result<BoundStatement> bind_stored_condition(const BoundTree& tree, const RelationDescriptor& table,
                                              BindEnvironment& environment);
 
@@ -31,8 +32,6 @@ RelationDescriptor domain_row(const TypeDescriptor& domain);
 
 /// The offset that numbered_row() is given for the columns of NEW, so that their ids differ from those of OLD.
 inline constexpr ColumnId kNewRowOffset = 1 << 16;
-/// The id of tableoid beside the columns of numbered_row(), before the offset is added.
-inline constexpr ColumnId kRowTableOid = kNewRowOffset - 1;
 /// Returns the live columns of `table`, each with its number plus `offset` as its id.
 std::vector<ScanColumn> numbered_row(const RelationDescriptor& table, ColumnId offset = 0);
 
