@@ -27,6 +27,14 @@ std::size_t size_before_columns(const RelationDescriptor& table) {
     return sizeof(IndexId) + (table.sharding.is_hashed() ? sizeof(std::uint16_t) : 0);
 }
 
+/// Two zero bytes would give (4294967295,0), which policies use to recognize a row that is not stored yet. The ctid of
+/// a key of zero bytes therefore has two more of them.
+constexpr std::size_t kZeroKeyPadding = 2;
+
+bool is_zero_key(std::string_view columns) {
+    return columns.find_first_not_of('\0') == columns.npos;
+}
+
 }  // namespace
 
 void append_ctid(const RelationDescriptor& table, std::string_view key, std::string& out) {
@@ -41,13 +49,19 @@ void append_ctid(const RelationDescriptor& table, std::string_view key, std::str
         }
     }
     append_extended_tid(columns, out);
+    if (is_zero_key(columns)) out.append(kZeroKeyPadding, '\0');
 }
 
 std::string key_for_ctid(const RelationDescriptor& table, std::string_view place) {
     std::string key;
     begin_row_key(table, key);
     if (is_extended_tid(place)) {
-        key += extended_tid_bytes(place);
+        std::string_view columns = extended_tid_bytes(place);
+        if (is_zero_key(columns)) {
+            if (columns.size() <= kZeroKeyPadding) return {};
+            columns.remove_suffix(kZeroKeyPadding);
+        }
+        key += columns;
     } else {
         const std::size_t size = integer_size(table);
         const std::uint64_t value = standard_tid_value(place);

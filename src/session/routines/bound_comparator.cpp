@@ -13,6 +13,13 @@ class SessionBoundComparator {
     explicit SessionBoundComparator(Backend& session) : session_(session) {}
 
     Result<int> operator()(Oid range, Datum left, Datum right) {
+        // Parameters are decoded before their statement begins.
+        SessionTransaction& transaction = session_.transaction_state();
+        if (transaction.state() == TransactionState::kFailed)
+            return Error(
+                SqlState::kInFailedSqlTransaction,
+                "current transaction is aborted, commands ignored until end of transaction block");
+        TRY(transaction.ensure());
         const Catalog& catalog = retained_catalog();
         const TypePtr type = catalog.types().find(range);
         const auto chosen =

@@ -172,7 +172,7 @@ Result<Datum> parse_tid(std::string_view text, std::int32_t, const FormatSetting
 
 void print_tid(Datum value, const FormatSettings&, std::string& out) {
     const std::string_view place = value.as<std::string_view>();
-    if (!is_extended_tid(place)) {
+    if (!is_extended_tid(place) || extended_tid_bytes(place) == std::string_view("\0\0", 2)) {
         const std::uint64_t tid = standard_tid_value(place);
         fmt::format_to(std::back_inserter(out), "({},{})", tid >> 16, tid & 0xFFFF);
         return;

@@ -179,7 +179,8 @@ Result<Type> NameLookup::bind_type_name(const ast::TypeName& name, bool is_used)
     const std::string key = symbols_.key(Symbols::Kind::kType, name.name.parts);
     const Oid known = symbols_.find(key);
     const TypeInfo* info = known ? find_type(known) : TRY(look_up_type(name.name));
-    if (!info && symbols_.is_recording()) info = replace_removed_type(name.name, environment_.eval);
+    if (!info && environment_.purpose == BindPurpose::kDescribe)
+        info = replace_removed_type(name.name, environment_.eval);
     if (!info)
         return error(SqlState::kUndefinedObject, "type \"{}\" does not exist", full)
             .at(name.location);
