@@ -14,8 +14,7 @@ Result<std::unique_ptr<Archiver>> Archiver::begin(const Repository& repository,
                                                   Timestamp from, CancelToken& cancel) {
     std::unique_ptr<Archiver> archiver(new Archiver(repository, storage, timeline, cancel));
     TRY(archiver->hold(from));
-    TRY(storage.transactions().rows().check_kept(from, cancel));
-    // An empty window fails with 72000 too if a commit group has lost the history.
+    // An empty window fails with 72000 if a commit group has lost the history.
     if (CommittedRows& rows = storage.transactions().rows(); rows.groups())
         TRY(rows.scan_changes(
             from, from, [](const VersionLife&) { return Status(); }, cancel));

@@ -47,7 +47,8 @@ std::map<SequenceId, std::int64_t> sequences_of(const std::vector<CatalogPtr>& c
 
 std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs) {
     std::set<IndexId> storages{kDescriptorIndex,      kNameIndex,      kLargeObjectIndex,
-                               kLargeObjectPageIndex, kRetentionIndex, kLedgerIndex};
+                               kLargeObjectPageIndex, kRetentionIndex, kLedgerIndex,
+                               kLedgerBlockIndex};
     for (const auto& [relation, catalog] : permanent_relations(catalogs)) {
         if (!relation->has_rows()) continue;
         for (const IndexId storage : relation->storages()) storages.insert(storage);
@@ -64,9 +65,13 @@ KeySpan keys_of_database(IndexId storage, Oid database) {
     return KeySpan::of_prefix(prefix);
 }
 
+bool is_system_storage(IndexId storage) {
+    return storage < kFirstUserIndex || storage == kLedgerBlockIndex;
+}
+
 std::optional<Oid> database_of_key(std::string_view key) {
     if (key.size() < sizeof(IndexId) + sizeof(Oid) ||
-        load_big<IndexId>(key.data()) >= kFirstUserIndex)
+        !is_system_storage(load_big<IndexId>(key.data())))
         return std::nullopt;
     return load_big<Oid>(key.data() + sizeof(IndexId));
 }

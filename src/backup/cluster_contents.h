@@ -28,6 +28,8 @@ std::set<IndexId> storages_of(const std::vector<CatalogPtr>& catalogs);
 /// Returns the key range that belongs to `database` within `storage`, the key prefix of a system index such as the
 /// catalog. `kInvalidOid` selects the keys shared by all databases.
 KeySpan keys_of_database(IndexId storage, Oid database);
+/// Returns whether all databases share the storage, so that its keys begin with a database's OID.
+bool is_system_storage(IndexId storage);
 /// Returns the database that a key of a system index (such as the catalog) belongs to, or `nullopt` for any other key.
 std::optional<Oid> database_of_key(std::string_view key);
 

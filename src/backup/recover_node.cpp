@@ -43,14 +43,13 @@ Status copy_node(const fs::path& from, const fs::path& to) {
     return {};
 }
 
-Result<SalvagedLog> salvage_directory(RaftNode node, const std::string& path,
-                                      const RecoveryOptions& options) {
+Result<SalvagedLog> salvage_directory(const std::string& path, const RecoveryOptions& options) {
     const DataDirectory directory = TRY(DataDirectory::claim(system_disk(), path));
     KeyManager encryption(system_runtime(), path);
     TRY(encryption.open(options.master_key));
     MvccStore store(TRY(open_rocks_store(directory.store_path(), {.disk = &encryption.disk()})));
     SalvagedLog salvaged = TRY(salvage_member(
-        node, store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
+        store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
         RecoveryPointFile(system_disk(), options.survivor).read()));
     for (const std::string& segment : TRY(system_disk().list(directory.log_path())))
         TRY(system_disk().remove(directory.log_path() + "/" + segment));
@@ -94,7 +93,7 @@ Status add_incomplete_ledgers(Recovery& recovery, const Catalog& catalog, MvccSt
 Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
                               const std::string& path) {
     TRY(copy_node(options.survivor, path));
-    Recovery recovery{node, TRY(salvage_directory(node, path, options))};
+    Recovery recovery{node, TRY(salvage_directory(path, options))};
     if (recovery.log.commit == Timestamp())
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot recover from this node: it has never had any data");

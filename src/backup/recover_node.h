@@ -15,7 +15,8 @@ struct RecoveryOptions {
 struct Recovery {
     RaftNode node = 0;
     SalvagedLog log;
-    std::vector<std::string> incomplete_tables;  ///< "database.schema.table" or "database (ledger history)"
+    std::vector<std::string>
+        incomplete_tables;  ///< "database.schema.table" or "database (ledger history)"
 };
 
 /// Builds a standalone database in `options.target` from the data directory of a stopped cluster node, which is left

@@ -272,11 +272,12 @@ class Restorer {
         });
     }
 
-    /// The keys are not visible to other transactions yet, so they need no locks. System storages sort first, and are
-    /// readable.
+    /// The keys are not visible to other transactions yet, so they need no locks. System storages are readable.
     Status write_parts(const std::vector<const BackupPart*>& parts) const {
-        if (!run_.storage.cluster() &&
-            load_big<IndexId>(parts.front()->span.start.data()) >= kFirstUserIndex)
+        const auto is_system = [](const BackupPart* part) {
+            return is_system_storage(load_big<IndexId>(part->span.start.data()));
+        };
+        if (!run_.storage.cluster() && std::ranges::none_of(parts, is_system))
             return load_parts(parts);
         return in_transaction([&](Transaction& transaction, const Snapshot&) -> Status {
             for (const BackupPart* part : parts) {

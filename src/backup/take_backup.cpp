@@ -51,7 +51,7 @@ class BackupTaker {
         if (!newest.empty()) TRY(read_previous(newest, task_.is_full));
         TRY(failpoint("backup.started", run_.cancel));
         if (!TRY(can_resume(newest))) TRY(begin(newest));
-        manifest_.source = transactions_.rows().has_all(manifest_.snapshot) ? source_ : 0;
+        manifest_.source = transactions_.rows().has_all() ? source_ : 0;
         TRY(failpoint("backup.snapshot_taken", run_.cancel));
         TRY(write_parts());
         TRY(failpoint("backup.data_written", run_.cancel));
@@ -198,7 +198,7 @@ class BackupTaker {
     Result<std::vector<KeySpan>> keys_in_scope() const {
         std::vector<KeySpan> keys;
         for (const IndexId storage : TRY(storages_in_scope())) {
-            if (storage >= kFirstUserIndex || scope_.databases.empty()) {
+            if (!is_system_storage(storage) || scope_.databases.empty()) {
                 keys.push_back(KeySpan::of_prefix(index_prefix(storage)));
                 continue;
             }

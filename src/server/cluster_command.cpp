@@ -156,11 +156,6 @@ Status run_recover(RecoveryOptions options) {
         fmt::print(
             "Prepared transactions have lost their row locks. Commit or roll back all of\n"
             "pg_prepared_xacts before any other write.\n");
-    if (log.entries_left > 0)
-        fmt::print(
-            "{} later log entries were skipped: they depend on rows that this node had not "
-            "received.\n",
-            log.entries_left);
     for (const std::string& table : recovery.incomplete_tables)
         fmt::print("INCOMPLETE table, truncate or drop it before use: {}\n", table);
     fmt::print(

@@ -117,7 +117,6 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.storage.tiny_segments = options.tiny_segments;
     instance.storage.shard_bytes = options.shard_bytes;
     instance.storage.shard_writes = options.shard_writes;
-    instance.storage.commit_record_bytes = options.commit_record_bytes;
     instance.storage.digest_interval = std::chrono::seconds(options.digest_seconds);
     instance.storage.scrub_interval = std::chrono::seconds(options.scrub_seconds);
     instance.storage.report = write_log;

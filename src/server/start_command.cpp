@@ -145,22 +145,25 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
                     "Seconds between scrubs, which check a node's stored data for corruption; 0 "
                     "disables automatic scrubs (default: 604800, one week)")
         ->check(CLI::Range(0, 365 * 24 * 3600));
+    command
+        .add_option(
+            "--commit-groups", configured_commit_groups,
+            "Minimum number of commit groups, which commit rows in parallel. A value above 0 "
+            "activates them for the whole cluster, permanently (default: 0, which activates them "
+            "at six nodes, or when a table's replicas or placement needs them)")
+        ->envname("AEROLITH_COMMIT_GROUPS")
+        ->check(CLI::Range(0, 64));
     // Test-only options, hidden from the help.
     command.add_flag("--failpoints")->group("");
     command.add_option("--timeout-scale", failure_timeout_scale)
         ->envname("AEROLITH_TIMEOUT_SCALE")
         ->check(CLI::Range(1, 1000))
         ->group("");
-    command.add_option("--commit-groups", configured_commit_groups)
-        ->envname("AEROLITH_COMMIT_GROUPS")
-        ->check(CLI::Range(0, 64))
-        ->group("");
     command.add_flag("--scatter-keys", scatters_keys)->envname("AEROLITH_SCATTER_KEYS")->group("");
     command.add_flag("--tiny-storage", options.tiny_storage)->group("");
     command.add_flag_callback("--simulate-next-release", simulate_next_release)->group("");
     command.add_flag("--no-history", options.no_history)->group("");
     command.add_flag("--tiny-segments", options.tiny_segments)->group("");
-    command.add_option("--commit-record-size", options.commit_record_bytes)->group("");
 }
 
 }  // namespace

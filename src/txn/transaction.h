@@ -73,6 +73,7 @@ struct LatestVersion {
 };
 
 class CommitBasis;
+class CommitGroups;
 class GroupLocks;
 class LockedRowCache;
 struct LockName;
@@ -388,6 +389,11 @@ class Transaction {
     Status ensure_writable();
     /// REQUIRES: the cluster has commit groups.
     GroupLocks& group_locks();
+    /// Returns whether the key's row lock is needed in the system group. Check whether a commit group needs it too only
+    /// after acquiring that lock, because the groups may have been activated meanwhile.
+    bool needs_system_lock(std::string_view key) const;
+    /// Makes the commits of earlier holders visible, after acquiring the system group's lock on a row of a commit group.
+    Status await_earlier_holders();
     /// Returns the snapshot for begin_point_statement(), or nullopt if the oracle has to supply one.
     Result<std::optional<Timestamp>> point_snapshot(std::string_view key,
                                                     std::optional<RowLockMode> lock);
@@ -418,6 +424,8 @@ class Transaction {
     /// Returns the writes encoded as a WriteTransaction: all of them if `with_rows`, otherwise only the catalog writes.
     Result<std::string> effects(bool with_rows);
     Status propose_writes(const CommitOptions& options);
+    /// Builds the request and commits it. `groups` is nullptr before their activation.
+    Status submit_commit(const CommitOptions& options, CommitGroups* groups);
     Result<std::string> effects_to_prepare(PreparedHold& hold);
     Result<bool> claim_prepared(std::string_view id);
     Status replay_writes(std::string_view entry);

@@ -38,6 +38,16 @@ GroupLocks& Transaction::group_locks() {
     return *group_locks_;
 }
 
+bool Transaction::needs_system_lock(std::string_view key) const {
+    return !manager_.rows_.is_in_group(key) ||
+           manager_.rows_.groups()->activation().is_in_transition();
+}
+
+Status Transaction::await_earlier_holders() {
+    TRY(manager_.commits_.snapshot(session_.cancel_));
+    return {};
+}
+
 // Locks spill only here, so the lock that a writer has just taken is still in memory when put() looks for it.
 Status Transaction::before_row_locks() {
     ASSERT(active_);
@@ -50,14 +60,18 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
                                           WaitPolicy policy) {
     TRY(before_row_locks());
     if (locked_rows_ && mode > RowLockMode::kKeyShare) locked_rows_->on_stronger_lock(key);
-    if (manager_.rows_.is_in_group(key))
-        return group_locks().acquire({std::string(key), mode, {}}, policy);
+    if (!needs_system_lock(key)) return group_locks().acquire({std::string(key), mode, {}}, policy);
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
                                     static_cast<std::uint8_t>(mode), policy, session_.cancel_));
     if (basis_ && mode >= RowLockMode::kShare && outcome != LockOutcome::kNotAvailable)
         TRY(note_locked_row(key));
-    return outcome;
+    if (!manager_.rows_.is_in_group(key) || outcome == LockOutcome::kNotAvailable ||
+        group_locks().holds(key, mode))
+        return outcome;
+    TRY(await_earlier_holders());
+    const LockOutcome in_group = TRY(group_locks().acquire({std::string(key), mode, {}}, policy));
+    return in_group == LockOutcome::kAcquired ? outcome : in_group;
 }
 
 // The caller looks at the row after this, so it sees the noted version or a later one. With a later
@@ -88,7 +102,7 @@ bool Transaction::has_commit_groups() const {
 
 Status Transaction::lock_if_unchanged(const Snapshot& snapshot, std::string_view key,
                                       RowLockMode mode) {
-    if (!GroupLayout::is_data(key)) return {};
+    if (needs_system_lock(key)) return {};
     TRY(before_row_locks());
     std::optional<std::string> row =
         TRY(group_locks().acquire_and_read({std::string(key), mode, {}}, snapshot.timestamp));
@@ -102,23 +116,26 @@ Status Transaction::lock_if_unchanged(const Snapshot& snapshot, std::string_view
 }
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
-    if (!before_row_locks().ok()) return 0;
-    if (manager_.rows_.groups()) {
-        std::vector<KeyLock> wanted;
-        for (const RowToLock& row : rows) {
-            if (!GroupLayout::is_data(row.key)) break;
-            wanted.push_back({std::string(row.key), row.mode, {}});
+    if (!before_row_locks().ok() || rows.empty()) return 0;
+    if (needs_system_lock(rows.front().key)) {
+        std::vector<LockManager::Wanted> locks;
+        locks.reserve(rows.size());
+        for (const RowToLock& row : rows)
+            locks.push_back({LockManager::row_tag(row.key), static_cast<std::uint8_t>(row.mode)});
+        rows = rows.first(manager_.locks_.lock_ahead(session_.locks_, locks, session_.cancel_));
+        if (!has_commit_groups()) {
+            cache_locked_rows(rows);
+            return rows.size();
         }
-        const std::size_t locked = group_locks().acquire_available(wanted);
-        if (locked > 1) cache_locked_rows(rows.first(locked));
-        return locked;
+        if (!await_earlier_holders().ok()) return 0;
     }
-    std::vector<LockManager::Wanted> locks;
-    locks.reserve(rows.size());
-    for (const RowToLock& row : rows)
-        locks.push_back({LockManager::row_tag(row.key), static_cast<std::uint8_t>(row.mode)});
-    const std::size_t locked = manager_.locks_.lock_ahead(session_.locks_, locks, session_.cancel_);
-    cache_locked_rows(rows.first(locked));
+    std::vector<KeyLock> wanted;
+    for (const RowToLock& row : rows) {
+        if (!GroupLayout::is_data(row.key)) break;
+        wanted.push_back({std::string(row.key), row.mode, {}});
+    }
+    const std::size_t locked = group_locks().acquire_available(wanted);
+    if (locked > 1) cache_locked_rows(rows.first(locked));
     return locked;
 }
 
@@ -137,16 +154,19 @@ void Transaction::cache_locked_rows(std::span<const RowToLock> rows) {
 
 bool Transaction::claim_rows(std::span<const std::string_view> keys) {
     if (!before_row_locks().ok()) return false;
-    if (!keys.empty() && manager_.rows_.is_in_group(keys.front())) {
-        std::vector<KeyLock> wanted;
-        for (const std::string_view key : keys)
-            wanted.push_back({std::string(key), RowLockMode::kUpdate, {}});
-        return group_locks().acquire_available(wanted) == keys.size();
+    if (keys.empty()) return true;
+    if (needs_system_lock(keys.front())) {
+        std::vector<LockTag> tags;
+        tags.reserve(keys.size());
+        for (std::string_view key : keys) tags.push_back(LockManager::row_tag(key));
+        if (!manager_.locks_.claim_rows(session_.locks_, tags)) return false;
+        if (!manager_.rows_.is_in_group(keys.front())) return true;
+        if (!await_earlier_holders().ok()) return false;
     }
-    std::vector<LockTag> tags;
-    tags.reserve(keys.size());
-    for (std::string_view key : keys) tags.push_back(LockManager::row_tag(key));
-    return manager_.locks_.claim_rows(session_.locks_, tags);
+    std::vector<KeyLock> wanted;
+    for (const std::string_view key : keys)
+        wanted.push_back({std::string(key), RowLockMode::kUpdate, {}});
+    return group_locks().acquire_available(wanted) == keys.size();
 }
 
 Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mode,
@@ -203,7 +223,8 @@ Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t
 }
 
 bool Transaction::has_locked(std::string_view key) const {
-    if (group_locks_ && group_locks_->holds(key, RowLockMode::kKeyShare)) return true;
+    if (manager_.rows_.is_in_group(key))
+        return group_locks_ && group_locks_->holds(key, RowLockMode::kKeyShare);
     const LockTag row = LockManager::row_tag(key);
     for (const RowLockMode mode : {RowLockMode::kUpdate, RowLockMode::kNoKeyUpdate,
                                    RowLockMode::kShare, RowLockMode::kKeyShare}) {

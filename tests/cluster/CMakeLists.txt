@@ -1,8 +1,5 @@
 # Several nodes as processes of their own: what clients see when nodes end, stall, come back and join.
 add_subdirectory(history)
-# What idle consensus groups cost: `idle_groups [groups] [seconds]`.
-aerolith_test_target(idle_groups idle_groups.cpp DEPENDS aerolith_cluster)
-aerolith_suite(cluster.idle_groups idle_groups 512 5)
 aerolith_test_target(cluster_failover failover.cpp DEPENDS test_harness)
 aerolith_suite(cluster.failover cluster_failover ${server} 2 DISK LABELS sanitize package)
 aerolith_test_target(cluster_history live/*.cpp DEPENDS test_harness history)

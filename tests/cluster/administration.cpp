@@ -221,7 +221,7 @@ void show_work(Cluster& cluster) {
 }
 
 void three_nodes(const std::string& binary) {
-    Cluster cluster(binary, 3, {kStableLeader});
+    Cluster cluster(binary, 3, {kStableLeader, "--commit-groups=3"});
     drain(cluster);
     transfer_one_group(cluster);
     show_work(cluster);

@@ -136,11 +136,11 @@ void spread_by_hash(Cluster& cluster) {
                                  "generate_series(1, 100) i; INSERT INTO tag SELECT id, n FROM "
                                  "event WHERE id > {0}; COMMIT",
                                  batch * 100));
-    expect_everywhere(cluster,
-                      "SELECT count(DISTINCT consensus_group) || ' ' || min(last_index) / 30 FROM "
-                      "aerolith.raft_groups JOIN aerolith.shards USING (consensus_group) WHERE "
-                      "relation = 'event'::regclass",
-                      "4 1");
+    expect_everywhere(
+        cluster,
+        "SELECT count(DISTINCT consensus_group) FROM aerolith.raft_groups JOIN aerolith.shards "
+        "USING (consensus_group) WHERE relation = 'event'::regclass AND last_index >= 30",
+        "4");
     const int leader = std::stoi(scalar(
         cluster, 1, "SELECT max(leader) FROM aerolith.shards WHERE relation = 'event'::regclass"));
     cluster.signal(leader, SIGKILL);
@@ -175,6 +175,9 @@ void spread_by_hash(Cluster& cluster) {
 /// Shards become fewer while a node is away that has yet to apply what was written to them.
 void merge(Cluster& cluster) {
     create_hashed(cluster);
+    (void)scalar(
+        cluster, 2,
+        "CREATE TABLE unrelated (id bigint PRIMARY KEY) WITH (sharding = 'hash', shards = 4)");
     const std::string groups = scalar(cluster, 1, "SELECT count(*) FROM aerolith.raft_groups");
     cluster.signal(3, SIGKILL);
     for (int left = 4; left > 0; --left) {
@@ -186,6 +189,7 @@ void merge(Cluster& cluster) {
         (void)scalar(cluster, 1, "INSERT INTO tag SELECT id FROM event ON CONFLICT DO NOTHING");
         expect(scalar(cluster, 2, shards_of("event")) == std::to_string(left), "not merged");
     }
+    expect(scalar(cluster, 2, shards_of("unrelated")) == "4", "an unrelated table was merged");
     cluster.start(3);
     cluster.wait_until_it_answers(3);
     expect_everywhere(cluster, "SELECT count(*) FROM event JOIN tag USING (id)", "400");
@@ -272,11 +276,10 @@ void run(const std::string& binary, const std::vector<std::string>& options,
 int main(int argc, char** argv) {
     const std::string binary = argc > 1 ? argv[1] : "build/release/aerolith";
     try {
-        // All that is written to shards with groups of their own goes through these.
-        run(binary, {"--shard-size", "2MB", "--commit-record-size", "0"},
+        run(binary, {"--shard-size", "2MB"},
             {split_where_told, split_by_size, split_colocated_by_size, stay_merged, survive});
-        run(binary, {"--shard-size", "2MB"}, {split_around_dropped});
-        run(binary, {"--commit-record-size", "0"}, {merge, spread_by_hash});
+        run(binary, {"--shard-size", "2MB"}, {split_around_dropped, merge});
+        run(binary, {"--commit-groups=4"}, {split_where_told, merge, spread_by_hash});
         run(binary, {"--shard-writes", "100"}, {split_by_load});
     } catch (const std::exception& failure) {
         std::printf("FAILED: %s\n", failure.what());

@@ -85,11 +85,11 @@ void replace_removed_voter(Cluster& cluster) {
 int main(int argc, char** argv) {
     const std::string binary = argc > 1 ? argv[1] : "build/release/aerolith";
     return run_test([&] {
-        Cluster cluster(binary, 6);
+        Cluster cluster(binary, 6, {}, nullptr, "replication byzantine\n");
+        await(cluster, 1, kStandbys, "none");
+        change_mode(cluster, "crash", "5");
         standby_is_a_full_member(cluster);
         replace_dead_voter(cluster);
-        change_mode(cluster, "byzantine", "6");
-        change_mode(cluster, "crash", "5");
         standby_notices_lost_quorum(cluster);
         replace_removed_voter(cluster);
     });

@@ -8,11 +8,11 @@ sql -c "CREATE DATABASE sharded" -c "CREATE DATABASE sharded_again"
 # By name, pg_dump would create and fill "items" before "orders".
 sql -d sharded <<'SQL'
 SELECT format('ALTER NODE %s SET (region = eu)', node) FROM aerolith.nodes \gexec
-CREATE TABLE orders (id bigint PRIMARY KEY) WITH (sharding = hash, shards = 3, placement = 'region=eu');
-CREATE TABLE items (id bigint PRIMARY KEY REFERENCES orders) WITH (sharding = hash, colocated_with = orders);
+CREATE TABLE orders (id bigint PRIMARY KEY) WITH (sharding = hash, shards = 3, replicas = 1);
+CREATE TABLE items (id bigint PRIMARY KEY REFERENCES orders) WITH (sharding = hash, colocated_with = orders, replicas = 1);
 CREATE TABLE lines (id bigint REFERENCES orders, n int, PRIMARY KEY (id, n))
-    WITH (sharding = hash, hash_columns = 1, colocated_with = orders);
-CREATE TABLE notes (id text PRIMARY KEY) WITH (replicas = 1);
+    WITH (sharding = hash, hash_columns = 1, colocated_with = orders, replicas = 1);
+CREATE TABLE notes (id text PRIMARY KEY) WITH (placement = 'region=eu');
 INSERT INTO orders SELECT generate_series(1, 100);
 INSERT INTO items SELECT * FROM orders;
 INSERT INTO lines SELECT id, generate_series(1, 3) FROM orders;
@@ -26,10 +26,10 @@ SELECT count(*) FROM orders JOIN items USING (id);
 SELECT count(*) FROM lines WHERE id = 7;
 SQL
 ) <<'EXPECTED'
-items|{sharding=hash,shards=3,colocated_with=public.orders}
-lines|{sharding=hash,shards=3,hash_columns=1,colocated_with=public.orders}
-notes|{replicas=1}
-orders|{sharding=hash,shards=3,placement=region=eu}
+items|{sharding=hash,shards=3,colocated_with=public.orders,replicas=1}
+lines|{sharding=hash,shards=3,hash_columns=1,colocated_with=public.orders,replicas=1}
+notes|{placement=region=eu}
+orders|{sharding=hash,shards=3,replicas=1}
 9|3
 100
 3

@@ -1,4 +1,4 @@
-/* The planned one-round commit across data groups (docs/internals/cross-group-commit.md), with crash faults.
+/* The one-round commit across groups (docs/internals/cross-group-commit.md), with crash faults.
  *
  * Two groups own one key each. Two transactions and one reader use them. A group's Raft log is an atomic, durable step
  * of its current leader. A failover discards the leader's memory, and leaves the old leader running with old data.

@@ -67,17 +67,18 @@ void removed_nodes(const std::string& binary, const std::string&) {
                 "has been removed from its cluster");
 }
 
-void bad_day(const std::string& binary, const std::string&) {
-    // Commits name parts in the logs of other groups.
-    Cluster cluster(binary, 3, {"--commit-record-size", "0"});
+/// A placement activates commit groups.
+static void lose_majority(const std::string& binary, bool has_placement) {
+    Cluster cluster(binary, 3);
     {
         Client client(cluster.conninfo(1));
         Writers::create_tables(client);
-        create_table_elsewhere(cluster);
+        if (has_placement) create_table_elsewhere(cluster);
     }
     // From here on node 3 is part of every majority, and so has all that is acknowledged.
     cluster.signal(2, SIGKILL);
-    await_status(binary, cluster.conninfo(3), "while one is unreachable, the cluster cannot tolerate");
+    await_status(binary, cluster.conninfo(3),
+                 "while one is unreachable, the cluster cannot tolerate");
     Writers writers({cluster.conninfo(1)});
     for (int i = 0; i < 5; ++i) writers.await_steps();
     Client(cluster.conninfo(3)).ask("CHECKPOINT");
@@ -95,9 +96,13 @@ void bad_day(const std::string& binary, const std::string&) {
     expect_part(output_of("! " + recover), "in use by another server");
 
     cluster.signal(3, SIGKILL);
-    expect_part(output_of("! " + recover), "postgres.public.elsewhere");
-    expect(!std::filesystem::exists(target), "a recovery that was refused has left something");
-    expect_part(output_of(recover + " --accept-incomplete-tables"), "INCOMPLETE");
+    if (has_placement) {
+        expect_part(output_of("! " + recover), "postgres.public.elsewhere");
+        expect(!std::filesystem::exists(target), "a recovery that was refused has left something");
+        expect_part(output_of(recover + " --accept-incomplete-tables"), "INCOMPLETE");
+        return;
+    }
+    expect_part(output_of(recover), "is now a standalone database");
 
     // Its directory is as it was, and it answers though it has started alone.
     cluster.start(3);
@@ -117,7 +122,11 @@ void bad_day(const std::string& binary, const std::string&) {
     anew.add_node();
     Client client(anew.conninfo(2));
     expect_ledger(client, ledger);
-    client.ask("DROP TABLE elsewhere; INSERT INTO entries VALUES (9, 9)");
+    client.ask("INSERT INTO entries VALUES (9, 9)");
+}
+
+void bad_day(const std::string& binary, const std::string&) {
+    for (const bool has_placement : {false, true}) lose_majority(binary, has_placement);
 }
 
 }  // namespace aerolith::testing

@@ -6,7 +6,7 @@
 namespace aerolith::testing {
 
 void election_log(const std::string& binary, const std::string&) {
-    Cluster cluster(binary, 3, {kStableLeader});
+    Cluster cluster(binary, 3, {kStableLeader, "--commit-groups=2"});
     const auto log_of = [&](int node) { return output_of("cat " + cluster.data(node) + ".log"); };
     const auto await_line = [&](int node, const std::string& part) {
         wait_until([&] { return log_of(node).find(part) != std::string::npos; },

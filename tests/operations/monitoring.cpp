@@ -216,9 +216,9 @@ void http_tells_the_truth(Cluster& cluster) {
     await_http(port, "/metrics", "\naerolith_slot_invalidated 0\n");
     await_http(port, "/status.json", "slot hidden_name", kWatcher);
 
-    client.ask("CREATE TABLE mapped (id int PRIMARY KEY) WITH (replicas = 3)");
+    client.ask("CREATE TABLE mapped (id int PRIMARY KEY) WITH (replicas = 2)");
     await_http(port, "/status.json", R"({"relation":"postgres.mapped","shard":)", kWatcher);
-    await_http(port, "/status.json", R"("2":"complete")", kWatcher);
+    await_http(port, "/status.json", R"(":"complete")", kWatcher);
 
     client.ask("ALTER NODE 1 DRAIN");
     await_http(port, "/ready", "503 node 1 is being drained");

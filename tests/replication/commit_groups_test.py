@@ -4,7 +4,7 @@ import threading
 
 import psycopg2
 
-from servers import HANG_TIMEOUT, WORK, Cluster, equal, is_failover_error, run, run_tests, wait_until
+from servers import HANG_TIMEOUT, WORK, Cluster, equal, is_failover_error, run_tests, wait_until
 
 
 def wait_for_balanced_leaders(cluster):
@@ -21,11 +21,6 @@ def test_scans_cross_the_groups(cluster):
     equal(two.sql("SELECT id FROM account ORDER BY id DESC"), [(n,) for n in range(3000, 0, -1)])
     two.sql("DELETE FROM account WHERE id > 20")
     equal(three.sql("SELECT id FROM account ORDER BY id"), [(n,) for n in range(1, 21)])
-
-
-def test_missing_features_are_refused(cluster):
-    for statement in ["ALTER TABLE account SET (replicas = 1)"]:
-        assert "--commit-groups" in cluster.fails("0A000", statement)
 
 
 def groups_of(node, relation):
@@ -237,12 +232,6 @@ def test_transfers_are_atomic_while_nodes_crash(cluster):
     for client in clients:
         client.join()
     equal(set(sums), {2000})
-
-
-def test_the_setting_cannot_change(cluster):
-    node = cluster.nodes[2]
-    node.stop()
-    assert "created with --commit-groups=3" in run(*node.command[:-1], status=1)
 
 
 run_tests(Cluster(3, "--commit-groups=3"))

@@ -41,20 +41,13 @@ def wait_for_copies(cluster, expected):
     wait_until(matches, lambda: f"copies on {expected}; the digests show {seen}")
 
 
-def test_a_node_with_another_option_cannot_join(cluster):
-    node = cluster.add_node(OPTIONS[0])
-    wait_until(lambda: "but the cluster has --commit-groups=2" in node.log.read_text(), "the refusal")
-    equal(retry(cluster, "SELECT count(*) FROM aerolith.nodes"), [(3,)])
-    node.kill()
-
-
 def test_a_node_deletes_the_rows_of_a_group_that_it_leaves(cluster):
     retry(cluster, "CREATE TABLE IF NOT EXISTS item (id int PRIMARY KEY, n int)")
     retry(cluster, "ALTER TABLE item SPLIT AT VALUES (100), (200), (300)")
     retry(cluster, "INSERT INTO item SELECT generate_series(1, 400), 1 ON CONFLICT DO NOTHING")
     for _ in range(3):
-        cluster.add_node(*OPTIONS)
-    wait_for_copies(cluster, {"123", "567"})
+        cluster.add_node(OPTIONS[0])
+    wait_for_copies(cluster, {"123", "456"})
     for node in cluster.nodes[:3]:
         wait_until(lambda: "deleted the rows of commit group 3" in node.log.read_text(), "the deletion")
     retry(cluster, "UPDATE item SET n = 2")
@@ -64,7 +57,7 @@ def test_a_node_deletes_the_rows_of_a_group_that_it_leaves(cluster):
 def test_a_node_gets_the_rows_back_from_a_snapshot(cluster):
     cluster.nodes[1].kill()
     cluster.nodes[1].start(wait=False)
-    for number in 7, 6, 5:
+    for number in 6, 5, 4:
 
         def is_removed():
             with contextlib.suppress(psycopg2.Error):

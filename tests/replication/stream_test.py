@@ -211,7 +211,7 @@ def test_cluster(_):
     leader = cluster.leader()
     one, two = (node for node in cluster.nodes if node is not leader)
     check_creation_waits(one, two)
-    one.sql("CREATE TABLE wide (id int PRIMARY KEY, v text) WITH (replicas = 1, sharding = 'hash')", CREATE)
+    one.sql("CREATE TABLE wide (id int PRIMARY KEY, v text) WITH (sharding = 'hash')", CREATE)
     check_large_transaction(one, two)
     # Only this node discards the consumed changes. A scrub compares its rows with those of the others.
     two.sql("VACUUM FULL", "SELECT aerolith.scrub()")
@@ -227,6 +227,8 @@ def test_cluster(_):
     leader.start()
     equal(inserted(leader), [1, 2, 3])
     equal(changes(one), [])
+    one.sql("DROP TABLE wide", "CREATE TABLE wide (id int PRIMARY KEY, v text) WITH (replicas = 1)")
+    check_large_transaction(one, two)
 
 
 SMALL = "--write-memory", "1MB"  # so that a transaction of a few megabytes spills and commits through files

@@ -104,7 +104,8 @@ bool SimScheduler::step() {
     std::size_t chosen = random_.below(tasks_.size());
     std::function<void()> task = std::move(tasks_[chosen]);
     tasks_.erase(tasks_.begin() + static_cast<std::ptrdiff_t>(chosen));
-    clock_.advance_to(clock_.monotonic_nanos() + static_cast<std::int64_t>(random_.below(max_task_nanos)));
+    clock_.advance_to(clock_.monotonic_nanos() +
+                      static_cast<std::int64_t>(random_.below(max_task_nanos)));
     task();
     return true;
 }

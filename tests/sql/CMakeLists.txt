@@ -30,6 +30,11 @@ aerolith_suite(oracle.function_examples sql_runner --server postgres ${examples}
 # The whole corpus on three nodes, except the files whose results hold only in single-node mode.
 file(GLOB_RECURSE replicated CONFIGURE_DEPENDS *.slt)
 list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts|transaction_counts|transaction_status|vector_search).slt$")
+# These files activate commit groups, which would change the cluster for all later files.
+set(placed ${CMAKE_CURRENT_SOURCE_DIR}/aerolith/replicas.slt ${CMAKE_CURRENT_SOURCE_DIR}/aerolith/vector_placement.slt)
+list(REMOVE_ITEM replicated ${placed})
+aerolith_suite(cluster.sql.placed sql_runner --server cluster --binary ${server} ${placed}
+               LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 # As one suite, it would come close to the time limit. An unplanned election would skip sequence values.
 foreach(third 0 1 2)
   aerolith_suite(cluster.sql.${third} sql_runner --server cluster --binary ${server} --sample ${third}/3 ${replicated}
@@ -64,9 +69,9 @@ configuration(sql.parallel ${corpus} --option=--tiny-segments ENVIRONMENT
 # No optional rewrite rules and no fast paths.
 configuration(sql.as_written ${corpus} --option=--set=aerolith.disabled_fast_paths=all
   ENVIRONMENT "PGOPTIONS=-c aerolith.disabled_rules=all")
-# Many shards, each with one replica and its own log.
+# Many shards, each with one replica, in a commit group for each node.
 configuration(cluster.sql.tiny_shards --server cluster ${corpus}
-  --option=--shard-size=64KB --option=--commit-record-size=0 --option=--tiny-segments
+  --option=--shard-size=64KB --option=--tiny-segments
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 "PGOPTIONS=-c aerolith.default_replicas=1 -c aerolith.min_online_alter_size=0")
 # Distributed plans wherever they are possible, over keys in three commit groups. Each new table moves keys, which is
 # slow, so the three suites cover half of the files.

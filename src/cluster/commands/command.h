@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/placement/placement.h"
+#include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_map.h"
 #include "cluster/shards/span_set.h"
 #include "cluster/state/origin.h"
@@ -17,7 +17,6 @@
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/result.h"
-#include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
@@ -43,14 +42,12 @@ enum class CommandKind : std::uint16_t {
     kTakeDigests = 15,
     kSetAdminState = 16,
     kSetDigests = 17,
-    kPlaceRows = 20,
     kSetLabels = 21,
     kSetVersion = 22,
     kSetReplication = 23,
     kCheckedCommit = 24,
     kCommitStaged = 25,
     kPrepareParts = 26,
-    kCreateCommitGroups = 27,
     kGroupCommit = 28,
     kChangeOwnership = 29,
     kSetGroupPlacement = 30,
@@ -62,24 +59,17 @@ class PartIngester;
 /// the same entry on the same state has the same effects on every replica.
 class ApplyContext {
   public:
-    /// `placement` is nullptr if the node stores all rows.
-    ApplyContext(std::uint64_t group, ApplyBatch& batch, Placement* placement = nullptr)
-        : group_(group), batch_(batch), placement_(placement) {}
+    ApplyContext(std::uint64_t group, ApplyBatch& batch) : group_(group), batch_(batch) {}
 
     /// The group and log index of the entry being applied.
     std::uint64_t group() const { return group_; }
     std::uint64_t index() const { return index_; }
-    /// Returns nullptr if the node stores all rows.
-    const Placement* placement() const { return placement_; }
 
-    /// Adds a row write to the batch. Skips rows of user tables and ledgers that only other nodes store.
+    /// Adds a row write to the batch.
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit) {
         const std::uint32_t index =
             key.size() >= 4 ? load_big<std::uint32_t>(key.data()) : kFirstUserIndexId;
         if (index < kPreparedIndexId) catalog_keys_.emplace_back(key);
-        if ((index >= kFirstUserIndexId || index == kLedgerIndex) && placement_ &&
-            !placement_->applies_to(key))
-            return {};
         return batch_.write(effect, key, row, commit);
     }
     /// Commits a large transaction by ingesting its table files; see ApplyBatch::ingest().
@@ -131,15 +121,6 @@ class ApplyContext {
         return std::exchange(shard_map_, std::nullopt);
     }
     void drop_prefix(std::string_view prefix) { batch_.drop_prefix(prefix); }
-    /// Records which nodes store a key range from now on. REQUIRES: the log entry is the last of its batch.
-    void place(PlacedRange range) { placed_.push_back(std::move(range)); }
-    std::vector<PlacedRange> take_placed() { return std::exchange(placed_, {}); }
-    /// Erases the records of which nodes store the keys under `prefix`, whose rows have been dropped permanently.
-    void erase_placement(std::string_view prefix) {
-        if (!placement_ || placement_->is_everywhere()) return;
-        batch_.erase_states(state_names::placed(prefix));
-        placement_->discard(prefix);
-    }
     /// Returns the newest commit timestamp of all entries up to this one.
     Timestamp newest_commit() const { return std::max(last_commit_, commit_before_); }
     void set_commit_before(Timestamp commit) { commit_before_ = commit; }
@@ -166,7 +147,7 @@ class ApplyContext {
     const std::vector<AppliedOrigin>& origins() const { return origins_; }
     /// Sets the log index of the entry that is applied next.
     void set_index(std::uint64_t index) {
-        DEBUG_ASSERT(placed_.empty() && !takes_digests_);
+        DEBUG_ASSERT(!takes_digests_);
         index_ = index;
     }
     /// Queues NOTIFY messages for delivery once the batch is visible. `notifications` must point into the entry.
@@ -180,9 +161,7 @@ class ApplyContext {
   private:
     const std::uint64_t group_;
     ApplyBatch& batch_;
-    Placement* const placement_;
     PartIngester* ingester_ = nullptr;
-    std::vector<PlacedRange> placed_;
     Timestamp commit_before_;
     std::deque<std::string> states_;
     std::optional<std::string_view> shard_map_;

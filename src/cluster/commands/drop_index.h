@@ -24,15 +24,13 @@ struct DropIndex {
         std::string prefix;
         append_big(prefix, index_id);
         context.drop_prefix(prefix);
-        context.erase_placement(prefix);
         context.erase_state(state_names::dropped_index(dropped_at, index_id));
         std::string here;
         append_little(here, context.index());
         context.put_state(state_names::kIndexesDropped, here);
-        if (TRY(context.read_state(state_names::kCommitGroups))) {
+        if (TRY(context.read_state(state_names::kCommitGroups)))
             context.put_state(state_names::erased_index(index_id), here);
-            context.erase_state(state_names::index_rule(index_id));
-        }
+        context.erase_state(state_names::index_rule(index_id));
         return {};
     }
 };

@@ -11,20 +11,6 @@
 
 namespace aerolith {
 
-// A shard without keys makes each node open a replica of the group. It stays when the group gets keys.
-Status CreateCommitGroups::apply(ApplyContext& context) const {
-    if (TRY(context.read_state(state_names::kCommitGroups))) return {};  // proposed twice
-    std::vector<Shard> shards = ShardMap::initial();
-    shards.back().group = kFirstCommitGroup;
-    const std::string boundary = shards.back().start;
-    for (std::uint64_t i = 1; i <= count; ++i)
-        shards.insert(shards.end() - 1,
-                      Shard{{shards.size() + 1}, kSystemGroup + i, boundary, boundary});
-    context.put_state(state_names::kCommitGroups,
-                      GroupDirectory{count, std::vector<GroupSpec>(count)}.encode());
-    return SetShardMap{context.keep(ShardMap::encode(shards))}.apply(context);
-}
-
 void GroupCommit::encode(ByteWriter& writer) const {
     encode_command_fields(*this, writer);
 }
@@ -92,8 +78,7 @@ Result<std::uint32_t> stored_commit_groups(MvccStore& store) {
 }
 
 Error unsupported_with_commit_groups(std::string_view feature) {
-    return error(SqlState::kFeatureNotSupported, "{} is not supported with --commit-groups",
-                 feature);
+    return error(SqlState::kFeatureNotSupported, "{} is not supported with commit groups", feature);
 }
 
 }  // namespace aerolith

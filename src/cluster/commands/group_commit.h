@@ -4,18 +4,6 @@
 
 namespace aerolith {
 
-/// Creates the commit groups of a new cluster (docs/internals/cross-group-commit.md). Body: count(u32).
-struct CreateCommitGroups {
-    static constexpr CommandKind kId = CommandKind::kCreateCommitGroups;
-    std::uint32_t count = 0;
-
-    void encode(ByteWriter& writer) const { writer.put(count); }
-    static Result<CreateCommitGroups> decode(ByteReader& reader) {
-        return CreateCommitGroups{TRY(reader.get<std::uint32_t>())};
-    }
-    Status apply(ApplyContext& context) const;
-};
-
 /// Refers to writes that an earlier entry has stored in a record, whose value begins with them (u32 size, bytes).
 struct LoggedWrites {
     std::uint64_t stored_by = 0;  ///< a log index at or after that entry

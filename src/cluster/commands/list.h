@@ -9,7 +9,6 @@
 #include "cluster/commands/notify.h"
 #include "cluster/commands/originated.h"
 #include "cluster/commands/parts.h"
-#include "cluster/commands/place_rows.h"
 #include "cluster/commands/sequence_advance.h"
 #include "cluster/commands/set_admin_state.h"
 #include "cluster/commands/set_evidence.h"
@@ -33,8 +32,8 @@ using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests,
-                PlaceRows, SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts,
-                CreateCommitGroups, GroupCommit, ChangeOwnership, SetGroupPlacement>;
+                SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts, GroupCommit,
+                ChangeOwnership, SetGroupPlacement>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

@@ -10,14 +10,14 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::size_t kNameBytes = 8 + 8 + 4 + sizeof(Digest);
+constexpr std::size_t kNameBytes = 8 + 4 + sizeof(Digest);
 
-constexpr std::uint32_t kWithKeys = std::uint32_t{1} << 31, kWithSorted = std::uint32_t{1} << 30;
+constexpr std::uint32_t kWithSorted = std::uint32_t{1} << 30;
 
 void encode_names(const std::vector<PartRef>& parts, ByteWriter& writer, std::uint32_t flag = 0) {
     writer.put(static_cast<std::uint32_t>(parts.size()) | flag);
     for (const PartRef& part : parts) {
-        writer.put(part.group).put(part.index).put(part.bytes);
+        writer.put(part.index).put(part.bytes);
         writer.bytes().append(bytes_of(part.digest));
     }
 }
@@ -27,7 +27,6 @@ Result<std::vector<PartRef>> decode_names(ByteReader& reader, std::uint32_t coun
         return Error(SqlState::kDataCorrupted, "stored record is truncated");
     std::vector<PartRef> parts(count);
     for (PartRef& part : parts) {
-        part.group = TRY(reader.get<std::uint64_t>());
         part.index = TRY(reader.get<std::uint64_t>());
         part.bytes = TRY(reader.get<std::uint32_t>());
         for (std::uint8_t& byte : part.digest) byte = TRY(reader.get<std::uint8_t>());
@@ -35,64 +34,21 @@ Result<std::vector<PartRef>> decode_names(ByteReader& reader, std::uint32_t coun
     return parts;
 }
 
-void encode_keys(const std::vector<PartKeys>& keys, ByteWriter& writer) {
-    writer.put(static_cast<std::uint32_t>(keys.size()));
-    for (const auto& [group, spans] : keys) {
-        writer.put(group).put(static_cast<std::uint32_t>(spans.size()));
-        for (const KeySpan& span : spans)
-            writer.put(std::string_view(span.start)).put(std::string_view(span.end));
-    }
-}
-
-Result<std::vector<PartKeys>> decode_keys(ByteReader& reader) {
-    std::vector<PartKeys> keys;
-    for (auto groups = TRY(reader.get<std::uint32_t>()); groups > 0; --groups) {
-        PartKeys& of_group = keys.emplace_back();
-        of_group.group = TRY(reader.get<std::uint64_t>());
-        for (auto spans = TRY(reader.get<std::uint32_t>()); spans > 0; --spans) {
-            KeySpan& span = of_group.spans.emplace_back();
-            span.start = TRY(reader.get_string());
-            span.end = TRY(reader.get_string());
-        }
-    }
-    return keys;
-}
-
-/// Returns whether a node with this placement needs the parts of the group.
-bool needs(const std::vector<PartKeys>& all, std::uint64_t group, const Placement* placement) {
-    if (!placement) return true;
-    const auto keys = std::ranges::find(all, group, &PartKeys::group);
-    return keys == all.end() || std::ranges::any_of(keys->spans, [&](const KeySpan& span) {
-               return placement->keeps_any(span);
-           });
-}
-
 Result<std::string_view> writes_of(const PartRef& part, ApplyContext& context) {
     const std::optional<std::string_view> body =
-        TRY(context.read_state(state_names::part(part.group, part.index)));
+        TRY(context.read_state(state_names::part(part.index)));
     if (!body)
         return error(SqlState::kDataCorrupted,
-                     "cannot apply a commit: transaction part {} of consensus group {} is missing",
-                     part.index, part.group);
+                     "cannot apply a commit: transaction part {} is missing", part.index);
     return verified_writes(part, *body);
-}
-
-std::vector<PartRef> needed_among(std::span<const PartRef> parts, const std::vector<PartKeys>& keys,
-                                  const Placement* placement) {
-    std::vector<PartRef> needed;
-    for (const PartRef& part : parts)
-        if (needs(keys, part.group, placement)) needed.push_back(part);
-    return needed;
 }
 
 /// Returns false if the sorted parts have to be applied write by write after all.
 Result<bool> ingest_sorted(const CommitParts& command, Timestamp commit, ApplyContext& context) {
     if (command.sorted == 0 || !context.ingester()) return false;
-    const Result<StagedCommit> staged =
-        context.ingester()->finish(command.parts.front(),
-                                   needed_among(std::span(command.parts).first(command.sorted),
-                                                command.keys, context.placement()),
-                                   commit, context.placement(), context.on_progress());
+    const Result<StagedCommit> staged = context.ingester()->finish(
+        command.parts.front(), {command.parts.begin(), command.parts.begin() + command.sorted},
+        commit, context.on_progress());
     // Applying write by write reports the problem with the parts or the disk, if it persists.
     if (!staged.ok()) return false;
     Status ingested = context.ingest(*staged, commit);
@@ -122,23 +78,20 @@ Result<std::string_view> verified_writes(const PartRef& part, std::string_view b
     ByteReader reader(body);
     const StagePart stored = TRY(StagePart::decode(reader));
     if (digest_of(stored.writes) != part.digest)
-        return error(
-            SqlState::kDataCorrupted,
-            "transaction part {} of consensus group {} does not match the digest in its commit",
-            part.index, part.group);
+        return error(SqlState::kDataCorrupted,
+                     "transaction part {} does not match the digest in its commit", part.index);
     return stored.writes;
 }
 
 Status StagePart::apply(ApplyContext& context) const {
     ByteWriter body;
     encode(body);
-    context.put_state(state_names::part(context.group(), context.index()), body.bytes());
+    context.put_state(state_names::part(context.index()), body.bytes());
     return {};
 }
 
 void CommitParts::encode(ByteWriter& writer) const {
-    encode_names(parts, writer, (keys.empty() ? 0 : kWithKeys) | (sorted == 0 ? 0 : kWithSorted));
-    if (!keys.empty()) encode_keys(keys, writer);
+    encode_names(parts, writer, sorted == 0 ? 0 : kWithSorted);
     if (sorted > 0) writer.put(sorted);
     writer.bytes().append(inner);
 }
@@ -146,8 +99,7 @@ void CommitParts::encode(ByteWriter& writer) const {
 Result<CommitParts> CommitParts::decode(ByteReader& reader) {
     CommitParts command;
     const auto count = TRY(reader.get<std::uint32_t>());
-    command.parts = TRY(decode_names(reader, count & ~(kWithKeys | kWithSorted)));
-    if (count & kWithKeys) command.keys = TRY(decode_keys(reader));
+    command.parts = TRY(decode_names(reader, count & ~kWithSorted));
     if (count & kWithSorted) command.sorted = TRY(reader.get<std::uint32_t>());
     if (command.sorted > command.parts.size())
         return Error(
@@ -160,19 +112,14 @@ Result<CommitParts> CommitParts::decode(ByteReader& reader) {
 Status CommitParts::for_each_part(ApplyContext& context,
                                   const std::function<Status(std::string_view)>& then,
                                   std::size_t first) const {
-    std::map<std::uint64_t, std::string> begun;  // by group: an incomplete write
+    std::string begun;  // an incomplete write
     for (const PartRef& name : std::span(parts).subspan(first)) {
-        if (!needs(keys, name.group, context.placement())) continue;
-        TRY(then(TRY(next_writes(TRY(writes_of(name, context)), begun[name.group], context))));
+        TRY(then(TRY(next_writes(TRY(writes_of(name, context)), begun, context))));
         TRY(context.write_so_far());
     }
-    for (const auto& [group, rest] : begun) {
-        if (!rest.empty())
-            return error(
-                SqlState::kDataCorrupted,
-                "the last transaction part in consensus group {} ends with an incomplete write",
-                group);
-    }
+    if (!begun.empty())
+        return Error(SqlState::kDataCorrupted,
+                     "the last transaction part ends with an incomplete write");
     return {};
 }
 
@@ -184,22 +131,19 @@ Status CommitParts::apply(ApplyContext& context) const {
     TRY(for_each_part(context, apply_writes,
                       TRY(ingest_sorted(*this, commit, context)) ? sorted : 0));
     context.reclaim_erased_states();
-    for (const PartRef& name : parts)
-        context.erase_state(state_names::part(name.group, name.index));
+    for (const PartRef& name : parts) context.erase_state(state_names::part(name.index));
     return apply_entry(inner, context);
 }
 
-Result<std::vector<PendingPart>> pending_parts(MvccStore& store, std::uint64_t group) {
-    std::string prefix(state_names::kPartPrefix);
-    if (group != 0) append_big(prefix, group);
+Result<std::vector<PendingPart>> pending_parts(MvccStore& store) {
+    constexpr std::string_view prefix = state_names::kPartPrefix;
     std::vector<PendingPart> kept;
     auto each = store.iterate_state(prefix);
     for (each->seek(prefix); each->valid(); each->next()) {
         const char* name = each->key().data() + state_names::kPartPrefix.size();
         ByteReader body(each->value());
         const StagePart part = TRY(StagePart::decode(body));
-        kept.push_back({load_big<std::uint64_t>(name), load_big<std::uint64_t>(name + 8),
-                        part.epoch, part.number});
+        kept.push_back({load_big<std::uint64_t>(name), part.epoch, part.number});
     }
     TRY(each->status());
     return kept;
@@ -215,7 +159,6 @@ void PrepareParts::encode(ByteWriter& writer) const {
     encode_names({first}, writer);
     writer.put(std::uint8_t{is_last});
     encode_names(parts, writer);
-    encode_keys(keys, writer);
 }
 
 Result<PrepareParts> PrepareParts::decode(ByteReader& reader) {
@@ -225,14 +168,11 @@ Result<PrepareParts> PrepareParts::decode(ByteReader& reader) {
     command.is_last = TRY(reader.get<std::uint8_t>()) != 0;
     const auto count = TRY(reader.get<std::uint32_t>());
     command.parts = TRY(decode_names(reader, count));
-    command.keys = TRY(decode_keys(reader));
     return command;
 }
 
 Status PrepareParts::apply(ApplyContext& context) const {
-    if (context.ingester())
-        context.ingester()->prepare(first, needed_among(parts, keys, context.placement()), is_last,
-                                    context.placement());
+    if (context.ingester()) context.ingester()->prepare(first, parts, is_last);
     return {};
 }
 
@@ -262,31 +202,17 @@ Result<DropParts> DropParts::decode(ByteReader& reader) {
 Status DropParts::apply(ApplyContext& context) const {
     if (context.ingester()) context.ingester()->discard(parts);
     context.reclaim_erased_states();
-    for (const PartRef& name : parts)
-        context.erase_state(state_names::part(name.group, name.index));
+    for (const PartRef& name : parts) context.erase_state(state_names::part(name.index));
     return {};
 }
 
-bool drops_parts(std::string_view entry) {
-    return entry.size() >= sizeof(CommandKind) &&
-           load_little<CommandKind>(entry.data()) == CommandKind::kDropParts;
-}
-
 Result<std::vector<PartRef>> referenced_parts(std::string_view entry) {
-    return needed_parts(entry, nullptr);
-}
-
-Result<std::vector<PartRef>> needed_parts(std::string_view entry, const Placement* placement) {
     ByteReader reader(TRY(without_origin(entry)));
-    if (is_checked_commit(entry)) {
-        if (reader.at_end()) return std::vector<PartRef>();
-        placement = nullptr;  // every replica checks every part
-    }
+    if (is_checked_commit(entry) && reader.at_end()) return std::vector<PartRef>();
     const auto kind = TRY(reader.get<CommandKind>());
     if (kind == CommandKind::kDropParts) return TRY(DropParts::decode(reader)).parts;
     if (kind != CommandKind::kCommitParts) return std::vector<PartRef>();
-    const CommitParts command = TRY(CommitParts::decode(reader));
-    return needed_among(command.parts, command.keys, placement);
+    return TRY(CommitParts::decode(reader)).parts;
 }
 
 }  // namespace aerolith

@@ -7,15 +7,13 @@
 
 namespace aerolith {
 
-// A *transaction part* is a batch of one transaction's writes to a shard that has its own Raft group. The parts are
-// first appended to the logs of their groups. The transaction then commits through one entry in the system group's log,
-// which references the parts.
+// A *transaction part* is a batch of a large transaction's writes. The parts are first appended to the system group's
+// log. The transaction then commits through one entry, which references them.
 
-/// Identifies a transaction part (a batch of one transaction's writes) by its Raft group and log index. `bytes` and
+/// Identifies a transaction part (a batch of one transaction's writes) by its log index. `bytes` and
 /// `digest` are the size and hash of those writes.
-///   encoding = group(u64) index(u64) bytes(u32) digest(32 bytes)
+///   encoding = index(u64) bytes(u32) digest(32 bytes)
 struct PartRef {
-    std::uint64_t group = 0;
     std::uint64_t index = 0;
     std::uint32_t bytes = 0;
     Digest digest{};
@@ -47,25 +45,14 @@ struct StagePart {
     Status apply(ApplyContext& context) const;
 };
 
-/// The key ranges that a transaction writes through its transaction parts in one Raft group.
-struct PartKeys {
-    std::uint64_t group = 0;
-    std::vector<KeySpan> spans;
-};
-
 /// Commits a transaction whose writes were logged in advance as transaction parts (StagePart). The writes take effect
-/// with the inner entry, at its timestamp. A write that does not fit into a part continues in the next part of the same
-/// Raft group.
-///   body = count(u32; bit 31: has keys, bit 30: has sorted) PartRef* [ keys ] [ sorted(u32) ] inner
-///   keys = count(u32) { group(u64) count(u32) { start(u32 size, bytes) end(u32 size, bytes) }* }*
+/// with the inner entry, at its timestamp. A write that does not fit into a part continues in the next part.
+///   body = count(u32; bit 30: has sorted) PartRef* [ sorted(u32) ] inner
 /// `inner` is the log entry of a Notify or a WriteTransaction.
 struct CommitParts {
     static constexpr CommandKind kId = CommandKind::kCommitParts;
 
     std::vector<PartRef> parts;
-    /// The key ranges that the transaction writes in each Raft group; may be empty. They let a node skip a group's
-    /// transaction parts if it stores none of those rows.
-    std::vector<PartKeys> keys;
     std::string_view inner;
     /// The number of leading elements of `parts` that together form complete writes in ascending key order, none of
     /// them to the catalog. A replica ingests these as table files.
@@ -74,7 +61,7 @@ struct CommitParts {
     void encode(ByteWriter& writer) const;
     static Result<CommitParts> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;
-    /// For each transaction part that this node needs, starting at position `first` of `parts`, calls `then` with the
+    /// For each transaction part, starting at position `first` of `parts`, calls `then` with the
     /// part's complete writes and then ApplyContext::write_so_far(). Fails with XX001 if a part is missing or does not
     /// match its digest.
     Status for_each_part(ApplyContext& context,
@@ -84,14 +71,12 @@ struct CommitParts {
 
 /// Announces key-ordered transaction parts of a transaction that has not committed yet, so that replicas can start
 /// writing its table files (PartIngester). Does not change the replicated state.
-///   body = count(u32, always 1) first(PartRef) is_last(u8) count(u32) PartRef* keys(as in CommitParts)
+///   body = count(u32, always 1) first(PartRef) is_last(u8) count(u32) PartRef*
 struct PrepareParts {
     static constexpr CommandKind kId = CommandKind::kPrepareParts;
 
     PartRef first;  ///< identifies the transaction by its first transaction part
     std::vector<PartRef> parts;
-    /// The key ranges written by the transaction parts announced so far; see CommitParts::keys
-    std::vector<PartKeys> keys;
     bool is_last = false;
 
     void encode(ByteWriter& writer) const;
@@ -113,12 +98,11 @@ struct DropParts {
 
 /// A stored transaction part that has been neither committed nor dropped; see StagePart.
 struct PendingPart {
-    std::uint64_t group = 0, index = 0;
+    std::uint64_t index = 0;
     std::uint64_t epoch = 0, number = 0;
 };
-/// Returns the stored transaction parts of `group` that are neither committed nor dropped, or those of all groups if
-/// `group` is 0.
-Result<std::vector<PendingPart>> pending_parts(MvccStore& store, std::uint64_t group = 0);
+/// Returns the stored transaction parts that are neither committed nor dropped.
+Result<std::vector<PendingPart>> pending_parts(MvccStore& store);
 
 /// Returns the writes in `body`, the stored StagePart of a transaction part. Fails with XX001 if they do not match
 /// `part.digest`.
@@ -132,13 +116,8 @@ std::uint64_t total_bytes(const std::vector<PartRef>& parts);
 /// Returns whether the entry is a PrepareParts.
 bool prepares_parts(std::string_view entry);
 
-/// Returns whether the entry is a DropParts.
-bool drops_parts(std::string_view entry);
 /// Returns the transaction parts that a CommitParts or DropParts entry references, also if the entry is wrapped with
 /// its Origin. Returns an empty list for other entries.
 Result<std::vector<PartRef>> referenced_parts(std::string_view entry);
-/// Returns the transaction parts that a node with this placement must have before it can apply the log entry, a subset
-/// of referenced_parts(). `placement` is nullptr if the node stores all rows.
-Result<std::vector<PartRef>> needed_parts(std::string_view entry, const Placement* placement);
 
 }  // namespace aerolith

@@ -11,10 +11,9 @@ namespace aerolith {
 namespace {
 
 /// What a group's replica does with an entry of its log.
-Status apply_at(MvccStore& store, std::uint64_t group, std::uint64_t index,
-                std::string_view entry) {
+Status apply_at(MvccStore& store, std::uint64_t index, std::string_view entry) {
     ApplyBatch batch(store, false);
-    ApplyContext context(group, batch);
+    ApplyContext context(kSystemGroup, batch);
     context.set_index(index);
     context.set_large({});
     TRY(apply_entry(entry, context));
@@ -33,118 +32,84 @@ std::string commit_entry(std::vector<PartRef> parts, Timestamp commit) {
     builder.add(WriteEffect::kInsertNew, "inline", "row");
     std::string inner = builder.take();
     WriteTransactionBuilder::set_timestamp(inner, commit);
-    const std::string named = encode_entry(CommitParts{std::move(parts), {}, inner});
+    const std::string named = encode_entry(CommitParts{std::move(parts), inner});
     return encode_entry(OriginatedCommand{{2, 3}, named});
 }
 
-bool has_part(MvccStore& store, std::uint64_t group, std::uint64_t index) {
+bool has_part(MvccStore& store, std::uint64_t index) {
     std::string value;
-    return store.get_state(state_names::part(group, index), value).value();
+    return store.get_state(state_names::part(index), value).value();
 }
 
 TEST_CASE("parts take effect together with the entry that names them, at its timestamp") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string left = writes_of("left", "1"), right = writes_of("right", "2");
-    REQUIRE(apply_at(store, 5, 7, encode_entry(StagePart{1, 1, left})).ok());
-    REQUIRE(apply_at(store, 6, 4, encode_entry(StagePart{1, 2, right})).ok());
+    REQUIRE(apply_at(store, 7, encode_entry(StagePart{1, 1, left})).ok());
+    REQUIRE(apply_at(store, 4, encode_entry(StagePart{1, 2, right})).ok());
     RowBuffer row;
     CHECK_FALSE(store.get("left", {100}, row).value());
-    const std::vector<PartRef> names{{5, 7, 0, digest_of(left)}, {6, 4, 0, digest_of(right)}};
+    const std::vector<PartRef> names{{7, 0, digest_of(left)}, {4, 0, digest_of(right)}};
     const std::string entry = commit_entry(names, {50});
     CHECK(referenced_parts(entry).value() == names);
-    REQUIRE(apply_at(store, 1, 9, entry).ok());
+    REQUIRE(apply_at(store, 9, entry).ok());
     for (std::string_view key : {"left", "right", "inline"}) {
         CHECK(store.get(key, {50}, row).value());
         CHECK_FALSE(store.get(key, {49}, row).value());
     }
-    CHECK_FALSE(has_part(store, 5, 7));
-    CHECK_FALSE(has_part(store, 6, 4));
+    CHECK_FALSE(has_part(store, 7));
+    CHECK_FALSE(has_part(store, 4));
 }
 
-TEST_CASE("a node without rows where parts write needs none of them") {
-    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    const std::string left = writes_of("left", "1"), right = writes_of("right", "2");
-    REQUIRE(apply_at(store, 5, 7, encode_entry(StagePart{1, 1, left})).ok());
-    const std::vector<PartRef> names{{5, 7, 0, digest_of(left)}, {6, 4, 0, digest_of(right)}};
-    CommitParts commit{names, {{5, {{"left", "m"}}}, {6, {{"right", "s"}}}}, {}};
-    WriteTransactionBuilder builder({});
-    std::string inner = builder.take();
-    WriteTransactionBuilder::set_timestamp(inner, {50});
-    commit.inner = inner;
-    const std::string entry = encode_entry(commit);
-    ByteReader reader(std::string_view(entry).substr(sizeof(CommandKind)));
-    CHECK(encode_entry(CommitParts::decode(reader).value()) == entry);
-
-    Placement placement(1);
-    PlacedRange elsewhere{{"r", "s"}, 1, {{2, false, false, {}, 1}}};
-    ApplyBatch placing(store, false);
-    placement.follow({elsewhere}, {1}, 1, placing);
-    CHECK(needed_parts(entry, &placement).value() == std::vector<PartRef>{names[0]});
-    CHECK(needed_parts(entry, nullptr).value() == names);
-    ApplyBatch batch(store, false);
-    ApplyContext context(1, batch, &placement);
-    REQUIRE(apply_entry(entry, context).ok());
-    REQUIRE(batch.commit().ok());
-    RowBuffer row;
-    CHECK(store.get("left", {50}, row).value());
-    CHECK_FALSE(store.get("right", {50}, row).value());
-}
-
-TEST_CASE("a write that is larger than a part goes on in the next one of its group") {
+TEST_CASE("a write that is larger than a part goes on in the next one") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string writes =
         writes_of("first", "1") + writes_of("large", std::string(1000, 'x')) + writes_of("z", "2");
     std::vector<PartRef> names;
     for (std::size_t at = 0; at < writes.size(); at += 300) {
         const std::string slice = writes.substr(at, 300);
-        names.push_back({5, 7 + at, 0, digest_of(slice)});
-        REQUIRE(apply_at(store, 5, 7 + at, encode_entry(StagePart{1, at, slice})).ok());
-        // Those of other groups lie between.
-        const std::string other = writes_of("other" + std::to_string(at), "3");
-        names.push_back({6, 7 + at, 0, digest_of(other)});
-        REQUIRE(apply_at(store, 6, 7 + at, encode_entry(StagePart{1, at, other})).ok());
+        names.push_back({7 + at, 0, digest_of(slice)});
+        REQUIRE(apply_at(store, 7 + at, encode_entry(StagePart{1, at, slice})).ok());
     }
-    REQUIRE(apply_at(store, 1, 9, commit_entry(names, {50})).ok());
+    REQUIRE(apply_at(store, 9, commit_entry(names, {50})).ok());
     RowBuffer row;
-    for (std::string_view key : {"first", "z", "other0", "other900"})
-        CHECK(store.get(key, {50}, row).value());
+    for (std::string_view key : {"first", "z"}) CHECK(store.get(key, {50}, row).value());
     REQUIRE(store.get("large", {50}, row).value());
     CHECK(row.view() == std::string(1000, 'x'));
 
     const std::string half = writes.substr(0, 300);
-    REQUIRE(apply_at(store, 5, 8000, encode_entry(StagePart{1, 1, half})).ok());
-    CHECK_FALSE(apply_at(store, 1, 10, commit_entry({{5, 8000, 0, digest_of(half)}}, {60})).ok());
+    REQUIRE(apply_at(store, 8000, encode_entry(StagePart{1, 1, half})).ok());
+    CHECK_FALSE(apply_at(store, 10, commit_entry({{8000, 0, digest_of(half)}}, {60})).ok());
 }
 
 TEST_CASE("a part that is missing, or not what was committed, is never taken") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string writes = writes_of("key", "row");
-    REQUIRE(apply_at(store, 5, 7, encode_entry(StagePart{1, 1, writes})).ok());
-    CHECK_FALSE(apply_at(store, 1, 1, commit_entry({{5, 8, 0, digest_of(writes)}}, {50})).ok());
-    CHECK_FALSE(apply_at(store, 1, 1, commit_entry({{5, 7, 0, digest_of("other")}}, {50})).ok());
+    REQUIRE(apply_at(store, 7, encode_entry(StagePart{1, 1, writes})).ok());
+    CHECK_FALSE(apply_at(store, 1, commit_entry({{8, 0, digest_of(writes)}}, {50})).ok());
+    CHECK_FALSE(apply_at(store, 1, commit_entry({{7, 0, digest_of("other")}}, {50})).ok());
     RowBuffer row;
     CHECK_FALSE(store.get("key", {100}, row).value());
-    CHECK(has_part(store, 5, 7));
+    CHECK(has_part(store, 7));
 }
 
 TEST_CASE("a large transaction that a crash has cut short is applied again to the same end") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string old = writes_of("key", "old");
-    REQUIRE(apply_at(store, 5, 2, encode_entry(StagePart{1, 1, old})).ok());
-    REQUIRE(apply_at(store, 1, 1, commit_entry({{5, 2, 0, digest_of(old)}}, {40})).ok());
+    REQUIRE(apply_at(store, 2, encode_entry(StagePart{1, 1, old})).ok());
+    REQUIRE(apply_at(store, 1, commit_entry({{2, 0, digest_of(old)}}, {40})).ok());
     WriteTransactionBuilder builder({});
     const std::size_t head = builder.size();
     builder.add(WriteEffect::kReplace, "key", std::string(kLargeTransaction, 'x'));
     const std::string large = builder.take().substr(head);
     const std::vector<PartRef> names{
-        {5, 3, static_cast<std::uint32_t>(large.size()), digest_of(large)},
-        {5, 4, 0, digest_of("missing")}};
-    REQUIRE(apply_at(store, 5, 3, encode_entry(StagePart{1, 2, large})).ok());
+        {3, static_cast<std::uint32_t>(large.size()), digest_of(large)},
+        {4, 0, digest_of("missing")}};
+    REQUIRE(apply_at(store, 3, encode_entry(StagePart{1, 2, large})).ok());
     // The second part is not there: the batch ends after the first has been written.
-    CHECK_FALSE(apply_at(store, 1, 2, commit_entry(names, {50})).ok());
+    CHECK_FALSE(apply_at(store, 2, commit_entry(names, {50})).ok());
     RowBuffer row;
     CHECK(store.latest("key", row).value().commit == Timestamp{50});
-    REQUIRE(apply_at(store, 1, 2, commit_entry({names[0]}, {50})).ok());
+    REQUIRE(apply_at(store, 2, commit_entry({names[0]}, {50})).ok());
     CHECK(store.get("key", {49}, row).value());
     CHECK(row.view() == "old");
     CHECK(store.get("key", {50}, row).value());
@@ -157,19 +122,38 @@ TEST_CASE("a large transaction that a crash has cut short is applied again to th
 
 TEST_CASE("parts that nobody commits are dropped") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    REQUIRE(apply_at(store, 5, 7, encode_entry(StagePart{1, 1, writes_of("key", "row")})).ok());
-    const std::string entry = encode_entry(DropParts{{{5, 7}}});
+    REQUIRE(apply_at(store, 7, encode_entry(StagePart{1, 1, writes_of("key", "row")})).ok());
+    const std::string entry = encode_entry(DropParts{{{7}}});
     CHECK(referenced_parts(entry).value().size() == 1);
-    REQUIRE(apply_at(store, 1, 1, entry).ok());
-    CHECK_FALSE(has_part(store, 5, 7));
+    REQUIRE(apply_at(store, 1, entry).ok());
+    CHECK_FALSE(has_part(store, 7));
 }
 
 TEST_CASE("entries that name no parts, and damaged ones that do") {
     CHECK(referenced_parts(encode_entry(TimestampAdvance{{5}})).value().empty());
-    const std::string entry = commit_entry({{5, 7}}, {50});
-    for (std::size_t size = 20; size < 20 + 4 + 52; ++size)
+    const std::string entry = commit_entry({{7}}, {50});
+    for (std::size_t size = 20; size < 20 + 4 + 44; ++size)
         CHECK_FALSE(referenced_parts(std::string_view(entry).substr(0, size)).ok());
     CHECK_FALSE(referenced_parts("").ok());
+}
+
+TEST_CASE("a commit finds the parts that are applied together with it") {
+    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
+    const std::string writes = writes_of("key", "row");
+    const std::string part = encode_entry(StagePart{1, 1, writes}),
+                      commit = commit_entry({{1, 0, digest_of(writes)}}, {50});
+    const LogRecord entries[] = {{LogRecordKind::kEntry, 1, 1, 1, part},
+                                 {LogRecordKind::kEntry, 1, 2, 1, commit}};
+    REQUIRE(StateMachine(1, store).apply(entries).ok());
+    RowBuffer row;
+    CHECK(store.get("key", {50}, row).value());
+}
+
+std::string map_with_groups(std::uint64_t last) {
+    std::vector<Shard> shards = ShardMap::initial();
+    for (std::uint64_t group = 2; group <= last; ++group)
+        shards.insert(shards.end() - 1, Shard{{group + 1}, group, shards[0].end, shards[0].end});
+    return ShardMap::encode(shards);
 }
 
 TEST_CASE("a group that a shard map names first begins with the members of the map's group") {
@@ -177,9 +161,7 @@ TEST_CASE("a group that a shard map names first begins with the members of the m
     StateMachine system(1, store);
     int told = 0;
     system.set_on_shard_map([&] { ++told; });
-    const std::string_view boundary("\x00\x01\x00\x00", 4);
-    const std::string map =
-        ShardMap::encode(split_shards(ShardMap::initial(), std::span(&boundary, 1)).value());
+    const std::string map = map_with_groups(2);
     const std::string members =
         encode_configuration({{1, RaftRole::kVoter}, {2, RaftRole::kSpare}});
     const std::string set_map = encode_entry(SetShardMap{map});
@@ -194,11 +176,8 @@ TEST_CASE("a group that a shard map names first begins with the members of the m
 }
 
 TEST_CASE("groups begin alike however many entries are applied at once") {
-    const std::string_view a("\x00\x01\x00\x00", 4), b("\x00\x02\x00\x00", 4);
-    const std::vector<Shard> once = split_shards(ShardMap::initial(), std::span(&a, 1)).value();
-    const std::string first = encode_entry(SetShardMap{ShardMap::encode(once)});
-    const std::string second =
-        encode_entry(SetShardMap{ShardMap::encode(split_shards(once, std::span(&b, 1)).value())});
+    const std::string first = encode_entry(SetShardMap{map_with_groups(2)});
+    const std::string second = encode_entry(SetShardMap{map_with_groups(3)});
     const std::string members = encode_configuration({{1, RaftRole::kVoter}});
     const LogRecord entries[] = {{LogRecordKind::kConfiguration, 1, 1, 1, members},
                                  {LogRecordKind::kEntry, 1, 2, 1, first},
@@ -219,14 +198,14 @@ TEST_CASE("groups begin alike however many entries are applied at once") {
 
 TEST_CASE("shards are split where they are told to, and nowhere twice") {
     const std::string_view a("\x00\x01\x00\x00", 4), b("\x00\x02\x00\x00", 4);
-    const std::string_view keys[] = {b, a, b};
-    const std::vector<Shard> shards = split_shards(ShardMap::initial(), keys).value();
+    const ShardStart keys[] = {{{}, b, {}}, {{}, a, {}}, {{}, b, {}}};
+    const std::vector<Shard> shards = place_shards(ShardMap::initial(), keys).value();
     REQUIRE(shards.size() == 4);
     CHECK(shards[1].end == a);
-    CHECK(shards[2] == Shard{{4}, 3, std::string(a), std::string(b)});
-    CHECK(shards[3] == Shard{{3}, 2, std::string(b), ""});
-    const std::string_view catalog("\x00\x00\x00\x05", 4);
-    CHECK_FALSE(split_shards(shards, std::span(&catalog, 1)).ok());
+    CHECK(shards[2] == Shard{{4}, kSystemGroup, std::string(a), std::string(b)});
+    CHECK(shards[3] == Shard{{3}, kSystemGroup, std::string(b), ""});
+    const ShardStart catalog{{}, {"\x00\x00\x00\x05", 4}, {}};
+    CHECK_FALSE(place_shards(shards, std::span(&catalog, 1)).ok());
     CHECK(shard_at(shards, "\x7f") == 3);
 }
 

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/field_codec.h"
 #include "cluster/commands/set_shard_map.h"
+#include "cluster/membership/replication_mode_change.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
@@ -15,7 +16,11 @@ Result<SetGroupPlacement> SetGroupPlacement::decode(ByteReader& reader) {
 }
 
 Status SetGroupPlacement::apply(ApplyContext& context) const {
-    if (directory) context.put_state(state_names::kCommitGroups, directory->encode());
+    if (directory) {
+        const auto change = TRY(read_mode_change(context.batch().store()));
+        if (change && change->in_force && change->mode == ReplicationMode::kByzantine) return {};
+        context.put_state(state_names::kCommitGroups, directory->encode());
+    }
     for (const auto& [index, rule] : rules) {
         if (rule == IndexRule()) {
             context.erase_state(state_names::index_rule(index));

@@ -38,16 +38,10 @@ void put_unsigned(ByteWriter& writer, const NodeDigests& digests) {
     put_all(writer, digests.buckets);
 }
 
-void cut_at(DigestPlan& plan, const std::string& key) {
-    const auto next = std::ranges::upper_bound(plan, key, {}, &DigestBucket::start);
-    const DigestBucket& bucket = *std::prev(next);
-    if (bucket.start != key) plan.insert(next, DigestBucket{bucket.shard, key});
-}
-
 }  // namespace
 
-Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, const PlacedRanges& placed,
-                                MvccStore& store, std::uint64_t bucket_bytes) {
+Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, MvccStore& store,
+                                std::uint64_t bucket_bytes) {
     DigestPlan plan;
     for (const Shard& shard : shards) {
         if (has_no_keys(shard)) continue;
@@ -60,26 +54,7 @@ Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, const PlacedRa
         if (parts > 1) spans = TRY(store.divide(span, parts));
         for (KeySpan& bucket : spans) plan.push_back({shard.id, std::move(bucket.start)});
     }
-    for (const PlacedRange& range : placed) {
-        cut_at(plan, range.span.start);
-        cut_at(plan, range.span.end);
-    }
     return plan;
-}
-
-std::vector<BucketPlace> bucket_places(const DigestPlan& plan, const PlacedRanges& placed,
-                                       const std::function<bool(const KeySpan&)>& has) {
-    std::vector<BucketPlace> places(plan.size(), BucketPlace::kEverywhere);
-    for (std::size_t i = 0; i < plan.size(); ++i) {
-        for (auto range = range_from(placed, plan[i].start);
-             range != placed.end() &&
-             (i + 1 == plan.size() || range->span.start < plan[i + 1].start);
-             ++range) {
-            const bool is_here = places[i] != BucketPlace::kElsewhere && has(range->span);
-            places[i] = is_here ? BucketPlace::kHere : BucketPlace::kElsewhere;
-        }
-    }
-    return places;
 }
 
 std::string encode_plan(const DigestPlan& plan) {

@@ -4,7 +4,6 @@
 #include <map>
 #include <vector>
 
-#include "cluster/placement/placed_range.h"
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_map.h"
 #include "security/digest.h"
@@ -26,16 +25,12 @@ struct DigestBucket {
 using DigestPlan = std::vector<DigestBucket>;
 
 /// Divides each shard into a limited number of key ranges (buckets) of about `bucket_bytes`, each of which gets its own
-/// row digest. The ranges in `placed`, which only some nodes store, get separate buckets.
-Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, const PlacedRanges& placed,
-                                MvccStore& store, std::uint64_t bucket_bytes);
+/// row digest.
+Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, MvccStore& store,
+                                std::uint64_t bucket_bytes);
 
 /// Whether the rows of a DigestBucket are stored on all nodes, on some including this one, or only on others.
 enum class BucketPlace { kEverywhere, kHere, kElsewhere };
-/// Returns where the rows of each bucket of `plan` are stored. `placed` lists the key ranges that only some nodes
-/// store, and `has` returns whether this node has all rows of such a range.
-std::vector<BucketPlace> bucket_places(const DigestPlan& plan, const PlacedRanges& placed,
-                                       const std::function<bool(const KeySpan&)>& has);
 /// The digest that a node reports for a DigestBucket whose rows it does not store.
 inline constexpr Digest kNotHere{};
 

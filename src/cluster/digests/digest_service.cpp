@@ -53,20 +53,14 @@ void DigestService::taken(RaftIndex index, Timestamp commit) {
     Result<DigestPlan> plan = decode_plan(bytes);
     if (!found.ok() || !*found || !plan.ok() || plan->empty()) return;
     std::unique_ptr<DigestScan> walk;
-    if (!groups_) {
+    if (!has_groups()) {
         walk = std::make_unique<DigestScan>(
             std::move(*plan), store_.engine().iterate(Family::kRows, {}, {}, Caching::kNoFill));
-        walk->set_places(places_of(walk->plan(), commit));
     }
     std::lock_guard lock(mutex_);
     seen_.insert(index);
     is_computing_.store(true);
     if (!stopped_.load()) next_ = Asked{index, planned_at_.load(), commit, std::move(walk)};
-}
-
-std::vector<BucketPlace> DigestService::places_of(const DigestPlan& plan, Timestamp at) const {
-    return bucket_places(plan, options_.placed(),
-                         [&](const KeySpan& span) { return options_.serves(span, at); });
 }
 
 void DigestService::report_corruption(const Error& damage) {

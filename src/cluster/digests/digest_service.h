@@ -27,10 +27,6 @@ struct DigestOptions {
     std::function<Leadership()> leadership;
     std::function<DigestQuorum()> jury;
     std::function<std::vector<Shard>()> shards;
-    /// Returns the key ranges that only some nodes store, as currently applied.
-    std::function<PlacedRanges()> placed = [] { return PlacedRanges(); };
-    /// Returns whether this node has all rows, as of the timestamp, of a key range that only some nodes store.
-    std::function<bool(const KeySpan&, Timestamp)> serves;
     /// nullptr on a standalone node. Must outlive the service.
     PeerNetwork* network = nullptr;
     std::function<void(Severity, const std::string&)> report = [](Severity, const std::string&) {};
@@ -48,6 +44,8 @@ struct DigestGroups {
     /// Returns `nullopt` unless one local replica has the span's rows as of the timestamp. They have stayed in the store
     /// between two calls with the same result.
     std::function<std::optional<std::uint64_t>(const KeySpan&, Timestamp)> local_version;
+    /// Returns whether this node has applied the activation of the groups. The other functions require that.
+    std::function<bool()> are_active;
 };
 
 /// Detects diverging replicas. Computes and signs digests of this node's rows for each TakeDigests entry, submits them
@@ -82,7 +80,6 @@ class DigestService final : public PeerHandler {
     bool is_computing(RaftNode node, CancelToken& cancel);
 
     DigestQuorum jury() const { return options_.jury(); }
-    std::vector<BucketPlace> places_of(const DigestPlan& plan, Timestamp at) const;
     RaftNode self() const { return options_.self; }
     /// Returns the newest digest round on which a quorum agrees, among those that this process has applied since its
     /// last snapshot installation, or `nullopt`. The row versions of that round still exist unless the GC horizon has
@@ -92,7 +89,7 @@ class DigestService final : public PeerHandler {
     // --- Commit groups
     /// REQUIRES: no entry has been applied, and start() has not been called.
     void set_groups(DigestGroups groups);
-    bool has_groups() const { return groups_.has_value(); }
+    bool has_groups() const { return groups_ && groups_->are_active(); }
     /// Starts to hash the local rows as of the round's timestamp. Returns nullptr if those versions may be gone.
     Result<std::unique_ptr<DigestScan>> scan_with_groups(RaftIndex round, CancelToken& cancel);
     /// Returns false while the round lacks answers to compare this node's commit groups with.

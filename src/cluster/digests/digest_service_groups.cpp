@@ -1,6 +1,5 @@
 // Digests of a cluster with commit groups. No log index describes all rows there, so a round names a timestamp.
 #include "cluster/digests/digest_service.h"
-#include "cluster/placement/placed_range.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/snapshot_transfer.h"
 #include "cluster/state/state_names.h"
@@ -35,17 +34,6 @@ static Result<SpanSet> keys_of_erased_indexes(MvccStore& store, RaftIndex first,
     return keys;
 }
 
-/// Adds the keys of the system group that only some nodes store. Returns false if they have changed since `round`.
-static Result<bool> add_placed_system_keys(MvccStore& store, RaftIndex round, SpanSet& keys) {
-    const auto ranges = store.iterate_state(state_names::kPlacedPrefix);
-    for (ranges->seek(state_names::kPlacedPrefix); ranges->valid(); ranges->next())
-        keys.add(TRY(decode_range(ranges->value())).span);
-    TRY(ranges->status());
-    std::string changed;
-    if (!TRY(store.get_state(state_names::kPlacesChanged, changed))) return true;
-    return TRY(ByteReader(changed).get<RaftIndex>()) < round;
-}
-
 void DigestService::set_groups(DigestGroups groups) {
     groups_ = std::move(groups);
     started_at_ = Timestamp::start_of_millisecond(runtime_.clock.wall_micros());
@@ -60,6 +48,7 @@ Result<std::unique_ptr<DigestScan>> DigestService::scan_with_groups(RaftIndex ro
         !TRY(store_.get_state(state_names::digest_plan(round), bytes)))
         return scan;
     const DigestPlan plan = TRY(decode_plan(bytes));
+    if (bytes.size() == encode_plan(plan).size()) return scan;  // planned before the activation
     const Timestamp at{TRY(
         ByteReader(std::string_view(bytes).substr(encode_plan(plan).size())).get<std::uint64_t>())};
     // The GC horizon of an earlier process is unknown.
@@ -88,7 +77,6 @@ Result<std::unique_ptr<DigestScan>> DigestService::scan_with_groups(RaftIndex ro
         places[i] = is_here ? BucketPlace::kHere : BucketPlace::kElsewhere;
     }
     SpanSet ignored = TRY(keys_of_erased_indexes(store_, 0, round));
-    if (!TRY(add_placed_system_keys(store_, round, ignored))) return scan;
     scan = std::make_unique<DigestScan>(plan, std::move(rows), std::move(history), at);
     scan->set_places(std::move(places));
     scan->ignore(std::move(ignored));
@@ -97,7 +85,7 @@ Result<std::unique_ptr<DigestScan>> DigestService::scan_with_groups(RaftIndex ro
 }
 
 bool DigestService::covers_own_groups(const DigestRound& round) const {
-    if (!groups_) return true;
+    if (!has_groups()) return true;
     const auto own = round.answers.find(options_.self);
     if (own == round.answers.end()) return false;
     const DigestQuorum quorum = jury();

@@ -32,7 +32,7 @@ bool has_other_rows_since(RaftIndex index, MvccStore& store) {
     if (const Result<bool> is_without = is_installing_snapshot(store);
         !is_without.ok() || *is_without)
         return true;
-    const Result<bool> found = store.get_state(state_names::kLostRows, value);
+    const Result<bool> found = store.get_state(state_names::kSnapshotInstalled, value);
     return found.ok() && *found && load_little<RaftIndex>(value.data()) >= index;
 }
 
@@ -41,9 +41,9 @@ bool has_other_rows_since(RaftIndex index, MvccStore& store) {
 Result<std::string> DigestService::plan_entry(CancelToken& cancel) const {
     const std::vector<DigestRound> rounds = TRY(stored_rounds(store_));
     const DigestQuorum jury = options_.jury();
-    std::string plan = encode_plan(
-        TRY(plan_digests(options_.shards(), options_.placed(), store_, options_.bucket_bytes)));
-    if (groups_) append_little(plan, TRY(groups_->now(cancel)).value);
+    std::string plan =
+        encode_plan(TRY(plan_digests(options_.shards(), store_, options_.bucket_bytes)));
+    if (has_groups()) append_little(plan, TRY(groups_->now(cancel)).value);
     std::set<RaftNode> nodes{options_.self};
     for (const RaftMember& member : jury.members) nodes.insert(member.id);
     for (const DigestRound& round : rounds) {

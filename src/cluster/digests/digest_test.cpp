@@ -154,10 +154,11 @@ TEST_SUITE("digests of rows") {
         auto store = empty_store();
         for (const char* key : {"a", "c", "n", "z"})
             write(*store, WriteEffect::kInsertNew, key, "row", 10);
-        const PlacedRanges placed = {{{"c", "d"}, 2, {}}};
         auto digests = [&](bool is_here) {
             DigestScan walk(kPlan, store->engine().iterate(Family::kRows, {}, {}));
-            walk.set_places(bucket_places(kPlan, placed, [&](const KeySpan&) { return is_here; }));
+            std::vector<BucketPlace> places(kPlan.size(), BucketPlace::kEverywhere);
+            places[1] = is_here ? BucketPlace::kHere : BucketPlace::kElsewhere;
+            walk.set_places(std::move(places));
             return walked(std::move(walk));
         };
         const NodeDigests with = digests(true), without = digests(false);

@@ -190,12 +190,11 @@ Result<bool> Scrub::walk_from(const DigestRound& round) {
     const bool is_pinned = pinned_ && requested_->index() == round.index;
     PinnedRows then = is_pinned ? *std::exchange(pinned_, std::nullopt) : TRY(pin_rows());
     if (then.horizon > commit || then.indexes_dropped_at > round.index ||
-        TRY(index_of_last_change(state_names::kPlacesChanged, store_)) > round.index)
+        TRY(index_of_last_change(state_names::kUnloggedLoad, store_)) > round.index)
         return false;
     pinned_.reset();
     walk_ = std::make_unique<DigestScan>(round.plan, std::move(then.rows), std::move(then.history),
                                          commit);
-    walk_->set_places(digests_.places_of(round.plan, commit));
     return true;
 }
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/groups/part_service.h"
+#include "cluster/replica/raft_replica.h"
 
 namespace aerolith {
 

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs, RaftIndex applied) {
+void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs) {
     Group& group = groups_[replica.group()];
     if (group.is_changing->load()) return;
     RaftConfiguration present = replica.status().configuration;
@@ -16,16 +16,15 @@ void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs, RaftInd
     LogNeeds of_group = needs;
     of_group.able.erase(replica.planned_witness());
     const std::set<RaftNode> with_log = nodes_with_log(replica.group(), needs, present);
-    for (const RaftMember& member : present) {
-        if (with_log.contains(member.id))
-            group.unneeded.erase(member.id);
-        else
-            group.unneeded.emplace(member.id, applied);
-    }
-    const std::optional<MemberChange> change = next_change(
-        present, replica.self(), of_group, with_log,
-        [&](RaftNode node) { return has_written_(node, group.unneeded[node]); },
-        [&](RaftNode node) { return may_go_(replica, node); });
+    // A removed node stays until the plan has its replacement, which is promoted first.
+    const auto planned = needs.group_members.find(replica.group());
+    const auto may_go = [&](RaftNode node) {
+        const bool awaits_plan = planned != needs.group_members.end() &&
+                                 planned->second.size() > 1 && planned->second.contains(node);
+        return !awaits_plan && may_go_(replica, node);
+    };
+    const std::optional<MemberChange> change =
+        next_change(present, replica.self(), of_group, with_log, may_go);
     if (change) start_member_change(replica, *change, group.is_changing);
 }
 

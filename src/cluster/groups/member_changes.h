@@ -11,25 +11,18 @@ class MemberChanges {
   public:
     /// Returns whether the node may be removed from the group now.
     using MayGo = std::function<bool(const RaftReplica& group, RaftNode node)>;
-    /// Returns whether the node has reported that it has stored the system group's log up to `entry`.
-    using HasWritten = std::function<bool(RaftNode node, RaftIndex entry)>;
 
-    MemberChanges(MayGo may_go, HasWritten has_written)
-        : may_go_(std::move(may_go)), has_written_(std::move(has_written)) {}
+    explicit MemberChanges(MayGo may_go) : may_go_(std::move(may_go)) {}
 
-    /// Starts the next configuration change, unless one is in progress. `applied` is the system group's applied index,
-    /// read no earlier than `needs` was computed.
-    void advance(RaftReplica& replica, const LogNeeds& needs, RaftIndex applied);
+    /// Starts the next configuration change, unless one is in progress.
+    void advance(RaftReplica& replica, const LogNeeds& needs);
 
   private:
     struct Group {
         std::shared_ptr<std::atomic<bool>> is_changing = std::make_shared<std::atomic<bool>>(false);
-        /// For each node that no longer needs the group's log, the system group's log index since which that holds
-        std::map<RaftNode, RaftIndex> unneeded;
     };
 
     const MayGo may_go_;
-    const HasWritten has_written_;
     std::map<std::uint64_t, Group> groups_;
 };
 

@@ -1,6 +1,5 @@
 #include "cluster/groups/replica_groups.h"
 
-#include "cluster/commands/parts.h"
 #include "cluster/groups/group_frames.h"
 #include "cluster/shards/group_directory.h"
 #include "cluster/state/state_names.h"
@@ -36,9 +35,6 @@ Status ReplicaGroups::open() {
     DEBUG_ASSERT(!system_ && !started_);
     std::shared_ptr<RaftReplica> system = make(kSystemGroup);
     system_ = system.get();
-    parts_ = std::make_shared<PartFetcher>(
-        *system_, [this](std::uint64_t group) { return find(group); }, store_, fetch_,
-        runtime_.clock);
     replicas_.emplace(kSystemGroup, std::move(system));
     {
         std::lock_guard creating(create_mutex_);
@@ -53,57 +49,19 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     RaftReplicaOptions options = options_.replica;
     options.raft.group = group;
     options.founder = options.founder && group == kSystemGroup;
-    options.retain_after = [this, group] { return options_.retain_after(group); };
-    if (group == kSystemGroup && !options_.system_quiesces) options.quiesce_after = 0;
-    if (options_.has_commit_groups) options.quiesce_after = 0;  // reads need the leader lease
+    // Reads need the leader lease.
+    if (group != kSystemGroup || !options_.system_quiesces) options.quiesce_after = 0;
     options.last_contact = [this](RaftNode node) { return pulse_.part_at(node); };
-    if (group == kSystemGroup || !options_.has_commit_groups)  // a GroupCopy polls instead
+    if (group == kSystemGroup)  // a GroupCopy polls instead
         options.need_state = [this] { takeover_->begin(); };
-    if (group != kSystemGroup && !options_.has_commit_groups)
-        options.need_parts = [this, group](RaftIndex last) { parts_->want_all(group, last); };
     options.on_conviction = [this, group](const Evidence& evidence) { share(group, evidence); };
-    if (group == kSystemGroup)
-        options.ready = [this](RaftIndex index, std::string_view entry) {
-            return has_parts_of(index, entry);
-        };
-    else if (!options_.has_commit_groups)
-        options.on_applied = [this] { system_->look_again(); };
     auto send = [this, group](RaftNode to, const std::string& frame) {
-        stepper_of(group).send(to, group, frame);
+        stepper_->send(to, group, frame);
     };
     auto replica =
         std::make_shared<RaftReplica>(std::move(options), store_, log_, runtime_, std::move(send));
     if (options_.configure) options_.configure(*replica);
     return replica;
-}
-
-bool ReplicaGroups::has_parts_of(RaftIndex index, std::string_view entry) {
-    Result<std::vector<PartRef>> parts = referenced_parts(entry);
-    if (!parts.ok() || parts->empty()) return true;  // applying it reports the error
-    if (parts_->holds_back(*parts)) return false;
-    if (options_.placement && !options_.placement->is_everywhere())
-        parts = needed_parts(entry, options_.placement);
-    bool all_here = true;
-    for (const PartRef& part : *parts)
-        all_here = has_part(part, index, drops_parts(entry)) && all_here;
-    return all_here;
-}
-
-/// A DropParts waits for the part's own log, because a part stored after its drop would leak until this node becomes
-/// leader. If no log delivers the part, it is unlikely to arrive at all.
-bool ReplicaGroups::has_part(const PartRef& part, RaftIndex entry, bool is_dropped) {
-    const auto replica = find(part.group);
-    if (!replica || replica->is_suspended()) return false;
-    if (!replica->is_spare()) {
-        if (replica->applied_index() >= part.index) return true;
-        if (!parts_->is_catching_up(part.group)) return false;
-    }
-    if (is_dropped) return true;
-    std::string body;
-    const Result<bool> is_here = store_.get_state(state_names::part(part.group, part.index), body);
-    if (is_here.ok() && *is_here) return true;
-    parts_->want(part, entry);
-    return false;
 }
 
 Status ReplicaGroups::begin(RaftReplica& replica) {
@@ -117,7 +75,7 @@ Status ReplicaGroups::begin(RaftReplica& replica) {
     if (std::string marker;
         TRY(store_.get_state(state_names::incomplete_group(replica.group()), marker)))
         replica.suspend();
-    if (started_) stepper_of(replica.group()).add(replica);
+    if (started_) stepper_->add(replica);
     return {};
 }
 
@@ -154,6 +112,7 @@ Status ReplicaGroups::create(std::uint64_t group) {
     DEBUG_ASSERT(is_held(create_mutex_));
     std::shared_ptr<RaftReplica> replica = make(group);
     TRY(begin(*replica));
+    if (started_) start_group_copies();
     std::lock_guard lock(mutex_);
     replicas_.emplace(group, std::move(replica));
     return {};
@@ -168,7 +127,7 @@ void ReplicaGroups::close(std::uint64_t group) {
         gone_.insert(group);
     }
     replica->detach();
-    stepper_of(group).remove(*replica);
+    stepper_->remove(*replica);
     replica->stop();
 }
 
@@ -183,33 +142,24 @@ void ReplicaGroups::share_memory() {
 void ReplicaGroups::start(Report report) {
     takeover_ = std::make_unique<SnapshotInstaller>(installer_host(), store_, fetch_, runtime_,
                                                     options_.replica.on_fatal);
-    for (std::size_t i = 0; i < kSteppers; ++i)
-        steppers_.push_back(
-            std::make_unique<ReplicaStepper>(i == 0 ? "raft" : fmt::format("raft {}", i), log_,
-                                             runtime_, options_.replica.log_poll, send_));
+    stepper_ =
+        std::make_unique<ReplicaStepper>("raft", log_, runtime_, options_.replica.log_poll, send_);
     keep_alive_ = runtime_.scheduler.start_service(
         {"heartbeat", {}, std::chrono::milliseconds(options_.replica.raft.heartbeat)}, [this] {
             keep_alive();
             return false;
         });
-    if (options_.has_commit_groups) start_group_copies(std::move(report));
     std::lock_guard creating(create_mutex_);
     started_ = true;
+    if (report) report_ = std::move(report);
+    if (list().size() > 1) start_group_copies();
     if (without_state_) return takeover_->begin();
-    for (const auto& replica : all()) stepper_of(replica->group()).add(*replica);
+    for (const auto& replica : all()) stepper_->add(*replica);
 }
 
-ReplicaStepper& ReplicaGroups::stepper_of(std::uint64_t group) {
-    // The caches of the store allow only one thread to apply rows.
-    if (group == kSystemGroup || options_.has_commit_groups) return *steppers_.front();
-    return *steppers_[1 + group % (kSteppers - 1)];
-}
-
-/// Sends no heartbeat while a stepper hangs, so that other nodes stop treating this one as a leader.
+/// Sends no heartbeat while the stepper hangs, so that other nodes stop treating this one as a leader.
 void ReplicaGroups::beat() {
-    for (const auto& stepper : steppers_) {
-        if (!stepper->is_alive()) return;
-    }
+    if (!stepper_->is_alive()) return;
     std::string message;
     append_group_frame(message, kHeartbeatGroup, pulse_.beat());
     for (const RaftMember& member : system_->status().configuration) {
@@ -230,7 +180,7 @@ void ReplicaGroups::keep_alive() {
     if (options_.system_quiesces || list().size() > 1) beat();
     for (const auto& replica : all()) {
         // A former member of a commit group would take a heartbeat for its promotion, and fetch the rows again.
-        const bool skips_spares = options_.has_commit_groups && replica.get() != system_;
+        const bool skips_spares = replica.get() != system_;
         const auto members = skips_spares ? replica->status().configuration : RaftConfiguration();
         replica->keep_alive([&](RaftNode to, const std::string& frame) {
             const RaftMember* member = find_member(members, to);
@@ -246,7 +196,6 @@ void ReplicaGroups::keep_alive() {
                        append_group_frame(message, kLeaderAnnouncementGroup, news);
                        send_(to, std::move(message));
                    });
-    parts_->run();
 }
 
 void ReplicaGroups::stop() {
@@ -256,10 +205,9 @@ void ReplicaGroups::stop() {
     }
     group_services_.clear();
     if (takeover_) takeover_->stop();
-    if (parts_) parts_->stop();
     keep_alive_.reset();
     for (const auto& replica : all()) replica->detach();
-    for (const auto& stepper : steppers_) stepper->stop();
+    if (stepper_) stepper_->stop();
     for (const auto& replica : all()) replica->stop();
 }
 
@@ -318,12 +266,6 @@ std::set<RaftNode> ReplicaGroups::members_of_all() const {
         std::erase_if(nodes, [&](RaftNode node) { return !find_member(members, node); });
     }
     return nodes;
-}
-
-Result<std::map<std::uint64_t, RaftIndex>> ReplicaGroups::durable() const {
-    std::map<std::uint64_t, RaftIndex> indexes;
-    for (const auto& replica : all()) indexes[replica->group()] = TRY(replica->durable_index());
-    return indexes;
 }
 
 void ReplicaGroups::share(std::uint64_t found_in, const Evidence& evidence) {

@@ -2,7 +2,6 @@
 
 #include "cluster/groups/leader_announcer.h"
 #include "cluster/groups/node_liveness.h"
-#include "cluster/groups/part_fetcher.h"
 #include "cluster/groups/replica_stepper.h"
 #include "cluster/groups/snapshot_installer.h"
 #include "cluster/replica/raft_replica.h"
@@ -22,22 +21,8 @@ struct ReplicaGroupsOptions {
     std::function<void()> before_install;
     /// Whether the system group is also quiesced when idle. A quiesced leader has no lease.
     bool system_quiesces = false;
-    /// Whether the other groups apply rows; see docs/internals/cross-group-commit.md.
-    bool has_commit_groups = false;
-    /// Returns an index after which a group's log must not be truncated, regardless of its size.
-    std::function<RaftIndex(std::uint64_t group)> retain_after = [](std::uint64_t) {
-        return UINT64_MAX;
-    };
-    /// Decides which rows this node stores; nullptr means all.
-    const Placement* placement = nullptr;
     /// Returns whether the node has the only copy of some rows.
     std::function<bool(RaftNode)> has_only_copy = [](RaftNode) { return false; };
-    /// Checks that a node may be sent a snapshot, which erases its copies of the key ranges that only some nodes store.
-    /// The log must first record that the node no longer holds any such rows that it had up to index `applied`. Fails
-    /// with 57P03 if that is not recorded yet, and with 55000 if the node has the only copy of some rows.
-    std::function<Status(RaftNode, RaftIndex applied)> may_lose_rows = [](RaftNode, RaftIndex) {
-        return Status();
-    };
     /// Returns the nodes that can be asked for a snapshot.
     std::function<std::vector<RaftNode>()> others = [] { return std::vector<RaftNode>(); };
 };
@@ -82,27 +67,19 @@ class ReplicaGroups {
     void record_contact(RaftNode from) { pulse_.part(from, runtime_.clock.monotonic_nanos()); }
     /// Reports that the connection to the node has closed.
     void disconnected(RaftNode node);
-    /// Serves another node's request for snapshot data, transaction parts or log entries. Callable from any thread.
-    void serve_state(RaftNode to, std::string_view request,
-                     const SnapshotExports::Respond& respond);
+    /// Serves another node's request for snapshot data. Callable from any thread.
+    void serve_state(std::string_view request, const SnapshotExports::Respond& respond);
     /// Returns, by group, the index up to which the log may be deleted. Call after a flush of the store. `log_bytes` is
     /// the number of bytes written to the log since it was opened.
     Result<std::map<std::uint64_t, std::uint64_t>> droppable(std::uint64_t log_bytes);
     /// Returns the nodes that are voters or standbys of the system group and members, in any role, of every other Raft
     /// group. Their roles in those groups are adjusted automatically.
     std::set<RaftNode> members_of_all() const;
-    /// Returns, by group, the applied index that is durable in the store.
-    Result<std::map<std::uint64_t, RaftIndex>> durable() const;
 
   private:
     using Replicas = std::map<std::uint64_t, std::shared_ptr<RaftReplica>>;
 
-    /// Number of threads (ReplicaStepper) that run the replicas. The system group has its own; the other groups share
-    /// the rest.
-    static constexpr std::size_t kSteppers = 3;
-
     std::shared_ptr<RaftReplica> make(std::uint64_t group);
-    ReplicaStepper& stepper_of(std::uint64_t group);
     void keep_alive();
     void beat();
     void lose(RaftNode node);
@@ -110,19 +87,14 @@ class ReplicaGroups {
     Status begin(RaftReplica& replica);
     Status create(std::uint64_t group);
     void close(std::uint64_t group);
-    /// Returns whether this node has the transaction parts it needs for the entry, and requests missing ones.
-    bool has_parts_of(RaftIndex index, std::string_view entry);
-    bool has_part(const PartRef& part, RaftIndex entry, bool is_dropped);
 
-    Result<std::unique_ptr<SnapshotExport>> export_state(RaftNode to,
-                                                         const MinAppliedIndexes& least);
+    Result<std::unique_ptr<SnapshotExport>> export_state(const MinAppliedIndexes& least);
     void serve_group(std::string_view request, const SnapshotExports::Respond& respond);
-    /// Starts the services that maintain this node's copies of the commit groups.
-    void start_group_copies(Report report);
+    /// Starts the services that maintain this node's copies of the commit groups, unless they are running.
+    /// REQUIRES: create_mutex_ held.
+    void start_group_copies();
     SnapshotInstallerHost installer_host();
     MinAppliedIndexes min_state();
-    void find_entry(std::uint64_t group, RaftIndex index,
-                    std::function<void(Result<RaftBytes>)> then) const;
     std::vector<RaftNode> sources();
     Status go_on();
     void share(std::uint64_t found_in, const Evidence& evidence);
@@ -135,6 +107,7 @@ class ReplicaGroups {
     Runtime& runtime_;
     Send send_;
     FetchState fetch_;
+    Report report_ = [](Severity, const std::string&) {};
     SnapshotExports exports_;
     NodeLiveness pulse_;
     LeaderAnnouncer lead_news_;
@@ -151,8 +124,8 @@ class ReplicaGroups {
     Replicas replicas_;             // under mutex_
     std::set<std::uint64_t> gone_;  // closed groups; under mutex_
     RaftReplica* system_ = nullptr;
-    std::vector<std::unique_ptr<ReplicaStepper>> steppers_;
-    std::shared_ptr<PartFetcher> parts_;
+    // One thread runs all replicas, because the caches of the store allow only one thread to apply rows.
+    std::unique_ptr<ReplicaStepper> stepper_;
     std::unique_ptr<SnapshotInstaller> takeover_;
     std::unique_ptr<Service> keep_alive_;
     std::vector<std::unique_ptr<Service>> group_services_;

@@ -1,6 +1,5 @@
 // Serving snapshots to other nodes, and installing theirs.
 #include "cluster/commands/group_commit.h"
-#include "cluster/groups/part_transfer.h"
 #include "cluster/groups/replica_groups.h"
 #include "cluster/snapshots/erased_indexes.h"
 #include "cluster/snapshots/group_copy.h"
@@ -8,26 +7,12 @@
 
 namespace aerolith {
 
-void ReplicaGroups::serve_state(RaftNode to, std::string_view request,
-                                const SnapshotExports::Respond& respond) {
-    if (!request.empty() && static_cast<std::uint8_t>(request[0]) == kPartsRequestTag)
-        return serve_parts(
-            store_,
-            [this](std::uint64_t group, RaftIndex index, auto then) {
-                find_entry(group, index, std::move(then));
-            },
-            request, respond);
-    if (!request.empty() && static_cast<std::uint8_t>(request[0]) == kEntriesRequestTag) {
-        const Result<RaftIndex> behind = ByteReader(request.substr(1)).get<RaftIndex>();
-        if (!behind.ok()) return respond(behind.error().clone());
-        return system_->committed_after(*behind, to, respond);
-    }
+void ReplicaGroups::serve_state(std::string_view request, const SnapshotExports::Respond& respond) {
     if (request.starts_with(static_cast<char>(kGroupSnapshotTag)) ||
         request.starts_with(static_cast<char>(kGroupPositionTag)))
         return serve_group(request, respond);
     exports_.serve(
-        request, [this, to](const MinAppliedIndexes& least) { return export_state(to, least); },
-        respond);
+        request, [this](const MinAppliedIndexes& least) { return export_state(least); }, respond);
 }
 
 void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports::Respond& respond) {
@@ -35,7 +20,7 @@ void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports:
     Result<std::uint64_t> group = reader.get<std::uint64_t>();
     if (!group.ok()) return respond(group.take_error());
     const auto replica = find(*group);
-    if (!replica || !options_.has_commit_groups) return respond(no_rows_of_group(*group));
+    if (!replica) return respond(no_rows_of_group(*group));
     if (static_cast<std::uint8_t>(request[0]) == kGroupPositionTag)
         return respond(durable_group_position(*replica, store_));
     // Simulations retain little log, and so get snapshots of several chunks.
@@ -54,15 +39,15 @@ void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports:
         });
 }
 
-void ReplicaGroups::start_group_copies(Report report) {
-    if (!report) report = [](Severity, const std::string&) {};
+void ReplicaGroups::start_group_copies() {
+    if (!group_services_.empty()) return;
     const GroupCopyHost host{store_,
                              runtime_.clock,
                              fetch_,
                              options_.others,
                              [this] { return all(); },
                              nanos(3 * options_.replica.raft.election_timeout),
-                             std::move(report)};
+                             report_};
     const auto copies = std::make_shared<std::map<std::uint64_t, GroupCopy>>();
     group_services_.push_back(runtime_.scheduler.start_service(
         {"group copies", {}, std::chrono::milliseconds(20)}, [this, host, copies] {
@@ -84,18 +69,10 @@ void ReplicaGroups::start_group_copies(Report report) {
         }));
 }
 
-void ReplicaGroups::find_entry(std::uint64_t group, RaftIndex index,
-                               std::function<void(Result<RaftBytes>)> then) const {
-    if (const auto replica = find(group)) return replica->entry(index, std::move(then));
-    then(error(SqlState::kCannotConnectNow, "consensus group {} does not exist on this node",
-               group));
-}
-
 /// Only the system group is held, because the snapshot has no rows of other groups. The store is flushed first:
-/// the receiver erases its own data, so a crash here must not lose what it had. The placement is checked on this node,
-/// which has applied more of the log.
+/// the receiver erases its own data, so a crash here must not lose what it had.
 Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
-    RaftNode to, const MinAppliedIndexes& least) {
+    const MinAppliedIndexes& least) {
     TRY(check_applied(store_, least));
     TRY(store_.engine().flush());
     std::unique_lock<std::mutex> held = system_->try_hold_briefly();
@@ -106,8 +83,6 @@ Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
         return Error(SqlState::kCannotConnectNow,
                      "cannot provide a snapshot: the source node is installing one itself");
     TRY(check_applied(store_, least));
-    const auto applied = least.find(kSystemGroup);
-    TRY(options_.may_lose_rows(to, applied == least.end() ? 0 : applied->second));
     const bool has_commit_groups = TRY(stored_commit_groups(store_)) > 0;
     auto snapshot = std::make_unique<SnapshotExport>(store_, has_commit_groups);
     held.unlock();
@@ -120,8 +95,6 @@ SnapshotInstallerHost ReplicaGroups::installer_host() {
     SnapshotInstallerHost host;
     host.suspend = [this] {
         system_->suspend();  // from here on no group is created
-        if (!options_.has_commit_groups)
-            for (const auto& replica : all()) replica->suspend();
         if (options_.before_install) options_.before_install();
     };
     host.least = [this] { return min_state(); };
@@ -130,15 +103,12 @@ SnapshotInstallerHost ReplicaGroups::installer_host() {
         std::lock_guard creating(create_mutex_);
         return without_state_ || system_->needs_state();
     };
-    host.ask_for_log = [this](RaftNode source) {
-        parts_->ask_for_log(source, system_->applied_index());
-    };
     host.go_on = [this] { return go_on(); };
     return host;
 }
 
 /// The snapshot must reach the start of the system group's log on disk. It must also be at least as new as the old
-/// state, because the other groups continue from their logs and no longer have the parts that it consumed.
+/// state, whose commits this node may have shown to clients.
 MinAppliedIndexes ReplicaGroups::min_state() {
     std::lock_guard creating(create_mutex_);
     RaftIndex least = 0;
@@ -169,13 +139,13 @@ Status ReplicaGroups::go_on() {
     {
         std::lock_guard creating(create_mutex_);
         if (stopping_) return {};
+        // The snapshot can include the activation of commit groups, which must take effect before its commits do.
+        if (std::string map; options_.on_map && TRY(store_.get_state(state_names::kShardMap, map)))
+            options_.on_map(TRY(ShardMap::decode(map)));
         if (std::exchange(without_state_, false)) TRY(begin(*system_));
     }
     TRY(follow_stored_map());
-    for (const auto& replica : all()) {
-        if (options_.has_commit_groups && replica.get() != system_) continue;
-        if (replica->is_suspended()) replica->resume();
-    }
+    if (system_->is_suspended()) system_->resume();
     return {};
 }
 

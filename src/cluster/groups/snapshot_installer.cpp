@@ -43,16 +43,11 @@ bool SnapshotInstaller::step() {
         finish();
         return true;
     }
-    if (outcome) {
-        again_at_ = now + kPauseNanos;
-        if (outcome->error().state() == SqlState::kObjectNotInPrerequisiteState)
-            host_.ask_for_log(source_);
-    }
+    if (outcome) again_at_ = now + kPauseNanos;
     if (now < again_at_) return false;
     const std::vector<RaftNode> sources = host_.sources();
     if (sources.empty()) return false;
-    source_ = sources[attempts_++ % sources.size()];
-    import_from(source_);
+    import_from(sources[attempts_++ % sources.size()]);
     return false;
 }
 

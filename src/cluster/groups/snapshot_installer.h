@@ -16,15 +16,12 @@ struct SnapshotInstallerHost {
     std::function<std::vector<RaftNode>()> sources;
     /// Returns whether a snapshot is still needed; the node may have caught up from the log meanwhile.
     std::function<bool()> is_needed;
-    /// Fetches the missing log entries from `source` instead of a snapshot. Used when this node has the only copy of
-    /// some rows, so that its data must not be replaced.
-    std::function<void(RaftNode source)> ask_for_log;
     /// Resumes the replicas once the snapshot is in place.
     std::function<Status()> go_on;
 };
 
 /// Replaces the node's data with a snapshot from another node when the node is too far behind to catch up from the log.
-/// Retries until it has a snapshot from which all groups can continue. Thread-safe.
+/// Retries until it has a snapshot from which the system group can continue. Thread-safe.
 class SnapshotInstaller {
   public:
     SnapshotInstaller(SnapshotInstallerHost host, MvccStore& store, FetchState fetch,
@@ -55,12 +52,11 @@ class SnapshotInstaller {
     std::mutex mutex_;
     bool wanted_ = false;                     // under mutex_
     std::optional<Job> job_;                  // under mutex_; progress counts chunks
-    std::optional<Status> outcome_;  // the result of import_; under mutex_
+    std::optional<Status> outcome_;           // the result of import_; under mutex_
     std::shared_ptr<SnapshotImport> import_;  // under mutex_
     std::atomic<bool> suspended_{false};
     // Accessed only on the service's thread.
     std::size_t attempts_ = 0;
-    RaftNode source_ = 0;  // the node asked last
     std::int64_t again_at_ = 0;
     std::unique_ptr<Service> service_;
 };

@@ -23,14 +23,6 @@ void promote_one(RaftReplica& replica, const AddressBook& members) {
     }
 }
 
-Status check_joining_groups(RaftNode node, std::uint32_t of_node, std::uint32_t of_cluster) {
-    if (of_node == of_cluster) return {};
-    return error(SqlState::kConfigFileError,
-                 "node {} has --commit-groups={}, but the cluster has --commit-groups={}", node,
-                 of_node, of_cluster)
-        .hint("Start every node with the same value.");
-}
-
 }  // namespace
 
 ClusterMembership::ClusterMembership(NodeConfiguration configuration, ReplicaGroups& groups,
@@ -42,8 +34,8 @@ ClusterMembership::ClusterMembership(NodeConfiguration configuration, ReplicaGro
       network_(network),
       host_(std::move(host)),
       admitted_(!replica_.began_empty()),
-      changes_([this](const RaftReplica& group, RaftNode node) { return may_let_go(group, node); },
-               host_.has_written) {
+      changes_(
+          [this](const RaftReplica& group, RaftNode node) { return may_let_go(group, node); }) {
     if (!admitted_)
         joining_.emplace(jobs().begin("joining", fmt::format("node {}", configuration_.node)));
 }
@@ -165,8 +157,6 @@ Status ClusterMembership::join(const AddressBook& members) {
     request.put(MemberRequest::kJoin).put(std::string_view(address));
     request.put(static_cast<std::uint8_t>(!admitted()));
     request.put(std::string_view(to_string(configuration_.labels)));
-    if (const std::uint32_t groups = host_.log_needs().commit_groups; groups > 0)
-        request.put(groups);
     Status refused = Error(SqlState::kCannotConnectNow, "no node could be reached");
     for (const auto& [peer, where] : dialled_) {
         if (!network_.connected(peer)) continue;
@@ -228,8 +218,7 @@ void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
     if (replica.group() == kSystemGroup &&
         uses_standbys(replica.replication(), needs.nodes.size(), replica.status().configuration))
         return;  // VoterBalancer reconfigures the group
-    if (needs.nodes.contains(configuration_.node))
-        return changes_.advance(replica, needs, replica_.applied_index());
+    if (needs.nodes.contains(configuration_.node)) return changes_.advance(replica, needs);
     // This node was removed, or has not recorded itself as a member yet.
     if (replica.group() != kSystemGroup && count_voters(replica.status().configuration) > 1)
         replica.transfer_leadership(successor(replica), [](RaftOutcome) {});
@@ -258,14 +247,13 @@ Result<std::string> ClusterMembership::fetch_state(RaftNode from, std::string_vi
     return network_.call(from, PeerService::kMembers, writer.take(), Deadline::after(kAnswer));
 }
 
-Result<std::string> ClusterMembership::state_part(RaftNode to, std::string_view request,
-                                                  CancelToken& cancel) {
+Result<std::string> ClusterMembership::state_part(std::string_view request, CancelToken& cancel) {
     struct Answer {
         Event given;
         Result<std::string> content{std::string()};
     };
     auto answer = std::make_shared<Answer>();
-    groups_.serve_state(to, request, [answer](Result<std::string> content) {
+    groups_.serve_state(request, [answer](Result<std::string> content) {
         answer->content = std::move(content);
         answer->given.set();
     });
@@ -280,15 +268,13 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
     ByteReader reader(request);
     switch (TRY(reader.get<MemberRequest>())) {
         case MemberRequest::kState:
-            return state_part(from, reader.rest(), cancel);
+            return state_part(reader.rest(), cancel);
         case MemberRequest::kJoin: {
             const std::string address(TRY(reader.get_string()));
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;
             TRY(parse_node_address(address));
             const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
-            const std::uint32_t groups = reader.at_end() ? 0 : TRY(reader.get<std::uint32_t>());
             if (!leads()) return not_leader_error();
-            TRY(check_joining_groups(from, groups, host_.log_needs().commit_groups));
             TRY(take_in(from, address, begins_empty, labels));
             return std::string();
         }

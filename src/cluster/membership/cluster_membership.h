@@ -14,7 +14,6 @@ namespace aerolith {
 // The kind of a membership request between nodes. A request is kind(u8) followed by:
 //   kState                    see snapshot_transfer.h, also for the response
 //   kJoin                     address(u32 size, bytes) begins_empty(u8) labels(u32 size, bytes)
-//                             [ commit_groups(u32), unless it is 0 ]
 //   kRemove, kHandOver        node(u64)
 //   kSetAdminStateRequest     node(u64) change(u8)
 //   kTransferGroupLeadership  group(u64) node(u64)
@@ -49,7 +48,6 @@ struct MembershipHost {
     Report report;
     /// Returns which nodes need which group's log. ClusterMembership fills in `nodes`.
     std::function<LogNeeds()> log_needs;
-    MemberChanges::HasWritten has_written;
     /// Restarts the node in another replication mode. Called repeatedly until the restart happens.
     std::function<void(const Replication&)> change_replication = [](const Replication&) {};
     /// Records the applied cluster version in the data directory. Called again if it fails.
@@ -150,7 +148,7 @@ class ClusterMembership final : public PeerHandler {
     void report_entering(const Status& entered);
     Status ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
                CancelToken* cancel);
-    Result<std::string> state_part(RaftNode to, std::string_view request, CancelToken& cancel);
+    Result<std::string> state_part(std::string_view request, CancelToken& cancel);
     // Request handlers that run on the leader.
     Status take_in(RaftNode node, const std::string& address, bool begins_empty,
                    const NodeLabels& labels);

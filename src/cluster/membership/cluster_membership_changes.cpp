@@ -41,10 +41,10 @@ Status ClusterMembership::check_removal(RaftNode node) const {
     TRY(check_known(node));
     if (groups_.has_only_copy(node))
         return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-            .detail("It has the only copy of some rows, or of row versions that are still needed.")
+            .detail("It has the only copy of some rows, or a commit group needs its vote.")
             .hint(fmt::format("Run ALTER NODE {} DRAIN to move the rows, and follow the progress "
                               "in aerolith.row_places. If the node is lost, drop or truncate the "
-                              "affected tables and wait for ten minutes.",
+                              "affected tables, and retry after a few seconds.",
                               node));
     const AddressBook members = TRY(this->members());
     std::size_t before = 0, after = 0;

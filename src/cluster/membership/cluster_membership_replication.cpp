@@ -76,7 +76,8 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
     if (mode == ReplicationMode::kByzantine) TRY(await_standby_promotions(replica_));
     TRY(check_mode_without_groups(mode, store_));  // they may have been created meanwhile
     order.in_force = true;
-    return replica_.propose_and_wait(encode_entry(SetReplication{order}));
+    TRY(replica_.propose_and_wait(encode_entry(SetReplication{order})));
+    return check_mode_without_groups(mode, store_);
 }
 
 Status ClusterMembership::check_all_connected() const {

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 30;
+constexpr std::uint32_t kNewestClusterVersion = 31;
 bool simulates_next_release = false;
 
 }  // namespace

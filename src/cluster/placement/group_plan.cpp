@@ -185,10 +185,12 @@ class GroupPlanner {
         }
         if (uses_all_nodes(policy)) return group.members.clear();
         std::set<RaftNode> candidates = eligible(policy);
+        const auto is_removed = [&](RaftNode node) { return !nodes_.all.contains(node); };
+        if (!candidates.empty() || !std::ranges::all_of(group.members, is_removed))
+            std::erase_if(group.members, is_removed);
         if (candidates.empty()) return;  // the rows stay where they are
         const std::set<RaftNode> allowed = matching(policy);
         if (group.members.empty() && policy == ReplicaPolicy()) group.members = allowed;
-        std::erase_if(group.members, [&](RaftNode node) { return !nodes_.all.contains(node); });
         // A node that drains, is missing or has lost a label stays until another can replace it.
         candidates.insert(group.members.begin(), group.members.end());
         const std::set<RaftNode> before = std::exchange(group.members, {});

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/placement/placement_plan.h"
+#include "cluster/placement/placement_members.h"
 #include "cluster/shards/group_directory.h"
 
 namespace aerolith {

@@ -5,7 +5,7 @@
 #include <optional>
 #include <set>
 
-#include "cluster/placement/placed_range.h"
+#include <map>
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_map.h"
 
@@ -15,22 +15,12 @@ namespace aerolith {
 struct LogNeeds {
     std::set<RaftNode> nodes;  ///< all members of the cluster
     std::set<RaftNode> able;   ///< nodes eligible for new replicas
-    /// The key ranges that only some nodes store. If empty or nullptr, every node stores all rows and receives all
-    /// logs.
-    std::shared_ptr<const PlacedRanges> ranges;
-    std::shared_ptr<const std::vector<Shard>> shards;
-    std::uint32_t commit_groups = 0;  ///< the value of --commit-groups
     /// The members of the commit groups that do not use all nodes.
     std::map<std::uint64_t, std::set<RaftNode>> group_members{};
 };
 
-/// Returns the nodes that store, or are receiving, rows of the group's shards. Returns `nullopt` if all nodes do.
-std::optional<std::set<RaftNode>> nodes_needing_log(std::uint64_t group,
-                                                    const std::vector<Shard>& shards,
-                                                    const PlacedRanges& ranges);
-
-/// Returns the nodes that should receive the group's log: those of nodes_needing_log(), plus others to make at least three.
-/// `present` is the current configuration, which is changed as little as possible.
+/// Returns the nodes that should receive the group's log. `present` is the current configuration, whose voters stay
+/// if none of the planned members is left.
 std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
                                   const RaftConfiguration& present);
 
@@ -50,12 +40,10 @@ struct MemberChange {
 };
 
 /// Returns the next step towards a Raft configuration in which the nodes of `with_log` are voters and all others are
-/// spares (members that get no log), or `nullopt` if no step is possible now. `self` is the leader. `may_retire`
-/// returns whether a node has stored all it needs from the log. `may_go` returns whether a node that has left the
-/// cluster may be removed from the group.
+/// spares (members that get no log), or `nullopt` if no step is possible now. `self` is the leader. `may_go`
+/// returns whether a node that has left the cluster may be removed from the group.
 std::optional<MemberChange> next_change(const RaftConfiguration& present, RaftNode self,
                                         const LogNeeds& needs, const std::set<RaftNode>& with_log,
-                                        const std::function<bool(RaftNode)>& may_retire,
                                         const std::function<bool(RaftNode)>& may_go);
 
 }  // namespace aerolith

@@ -7,21 +7,9 @@
 namespace aerolith {
 namespace {
 
-PlacedRange range(std::string start, std::string end, std::initializer_list<RaftNode> nodes) {
-    PlacedRange range{{std::move(start), std::move(end)}, 0, {}};
-    for (const RaftNode node : nodes) range.holders.push_back({node});
-    return range;
-}
-
-/// Group 2 has c to e, group 3 has e to f and what lies behind m.
-LogNeeds needs(PlacedRanges ranges) {
+LogNeeds needs(std::set<RaftNode> of_second_group) {
     const std::set<RaftNode> nodes{1, 2, 3, 4, 5};
-    return {nodes, nodes, std::make_shared<const PlacedRanges>(std::move(ranges)),
-            std::make_shared<const std::vector<Shard>>(std::vector<Shard>{{{1}, 1, "", "c"},
-                                                                          {{2}, 2, "c", "e"},
-                                                                          {{3}, 3, "e", "f"},
-                                                                          {{4}, 1, "f", "m"},
-                                                                          {{5}, 3, "m", ""}})};
+    return {nodes, nodes, {{2, std::move(of_second_group)}}};
 }
 
 RaftConfiguration voters(std::initializer_list<RaftNode> nodes) {
@@ -30,37 +18,21 @@ RaftConfiguration voters(std::initializer_list<RaftNode> nodes) {
     return members;
 }
 
-TEST_CASE("a group's log goes to the nodes with rows that it is about, and to three at least") {
-    const std::set<RaftNode> all{1, 2, 3, 4, 5};
-    const LogNeeds placed = needs({range("c", "d", {1, 2, 4}), range("d", "e", {1, 2, 5})});
-    CHECK(nodes_with_log(2, placed, {}) == std::set<RaftNode>{1, 2, 4, 5});
-    CHECK(nodes_with_log(1, placed, {}) == all);
-    CHECK(nodes_with_log(3, placed, {}) == all);  // all nodes have some of its rows
-    CHECK(nodes_with_log(2, needs({range("c", "d", {1, 2, 4})}), {}) == all);
-    CHECK(nodes_with_log(2, needs({}), {}) == all);
-    // Who has the log already keeps it.
-    const LogNeeds alone = needs({range("a", "k", {3})});
-    CHECK(nodes_with_log(2, alone, voters({3, 4, 5})) == std::set<RaftNode>{3, 4, 5});
-    CHECK(nodes_with_log(2, alone, voters({1, 2, 3})) == std::set<RaftNode>{1, 2, 3});
-    CHECK(nodes_with_log(2, alone, {}).size() == 3);
+TEST_CASE("a group's log goes to those of its planned members that are in the cluster") {
+    CHECK(nodes_with_log(2, needs({1, 2, 4, 6}), {}) == std::set<RaftNode>{1, 2, 4});
+    CHECK(nodes_with_log(3, needs({1, 2, 4}), {}).size() == 5);
+    CHECK(nodes_with_log(2, needs({6}), voters({3, 4, 5})) == std::set<RaftNode>{3, 4, 5});
 }
 
-TEST_CASE("members of a group change one after the other, and whoever needs the log keeps it") {
-    const LogNeeds placed = needs({range("c", "e", {2, 3, 4})});
+TEST_CASE("members of a group change one after the other") {
+    const LogNeeds placed = needs({2, 3, 4});
     RaftConfiguration members = voters({1, 2, 3});
     std::string steps;
     RaftNode leader = 1;
-    bool has_written = false;
     for (int step = 0; step < 20; ++step) {
-        const auto change = next_change(
-            members, leader, placed, nodes_with_log(2, placed, members),
-            [&](RaftNode) { return has_written; }, [](RaftNode) { return true; });
-        if (!change && has_written) break;
-        if (!change) {
-            steps += "written ";
-            has_written = true;
-            continue;
-        }
+        const auto change = next_change(members, leader, placed, nodes_with_log(2, placed, members),
+                                        [](RaftNode) { return true; });
+        if (!change) break;
         using Kind = MemberChange::Kind;
         constexpr std::string_view kWords[] = {"add",    "promote",   "demote",
                                                "retire", "hand over", "remove"};
@@ -74,7 +46,7 @@ TEST_CASE("members of a group change one after the other, and whoever needs the 
             if (change->kind == Kind::kRetire) member.role = RaftRole::kSpare;
         }
     }
-    CHECK(steps == "add 4 add 5 promote 4 hand over 2 demote 1 written retire 1 ");
+    CHECK(steps == "add 4 add 5 promote 4 hand over 2 demote 1 retire 1 ");
 }
 
 }  // namespace

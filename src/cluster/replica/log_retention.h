@@ -71,7 +71,7 @@ class LogRetention {
     static constexpr std::int64_t kTruncateIntervalNanos = 50'000'000;
     /// A leader retains up to this multiple of the limit for followers that are alive but slow.
     static constexpr std::size_t kMoreForSlowMembers = 8;
-    /// Limit on the log retained for offline nodes that have the only copy of some rows.
+    /// Limit on the log that cannot be truncated because the store has not flushed its effects.
     static constexpr std::size_t kMaxKeptBytes = std::size_t{1} << 30;
 
     std::deque<std::pair<RaftIndex, std::size_t>> sizes_;

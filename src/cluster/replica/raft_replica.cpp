@@ -1,6 +1,5 @@
 #include "cluster/replica/raft_replica.h"
 
-#include "cluster/commands/place_rows.h"
 #include "cluster/shards/shard_map.h"
 #include "common/assert.h"
 #include "common/bytes.h"
@@ -66,13 +65,9 @@ void RaftReplica::stop() {
 
 void RaftReplica::propose(std::string entry, ProposeOptions options, OnApplied on_applied) {
     if (retention_.is_full())
-        return on_applied(
-            Error(SqlState::kInsufficientResources,
-                  "cannot write: the Raft log has reached its retention limit")
-                .detail(
-                    "The log is retained for offline nodes that have the only copy of some rows.")
-                .hint("Start the offline nodes. aerolith.row_places shows which nodes store which "
-                      "rows."));
+        return on_applied(Error(SqlState::kInsufficientResources,
+                                "cannot write: the Raft log has reached its retention limit")
+                              .hint("Check that the store of this node can flush to its disk."));
     Proposal proposal{options.term, std::make_shared<const std::string>(std::move(entry)),
                       std::move(on_applied), options.index, options.quiet};
     {
@@ -356,23 +351,12 @@ void RaftReplica::take_released() {
 /// its certificate and for the transaction parts that it names.
 std::size_t RaftReplica::appliable() const {
     if (is_suspended() || is_applying_) return 0;
-    // While a snapshot is pending, the only entries are those that take_missed() has verified.
-    const RaftIndex certified = recovery_.target() ? recovery_.target()->index : gate_.certified();
-    const RaftIndex last = std::min(storage_.first_unwritten() - 1, certified);
+    const RaftIndex last = std::min(storage_.first_unwritten() - 1, gate_.certified());
     std::size_t ready = 0;
-    // Look past the first blocked entry, so that the parts needed by later entries are fetched in parallel.
-    std::size_t looked_ahead = 0;
     for (const RaftCommitted& each : committed_) {
         const bool is_here = each.index <= machine_.applied().index;  // covered by a snapshot
-        if ((each.index > last && !is_here) || looked_ahead > kLookAhead) break;
-        const bool is_command = each.entry.kind == RaftEntryKind::kCommand;
-        const bool waits = !is_here && is_command && options_.ready &&
-                           !options_.ready(each.index, *each.entry.data);
-        if (waits || looked_ahead > 0)
-            ++looked_ahead;
-        else
-            ++ready;
-        if (!is_here && is_command && places_rows(*each.entry.data)) break;
+        if (each.index > last && !is_here) break;
+        ++ready;
     }
     return ready;
 }
@@ -407,7 +391,6 @@ void RaftReplica::apply_committed() {
         machine_.apply_or_stop(entries, heads());
         is_applying_ = false;
         applied_index_.store(machine_.applied().index);
-        if (options_.on_applied) options_.on_applied();
         const std::vector<CommitDecision> rejections = machine_.take_rejections();
         for (std::size_t i = begin; i < next; ++i) {
             if (committed[i].entry.kind == RaftEntryKind::kCommand)

@@ -36,9 +36,6 @@ struct RaftReplicaOptions {
     /// Called on the replica's thread when the leader's log starts after this replica's last entry, so that the node
     /// must install a snapshot from another node.
     std::function<void()> need_state = [] {};
-    /// If set, called instead of `need_state` for a group whose state is only transaction parts (commands/parts.h). The
-    /// node must fetch the parts up to index `last`, then call on_parts_fetched().
-    std::function<void(RaftIndex last)> need_parts;
     /// Called on the replica's thread when a node is proven to be Byzantine.
     std::function<void(const Evidence&)> on_conviction;
     /// Called on the replica's thread when it stops following a leader that it considers faulty, at most once per term.
@@ -55,13 +52,6 @@ struct RaftReplicaOptions {
     SigningOptions signing;
     /// Called on an unrecoverable error. If it returns, the replica stays inactive.
     std::function<void(const Error&)> on_fatal = stop_node;
-    /// Returns whether the data that an entry needs from other groups has arrived. Call look_again() when the result
-    /// may have changed. Earlier entries that affect the result have already been applied.
-    std::function<bool(RaftIndex index, std::string_view entry)> ready;
-    /// Called on the replica's thread after entries have been applied.
-    std::function<void()> on_applied;
-    /// Returns an index after which the log must not be truncated, regardless of its size.
-    std::function<RaftIndex()> retain_after = [] { return UINT64_MAX; };
     /// Bytes of entries to retain in memory and on disk for lagging followers.
     std::size_t kept_bytes = 32u << 20;
     /// A transaction of at least this many bytes is applied incrementally, and Raft messages are processed in between.
@@ -142,18 +132,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Reloads the state from the store and continues, or requests a newer snapshot. Then calls `done` on the
     /// replica's thread.
     void resume(std::function<void()> done = {});
-    /// Reports that the transaction parts up to log index `last`, requested through RaftReplicaOptions::need_parts, are
-    /// in the store.
-    void on_parts_fetched(RaftIndex last);
-    /// Reports that the entry at index `entry` cannot be applied here. Requests a snapshot that includes it.
-    void need_state_with(RaftIndex entry);
-    /// Passes to `then` an encoded AppendEntries with one message's worth of committed entries after `index`, for
-    /// take_missed() on node `to`. Fails with 55000 if the in-memory log no longer has them.
-    void committed_after(RaftIndex index, RaftNode to,
-                         std::function<void(Result<std::string>)> then);
-    /// Collects entries from committed_after() on another node, and applies them once they fill the gap between this
-    /// replica and the start of the leader's log. If more are needed, calls `ask_on` with the last index collected.
-    void take_missed(AppendEntries page, std::function<void(RaftIndex behind)> ask_on);
     bool is_suspended() const { return recovery_.is_suspended(); }
     /// Returns whether the replica cannot continue without a snapshot.
     bool needs_state() const { return recovery_.needs_state(); }
@@ -161,12 +139,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftIndex min_state() const { return recovery_.min_index(); }
     /// Returns a lock that keeps entries from being applied while it is held.
     std::unique_lock<std::mutex> hold() { return std::unique_lock(applying_); }
-    /// Like hold(), for callers that write to the store. The result is unlocked during a snapshot installation.
-    std::unique_lock<std::mutex> hold_to_write() {
-        std::unique_lock held(applying_);
-        if (is_suspended()) held.unlock();
-        return held;
-    }
     std::unique_lock<std::mutex> try_hold() {
         return std::unique_lock(applying_, std::try_to_lock);
     }
@@ -222,8 +194,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Returns whether the replica started without any state: it is new to the group, or has lost its data.
     bool began_empty() const { return began_empty_; }
 
-    /// Wakes the replica's event loop, for example because the result of RaftReplicaOptions::ready may have changed.
-    /// Thread-safe.
+    /// Wakes the replica's event loop. Thread-safe.
     void look_again();
     /// Sends the commit index to the followers without delay. Call before sending them a message that depends on a
     /// recent commit. Thread-safe.
@@ -242,7 +213,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void set_on_shard_map(std::function<void()> told) {
         machine_.set_on_shard_map(std::move(told));
     }
-    void set_placement(Placement* placement) { machine_.set_placement(placement); }
     void set_digest_hooks(DigestHooks hooks) { machine_.set_digest_hooks(std::move(hooks)); }
     void set_origins(OriginRegistry* origins) override {
         DEBUG_ASSERT(!is_stepped_);
@@ -250,8 +220,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     }
     std::uint64_t replayed_entries() const override { return replayed_; }
     Result<std::uint64_t> droppable_index() override;
-    /// Returns the applied index that is durable in the store. Thread-safe.
-    Result<RaftIndex> durable_index() const { return TRY(machine_.durable()).index; }
     /// Reports the bytes written to the node's shared log since it was opened. The replica rewrites its old records at
     /// the end of the log, so that it does not pin old segments. Thread-safe.
     void log_has_grown(std::uint64_t bytes);
@@ -280,7 +248,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     static constexpr std::int64_t kBusyNanos = 5'000'000'000;
     static constexpr std::size_t kMessageBytes = 2u << 20;
     static constexpr std::size_t kApplyBytes = 1u << 20;
-    static constexpr std::size_t kLookAhead = 16;  // counted in log entries
 
     Status apply_standalone_log(const RaftPersisted& persisted);
     Status found(RaftPersisted& persisted);
@@ -313,6 +280,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void hand_over_as_witness();
     void reload();
     void finish_install();
+    /// Calls finish_install() in the next turn, if the pending snapshot is still the one at `index`.
+    void finish_install_later(RaftIndex index);
 
     /// Queues a task for the replica's thread. Drops it if the replica is stopping.
     void enqueue(std::function<void()> task);
@@ -439,5 +408,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::function<void()> wake_;  // under wake_mutex_
     std::function<void()> take_turn_;
 };
+
+/// Returns this node's replica of a group, or nullptr if it has none.
+using FindReplica = std::function<std::shared_ptr<RaftReplica>(std::uint64_t group)>;
 
 }  // namespace aerolith

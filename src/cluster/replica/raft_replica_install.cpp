@@ -15,31 +15,22 @@ void RaftReplica::begin_install(RaftSnapshot snapshot) {
     committed_.clear();
     written_.clear();
     delivered_ = index;
-    if (options_.need_parts) return options_.need_parts(index);
     recovery_.set_min_index(index);
     // A previously installed snapshot may already cover this one.
-    if (machine_.applied().index >= index || is_witness()) return on_parts_fetched(index);
-    ask_for_state();
+    if (machine_.applied().index < index && !is_witness()) return ask_for_state();
+    finish_install_later(index);
+}
+
+void RaftReplica::finish_install_later(RaftIndex index) {
+    enqueue([this, index] {
+        if (recovery_.target() && recovery_.target()->index == index && !is_suspended())
+            finish_install();
+    });
 }
 
 void RaftReplica::ask_for_state() {
     recovery_.request_state();
     options_.need_state();
-}
-
-void RaftReplica::on_parts_fetched(RaftIndex last) {
-    enqueue([this, last] {
-        if (recovery_.target() && recovery_.target()->index == last && !is_suspended())
-            finish_install();
-    });
-}
-
-void RaftReplica::need_state_with(RaftIndex entry) {
-    enqueue([this, entry] {
-        if (machine_.applied().index >= entry) return;
-        recovery_.raise_min_index(entry);
-        ask_for_state();
-    });
 }
 
 std::unique_lock<std::mutex> RaftReplica::try_hold_briefly() {
@@ -69,7 +60,7 @@ bool RaftReplica::suspend_unless_past(RaftIndex index) {
 }
 
 bool RaftReplica::lacks_group_rows() const {
-    return is_suspended() && group() != kSystemGroup && !options_.need_parts;
+    return is_suspended() && group() != kSystemGroup;
 }
 
 void RaftReplica::resume(std::function<void()> done) {
@@ -94,9 +85,6 @@ void RaftReplica::reload() {
                                           "whether the changes exist before retrying."));
     committed_.clear();
     recovery_.resume();
-    if (options_.on_applied) options_.on_applied();
-    if (recovery_.target() && options_.need_parts)
-        return options_.need_parts(recovery_.target()->index);
     if (recovery_.target()) return finish_install();
     for (RaftIndex index = applied + 1; index <= delivered_; ++index)
         committed_.push_back({index, *core_->entry(index)});
@@ -104,6 +92,7 @@ void RaftReplica::reload() {
 
 void RaftReplica::finish_install() {
     const ChainAnchor anchor = recovery_.target_anchor();
+    // A witness skips the entries of the snapshot.
     if (machine_.applied().index < anchor.index) {
         AppliedState applied = machine_.applied();
         applied.index = anchor.index;
@@ -115,7 +104,6 @@ void RaftReplica::finish_install() {
         Status adopted = machine_.adopt(std::move(applied));
         if (!adopted.ok()) return options_.on_fatal(adopted.error());
         applied_index_.store(anchor.index);
-        if (options_.on_applied) options_.on_applied();
     }
     gate_.begin(anchor, recovery_.target()->configuration, recovery_.target()->configuration_index,
                 {}, applied_anchor());

@@ -200,14 +200,14 @@ RaftIndex RaftReplica::known_to_members() const {
 }
 
 void RaftReplica::discard(std::size_t kept_bytes) {
-    std::lock_guard lock(applying_);  // keeps retain_after() valid
+    std::lock_guard lock(applying_);  // excludes suspend()
     Result<AppliedState> durable = machine_.durable();
     if (is_suspended() || !durable.ok() || durable->index <= 1) return;
     if (durable->index > delivered_) return;  // the snapshot is ahead of the log
     if (gate_.is_byzantine_mode() &&
         durable->index > std::min(gate_.certificates().provable(), core_->status().commit))
         return;
-    const RaftIndex last = std::min({durable->index, options_.retain_after(), known_to_members()});
+    const RaftIndex last = std::min(durable->index, known_to_members());
     RaftIndex first = retention_.first_to_retain(kept_bytes, last);
     if (first == retention_.first_index()) return;
     take(core_->snapshot_taken(snapshot_of(*durable), durable->index + 1 - first));

@@ -75,8 +75,9 @@ void RaftReplica::end_turn() {
     if (failed_) return;
     // Nested turns during a large apply may commit more entries.
     while (!core_->leads() && appliable() > 0) apply_committed();
+    // An apply that was running when the snapshot was announced may have reached it.
     if (recovery_.note_applied(machine_.applied().index))
-        on_parts_fetched(recovery_.target()->index);
+        finish_install_later(recovery_.target()->index);
     retention_.publish_truncation();
     publish();
     announce_commit();

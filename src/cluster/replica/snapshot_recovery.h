@@ -6,15 +6,12 @@
 
 namespace aerolith {
 
-/// The state of a replica that cannot catch up from the leader's log. The replica either installs a snapshot or
-/// collects the missed entries from other nodes. Used on the replica's thread unless stated otherwise.
+/// The state of a replica that cannot catch up from the leader's log, and must install a snapshot.
+/// Used on the replica's thread unless stated otherwise.
 class SnapshotRecovery {
   public:
     /// Starts to recover up to the snapshot that the leader has announced.
-    void begin(RaftSnapshot snapshot) {
-        target_ = std::move(snapshot);
-        missed_.clear();
-    }
+    void begin(RaftSnapshot snapshot) { target_ = std::move(snapshot); }
     void finish() {
         target_.reset();
         needs_state_.store(false);
@@ -23,13 +20,6 @@ class SnapshotRecovery {
     const std::optional<RaftSnapshot>& target() const { return target_; }
     /// Returns the position and chain head of the target. REQUIRES: target().
     ChainAnchor target_anchor() const;
-
-    /// Collects the page's entries up to the target, and returns the last index collected. If the page does not
-    /// continue the entries collected after `applied`, drops those and returns `nullopt`. REQUIRES: target().
-    std::optional<RaftIndex> collect(const AppendEntries& page, RaftIndex applied);
-    /// Removes and returns the collected entries. If `is_signed`, returns `nullopt` unless their hash chain leads from
-    /// `applied` to the target.
-    std::optional<RaftAppend> take_collected(const ChainAnchor& applied, bool is_signed);
 
     void set_min_index(RaftIndex index) { min_index_.store(index); }
     void raise_min_index(RaftIndex index) { min_index_.store(std::max(min_index(), index)); }
@@ -53,7 +43,6 @@ class SnapshotRecovery {
 
   private:
     std::optional<RaftSnapshot> target_;
-    std::vector<RaftEntry> missed_;  // the entries after the applied index
     std::atomic<bool> suspended_{false};
     std::atomic<bool> needs_state_{false};
     std::atomic<RaftIndex> min_index_{0};

@@ -18,9 +18,8 @@ enum class PeerService : std::uint8_t {
     kMembers = 3,     ///< membership changes and snapshot transfer
     kSessions = 4,    ///< listing and cancelling sessions on other nodes
     kFragments = 5,   ///< query plan fragments that run on other nodes
-    kParts = 6,       ///< transaction parts sent to the leaders of their groups
     kDigests = 7,     ///< row digests sent to the leader
-    kRows = 8,        ///< access to rows that only some nodes store
+    kRows = 8,        ///< each node's applied index and oldest snapshot
     kReadQuorum = 9,  ///< byzantine mode: the certified index of a node's log
     kGroups = 10,     ///< locks, reads and commits in commit groups
 };

@@ -4,6 +4,7 @@
 
 #include "cluster/shards/shard_merge.h"
 #include "common/bytes.h"
+#include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 
@@ -75,7 +76,7 @@ bool GroupBalance::is_small(const KeySpan& span) const {
 }
 
 std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& key) const {
-    const bool is_inner = key.size() > sizeof(std::uint32_t);
+    const bool is_inner = key.size() > sizeof(std::uint32_t) && !is_ledger_block_key(key);
     std::vector<std::string> keys{key};
     if (is_inner) {
         const auto starts_at_key = [&](std::size_t i) {

@@ -29,7 +29,7 @@ struct BalancedTables : GroupPlacement {
     void assign() { shards = assign_shards(*this, directory).value(); }
     void change(ShardStart::Group how, const std::string& at, bool is_automatic = true) {
         const ShardStart start{how, at, {}};
-        shards = place_shards_in_groups(3, shards, {&start, 1}, is_automatic).value();
+        shards = place_shards(shards, {&start, 1}, is_automatic).value();
         assign();
     }
     /// Returns one digit for each index from 1 to 5: the group of the given row.
@@ -91,7 +91,7 @@ TEST_CASE_FIXTURE(BalancedTables, "commit groups: dropping a table does not move
     rule(2).policy = rule(3).policy = eu;
     assign();
     dropped = {kFirstUserIndexId + 2};
-    shards = without_index_in_groups(shards, *dropped.begin());
+    shards = without_index(shards, *dropped.begin());
     CHECK(groups() == "22422");
     CHECK(assign_shards(*this, directory).value() == shards);
 }

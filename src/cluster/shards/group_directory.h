@@ -44,13 +44,23 @@ struct GroupSpec {
     std::set<RaftNode> planned_voters() const;
 };
 
+/// The placement of a ledger table's history, which shares its index with that of all other tables.
+struct HistoryRule {
+    std::string prefix;  ///< of the keys of its blocks
+    std::string labels;
+
+    bool operator==(const HistoryRule&) const = default;
+    void fields(auto& archive) { archive(prefix, labels); }
+};
+
 /// The commit groups of a cluster. Groups are reused, but never deleted. The first is always active, with the default
 /// policy. Stored as the number of groups (u32), followed by the fields.
 struct GroupDirectory {
-    std::uint32_t min_groups = 0;   ///< the value of --commit-groups
-    std::vector<GroupSpec> groups;  ///< from kFirstCommitGroup on
+    std::uint32_t min_groups = 0;          ///< the value of --commit-groups
+    std::vector<GroupSpec> groups;         ///< from kFirstCommitGroup on
+    std::vector<HistoryRule> histories{};  ///< in key order
     bool operator==(const GroupDirectory&) const = default;
-    void fields(auto& archive) { archive(min_groups, groups); }
+    void fields(auto& archive) { archive(min_groups, groups, histories); }
 
     /// Returns the applied directory, which is empty if the cluster has no commit groups.
     static Result<GroupDirectory> read(MvccStore& store);

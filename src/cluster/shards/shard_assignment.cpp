@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "common/bytes.h"
+#include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 
@@ -35,6 +36,10 @@ void ShardAssignment::add_slices(std::size_t shard, const std::set<std::uint32_t
             rest.start = keys.end;
         else
             add_until(keys.end, placement_.rules.at(*index));
+    }
+    for (const HistoryRule& history : directory().histories) {
+        add_until(history.prefix, {});
+        add_until(prefix_end(history.prefix), {{0, history.labels}, kLedgerBlockIndex});
     }
     add_until(rest.end, {});
 }

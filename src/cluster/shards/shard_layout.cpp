@@ -15,8 +15,8 @@ constexpr std::size_t kIndexBytes = 4;
 
 class ShardPlacer {
   public:
-    ShardPlacer(std::vector<Shard> shards, bool is_automatic, std::uint32_t commit_groups)
-        : shards_(std::move(shards)), by_itself_(is_automatic), commit_groups_(commit_groups) {
+    ShardPlacer(std::vector<Shard> shards, bool is_automatic)
+        : shards_(std::move(shards)), by_itself_(is_automatic) {
         for (const Shard& shard : shards_) {
             last_id_ = std::max(last_id_, shard.id.value);
             last_group_ = std::max(last_group_, shard.group);
@@ -35,7 +35,7 @@ class ShardPlacer {
         if (is_new) TRY(cut(at++, start.key));
         shards_[at].is_automatic = by_itself_ && (is_new || shards_[at].is_automatic);
         if (is_new && copies_automatic_split(start)) shards_[at].is_automatic = true;
-        choose_group(start, at, is_new);
+        if (last_group_ != kSystemGroup) choose_group(start, at, is_new);
         return {};
     }
     std::vector<Shard> take() { return std::move(shards_); }
@@ -63,22 +63,14 @@ class ShardPlacer {
     void choose_group(const ShardStart& start, std::size_t at, bool is_new) {
         using Group = ShardStart::Group;
         const std::size_t end = by_itself_ ? at + 1 : end_of_auto_splits(at);
-        const std::uint64_t before = shards_[at].group;
-        const auto in_group =
-            static_cast<std::size_t>(std::ranges::count(shards_, before, &Shard::group));
-        if (before != kSystemGroup && in_group == end - at) return;
         std::uint64_t group;
         if (start.group == Group::kLike)
             group = shards_[shard_at(shards_, start.like)].group;
         else if (start.group == Group::kOwn || (start.group == Group::kNew && is_new))
-            group = commit_groups_ > 0 ? emptiest_commit_group(at) : free_group();
+            group = emptiest_commit_group(at);
         else
             return;
         for (std::size_t i = at; i < end; ++i) shards_[i].group = group;
-        if (commit_groups_ > 0) return;
-        std::erase_if(shards_, [group](const Shard& shard) {
-            return has_no_keys(shard) && shard.group == group;
-        });
     }
 
     /// Returns the position after the shards that were automatically split off shard `at`. They move with it.
@@ -90,15 +82,9 @@ class ShardPlacer {
         return end;
     }
 
-    /// Returns a group that has no keys, or else a new group id.
-    std::uint64_t free_group() {
-        const auto waiting = std::ranges::find_if(shards_, has_no_keys);
-        return waiting == shards_.end() ? ++last_group_ : waiting->group;
-    }
-
     std::uint64_t emptiest_commit_group(std::size_t at) const {
         const KeySpan index = KeySpan::of_prefix(shards_[at].start.substr(0, kIndexBytes));
-        std::vector<std::pair<std::size_t, std::size_t>> counts(commit_groups_);
+        std::vector<std::pair<std::size_t, std::size_t>> counts(last_group_ - kSystemGroup);
         for (const Shard& shard : shards_) {
             if (shard.group == kSystemGroup || has_no_keys(shard) || &shard == &shards_[at])
                 continue;
@@ -112,7 +98,6 @@ class ShardPlacer {
 
     std::vector<Shard> shards_;
     const bool by_itself_;
-    const std::uint32_t commit_groups_;
     std::uint64_t last_id_ = 0, last_group_ = 0;
 };
 
@@ -147,23 +132,9 @@ std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
 
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts, bool is_automatic) {
-    return place_shards_in_groups(0, std::move(shards), starts, is_automatic);
-}
-
-Result<std::vector<Shard>> place_shards_in_groups(std::uint32_t count, std::vector<Shard> shards,
-                                                  std::span<const ShardStart> starts,
-                                                  bool is_automatic) {
-    ShardPlacer placer(std::move(shards), is_automatic, count);
+    ShardPlacer placer(std::move(shards), is_automatic);
     for (const ShardStart& start : starts) TRY(placer.place(start));
     return placer.take();
-}
-
-Result<std::vector<Shard>> split_shards(std::vector<Shard> shards,
-                                        std::span<const std::string_view> boundaries) {
-    std::vector<ShardStart> starts;
-    for (std::string_view boundary : boundaries)
-        starts.push_back({ShardStart::Group::kNew, boundary, {}});
-    return place_shards(std::move(shards), starts);
 }
 
 }  // namespace aerolith

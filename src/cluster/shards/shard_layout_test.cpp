@@ -15,19 +15,29 @@ std::uint64_t group_at(const std::vector<Shard>& shards, std::string_view key) {
     return shards[shard_at(shards, key)].group;
 }
 
+constexpr std::uint64_t kHome = 2;
+
+std::vector<Shard> three_commit_groups() {
+    std::vector<Shard> shards = ShardMap::initial();
+    shards.back().group = kHome;
+    for (std::uint64_t group = kHome; group < kHome + 3; ++group)
+        shards.insert(shards.end() - 1, Shard{{group + 1}, group, shards[0].end, shards[0].end});
+    return shards;
+}
+
 /// One table in two shards, and what lies behind it where it was before.
 std::vector<Shard> one_table() {
     const ShardStart starts[] = {
         {Group::kSame, kBehind, {}}, {Group::kOwn, kFirst, {}}, {Group::kOwn, kInner, {}}};
-    return place_shards(ShardMap::initial(), starts).value();
+    return place_shards(three_commit_groups(), starts).value();
 }
 
 TEST_CASE("what lies behind a table stays in the group it was in") {
     const std::vector<Shard> shards = one_table();
-    REQUIRE(shards.size() == 5);
-    CHECK(group_at(shards, kFirst) == 2);
-    CHECK(group_at(shards, kInner) == 3);
-    CHECK(group_at(shards, kBehind) == kSystemGroup);
+    REQUIRE(shards.size() == 8);
+    CHECK(group_at(shards, kFirst) == 3);
+    CHECK(group_at(shards, kInner) == 4);
+    CHECK(group_at(shards, kBehind) == kHome);
     CHECK(place_shards(shards, {}).value() == shards);
     const ShardStart again{Group::kOwn, kInner, {}};
     CHECK(place_shards(shards, {&again, 1}).value() == shards);
@@ -38,16 +48,11 @@ TEST_CASE("shards of two tables share groups") {
                                  {Group::kLike, kSecond, kFirst},
                                  {Group::kLike, kSecondInner, kInner}};
     std::vector<Shard> shards = place_shards(one_table(), starts).value();
-    CHECK(group_at(shards, kSecond) == 2);
-    CHECK(group_at(shards, kSecondInner) == 3);
-    CHECK(group_at(shards, kBehindSecond) == kSystemGroup);
+    CHECK(group_at(shards, kSecond) == 3);
+    CHECK(group_at(shards, kSecondInner) == 4);
+    CHECK(group_at(shards, kBehindSecond) == kHome);
     CHECK(ShardMap::decode(ShardMap::encode(shards)).value() == shards);
 
-    const ShardStart apart{Group::kOwn, kSecond, {}}, left{Group::kLike, kFirst, kSecond};
-    shards = place_shards(shards, {&apart, 1}).value();
-    CHECK(group_at(shards, kSecond) == 4);
-    // Group 2 has no other shard: it would end with it.
-    CHECK(place_shards(shards, {&left, 1}).value() == shards);
     const ShardStart there{Group::kNew, kSecondInner, {}};
     CHECK(place_shards(shards, {&there, 1}).value() == shards);
 }
@@ -81,21 +86,18 @@ TEST_CASE("a colocated table's copy of an automatic split is automatic") {
 TEST_CASE("what was cut off a shard for its size goes where that goes") {
     const std::string third = kInner + "a", half_key = kInner + "0";
     const ShardStart for_size[] = {{Group::kSame, kInner, {}}, {Group::kSame, third, {}}};
-    std::vector<Shard> shards = place_shards(ShardMap::initial(), for_size, true).value();
-    CHECK(shards.size() == 4);
-    CHECK(group_at(shards, third) == kSystemGroup);
+    std::vector<Shard> shards = place_shards(three_commit_groups(), for_size, true).value();
+    CHECK(shards.size() == 7);
+    CHECK(group_at(shards, third) == kHome);
 
     const ShardStart asked_for[] = {{Group::kSame, kBehind, {}}, {Group::kNew, kFirst, {}}};
     shards = place_shards(shards, asked_for).value();
-    for (const std::string& key : {kFirst, kInner, third}) CHECK(group_at(shards, key) == 2);
-    CHECK(group_at(shards, kBehind) == kSystemGroup);
-    // They are all there is of group 2, which cannot end.
-    const ShardStart again{Group::kOwn, kFirst, {}};
-    CHECK(place_shards(shards, {&again, 1}).value() == shards);
+    for (const std::string& key : {kFirst, kInner, third}) CHECK(group_at(shards, key) == 3);
+    CHECK(group_at(shards, kBehind) == kHome);
     const ShardStart half{Group::kNew, half_key, {}};
     shards = place_shards(shards, {&half, 1}).value();
-    CHECK(group_at(shards, kInner) == 2);
-    CHECK(group_at(shards, third) == 3);
+    CHECK(group_at(shards, kInner) == 3);
+    CHECK(group_at(shards, third) == 4);
 }
 
 }  // namespace

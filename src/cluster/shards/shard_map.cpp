@@ -73,9 +73,6 @@ void ShardMap::replace(std::vector<Shard> shards) {
     ASSERT(check_shards(shards).ok());
     auto next = std::make_shared<const std::vector<Shard>>(std::move(shards));
     std::lock_guard lock(mutex_);
-    one_group_.store(std::ranges::all_of(*next, [](const Shard& shard) {
-        return shard.group == kSystemGroup || has_no_keys(shard);
-    }));
     shards_ = std::move(next);
 }
 

@@ -41,8 +41,8 @@ struct Shard {
     bool operator==(const Shard&) const = default;
 };
 
-/// Returns whether the shard is an empty placeholder. A group that has lost its last shard keeps one until the group is
-/// reused.
+/// Returns whether the shard is an empty placeholder. Each commit group has one, which keeps its
+/// replicas open while it has no keys.
 inline bool has_no_keys(const Shard& shard) {
     return !shard.end.empty() && shard.start == shard.end;
 }
@@ -63,15 +63,12 @@ class ShardMap {
     std::shared_ptr<const std::vector<Shard>> shards() const;
     void replace(std::vector<Shard> shards);
     Shard shard_of(std::string_view key) const;
-    /// Returns whether all keys belong to the system group.
-    bool has_one_group() const { return one_group_.load(std::memory_order_relaxed); }
     /// Returns the shards that overlap `span`, in key order.
     std::vector<Shard> shards_of(const KeySpan& span) const;
 
   private:
     mutable std::mutex mutex_;
     std::shared_ptr<const std::vector<Shard>> shards_;
-    std::atomic<bool> one_group_{true};
 };
 
 /// Returns the shard's key range, with an unbounded end replaced by a key above all row keys.

@@ -10,19 +10,6 @@ namespace aerolith {
 
 namespace {
 
-/// Called after a shard has left its group. Adds an empty placeholder shard if it was the group's last.
-void leave_group(std::vector<Shard>& shards, Shard left) {
-    if (left.group == kSystemGroup || std::ranges::count(shards, left.group, &Shard::group) > 0)
-        return;
-    left.start = left.end = shards.front().end;
-    left.is_automatic = false;
-    shards.insert(shards.begin() + 1, std::move(left));
-}
-
-bool takes_others(const Shard& shard) {
-    return shard.group == kSystemGroup || !is_within_index(shard);
-}
-
 bool begins_user_keys(const std::vector<Shard>& shards, std::size_t at) {
     return at == 0 || shards[at].start == shards.front().end;
 }
@@ -31,10 +18,8 @@ bool begins_user_keys(const std::vector<Shard>& shards, std::size_t at) {
 
 void merge_with_previous(std::vector<Shard>& shards, std::size_t at) {
     if (begins_user_keys(shards, at)) return;
-    Shard ended = std::move(shards[at]);
-    shards[at - 1].end = ended.end;
+    shards[at - 1].end = shards[at].end;
     shards.erase(shards.begin() + static_cast<std::ptrdiff_t>(at));
-    leave_group(shards, std::move(ended));
 }
 
 std::vector<std::string> inner_boundaries(const std::vector<Shard>& shards,
@@ -81,24 +66,22 @@ std::vector<std::size_t> choose_merges(std::vector<std::uint64_t> weights, std::
 }
 
 std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index) {
+    const bool has_commit_groups = shards.back().group != kSystemGroup;
+    const std::uint64_t home = has_commit_groups ? kFirstCommitGroup : kSystemGroup;
+    if (has_commit_groups) cut_after_index(shards, index);  // the following tables keep their group
     std::string prefix;
     append_big(prefix, index);
     for (const std::string& key : inner_boundaries(shards, prefix))
         merge_with_previous(shards, shard_at(shards, key));
     std::size_t at = shard_at(shards, prefix);
     if (shards[at].start != prefix) return shards;
-    if (!begins_user_keys(shards, at) && takes_others(shards[at - 1])) {
-        merge_with_previous(shards, at);
-        at = shard_at(shards, prefix);
-    } else if (shards[at].group != kSystemGroup) {
-        Shard before = shards[at];
-        shards[at].group = kSystemGroup;
-        leave_group(shards, std::move(before));
-        at = shard_at(shards, prefix);
-    }
+    if (!begins_user_keys(shards, at) && !is_within_index(shards[at - 1]))
+        merge_with_previous(shards, at--);
+    else
+        shards[at].group = home;
     // The boundary that marked the end of the index is no longer needed.
-    if (at + 1 < shards.size() && shards[at].group == kSystemGroup &&
-        shards[at + 1].group == kSystemGroup)
+    if (at + 1 < shards.size() && shards[at].group == home && shards[at + 1].group == home &&
+        !is_within_index(shards[at + 1]))
         merge_with_previous(shards, at + 1);
     return shards;
 }
@@ -110,18 +93,6 @@ void cut_after_index(std::vector<Shard>& shards, std::uint32_t index) {
     const ShardId id{std::ranges::max(shards, {}, &Shard::id).id.value + 1};
     Shard rest{id, shards[at].group, keys.end, std::exchange(shards[at].end, keys.end), true};
     shards.insert(shards.begin() + static_cast<std::ptrdiff_t>(at) + 1, std::move(rest));
-}
-
-std::vector<Shard> without_index_in_groups(std::vector<Shard> shards, std::uint32_t index) {
-    cut_after_index(shards, index);  // the following tables keep their group
-    for (Shard& shard : shards)
-        if (shard.group == kFirstCommitGroup && !has_no_keys(shard) && !is_within_index(shard))
-            shard.group = kSystemGroup;
-    shards = without_index(std::move(shards), index);
-    for (Shard& shard : shards)
-        if (shard.group == kSystemGroup && shard.id != kSystemShard)
-            shard.group = kFirstCommitGroup;
-    return shards;
 }
 
 }  // namespace aerolith

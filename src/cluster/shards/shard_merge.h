@@ -4,10 +4,6 @@
 
 namespace aerolith {
 
-// Merging shards. A merge moves no rows and never deletes a Raft group: transaction parts may be in flight to the
-// group, and a node may still have to apply commits that name them. An emptied group is reused for the next shard that
-// needs one.
-
 /// Merges the shard at position `at` into the previous one. Does nothing if that would extend the system shard.
 void merge_with_previous(std::vector<Shard>& shards, std::size_t at);
 
@@ -26,10 +22,8 @@ std::vector<std::size_t> choose_merges(std::vector<std::uint64_t> weights, std::
 /// Adds an automatic boundary at the end of an index, if a shard starts in the index and extends beyond it.
 void cut_after_index(std::vector<Shard>& shards, std::uint32_t index);
 
-/// Returns the map without the shards of a dropped index. The index's key range goes to the system group, or to a
-/// neighbouring shard that is not dedicated to one table.
+/// Returns the map without the shards of a dropped index. The index's key range goes to a neighbouring shard that is
+/// not dedicated to one table, or else to the group in which new tables start.
 std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index);
-/// Like without_index(), for a cluster with commit groups. The first of them takes the place of the system group.
-std::vector<Shard> without_index_in_groups(std::vector<Shard> shards, std::uint32_t index);
 
 }  // namespace aerolith

@@ -77,7 +77,7 @@ std::string transaction_with_parts(std::initializer_list<std::string_view> parts
     const std::string inner = builder.take();
     CommitParts commit;
     for (const std::string_view part : parts)
-        commit.parts.push_back({3, 4, static_cast<std::uint32_t>(part.size()), digest_of(part)});
+        commit.parts.push_back({4, static_cast<std::uint32_t>(part.size()), digest_of(part)});
     commit.inner = inner;
     return encode_entry(OriginatedCommand{{1, 2}, encode_entry(commit)});
 }

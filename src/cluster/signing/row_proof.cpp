@@ -46,11 +46,11 @@ Result<WriteTransaction> transaction_in(std::string_view entry) {
     return WriteTransaction{step.commit, {}, step.writes};
 }
 
-/// Checks that the proof's writes are a prefix of the group's parts that the entry references.
+/// Checks that the proof's writes are a prefix of the parts that the entry references.
 Status check_parts(const std::vector<PartRef>& parts, const RowProof& proof) {
     std::string_view rest = proof.writes;
     for (const PartRef& part : parts) {
-        if (part.group != proof.group || rest.empty()) continue;
+        if (rest.empty()) break;
         if (part.bytes > rest.size() || digest_of(rest.substr(0, part.bytes)) != part.digest)
             return not_proven("the transaction parts in the row proof do not match the log entry");
         rest.remove_prefix(part.bytes);

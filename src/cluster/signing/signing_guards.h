@@ -9,28 +9,27 @@ namespace aerolith {
 class SigningGuards {
   public:
     enum Guard {
-        kSegments,  ///< log entries must match a kSegment attestation signed by their leader
+        kSegments,      ///< log entries must match a kSegment attestation signed by their leader
         kCertificates,  ///< only entries acknowledged by a quorum are applied
-        kSignatures,  ///< attestations must have a valid signature
-        kCertified,  ///< entries covered by a quorum certificate are not replaced
-        kEvidence,  ///< contradictory attestations mark their signer as Byzantine
+        kSignatures,    ///< attestations must have a valid signature
+        kCertified,     ///< entries covered by a quorum certificate are not replaced
+        kEvidence,      ///< contradictory attestations mark their signer as Byzantine
         /// Byzantine mode: an entry is applied only after a quorum has confirmed its certificate
         kSecondPhase,
         kNewTerm,  ///< byzantine mode: a leader's log must include its voters' certificates
         // Transactions in byzantine mode
-        kOwnEntry,  ///< a commit succeeds only after the requesting node has applied its log entry
+        kOwnEntry,   ///< a commit succeeds only after the requesting node has applied its log entry
         kOwnDigest,  ///< a commit's log entry must have the digest of what the requesting node sent
         /// A commit is reported as failed only after its CommitTicket is used up, so that it cannot take effect later
         kAbandonment,
-        kTickets,  ///< a commit without a valid CommitTicket is rejected
-        kVersions,     ///< a write must name the newest version of its row
-        kTableLocks,   ///< no holder of a conflicting table lock may have committed
-        kReads,        ///< the reads of a serializable transaction must be unchanged
-        kTimestamps,   ///< commit timestamps must rise
+        kTickets,     ///< a commit without a valid CommitTicket is rejected
+        kVersions,    ///< a write must name the newest version of its row
+        kTableLocks,  ///< no holder of a conflicting table lock may have committed
+        kReads,       ///< the reads of a serializable transaction must be unchanged
+        kTimestamps,  ///< commit timestamps must rise
         kReadQuorum,  ///< a quorum must confirm that each read snapshot is current
         /// A read at a past timestamp requires that the log has closed that timestamp (TimestampAdvance)
         kClosedPast,
-        kParts,  ///< a transaction part counts as logged only after this node has applied it
         kCount
     };
 

@@ -14,12 +14,6 @@ Result<std::uint64_t> read_number(MvccStore& store, std::string_view name) {
     return ByteReader(value).get<std::uint64_t>();
 }
 
-/// Returns the ranges whose rows only some nodes store; nullptr if there are none.
-std::shared_ptr<const PlacedRanges> placed_ranges(const ApplyContext& context) {
-    const Placement* placement = context.placement();
-    return placement && !placement->is_everywhere() ? placement->ranges() : nullptr;
-}
-
 Result<CommitChecker::LastHolders> read_last_holders(MvccStore& store, std::uint32_t table) {
     CommitChecker::LastHolders last{};
     std::string value;
@@ -63,9 +57,7 @@ Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner)
     ByteReader outer(inner);
     if (TRY(outer.get<CommandKind>()) == CommitParts::kId)
         content.parts = TRY(CommitParts::decode(outer));
-    // The key ranges are the leader's claim. A node that believed it could skip rows that it needs.
-    content.parts.keys.clear();
-    content.parts.sorted = 0;  // so is their order
+    content.parts.sorted = 0;  // the order of the keys is only the leader's claim
     content.writes = TRY(writes_of(content.parts.inner));
     ByteReader reader(TRY(Notify::transaction_of(content.parts.inner)).substr(sizeof(CommandKind)));
     content.commit = TRY(WriteTransaction::decode(reader)).commit;
@@ -145,10 +137,6 @@ Result<bool> CommitChecker::is_in_order(Timestamp commit) {
 // A live row that is no newer than the snapshot was in the snapshot. If all rows are, and they are
 // as many, the range is unchanged.
 Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot) {
-    if (const auto placed = placed_ranges(context_)) {
-        const auto range = range_from(*placed, read.start);
-        if (range != placed->end() && range->span.start < read.end) return true;
-    }
     std::uint64_t count = 0;
     const auto rows = store_.engine().iterate(Family::kRows, read.start, read.end);
     for (rows->seek(read.start); rows->valid(); rows->next()) {
@@ -160,10 +148,9 @@ Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot)
 }
 
 Result<bool> CommitChecker::versions_hold(std::string_view writes) {
-    const auto placed = placed_ranges(context_);
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
-        if (!write.replaces || (placed && range_of(*placed, write.key))) continue;
+        if (!write.replaces) continue;
         Timestamp newest;
         if (const auto found = versions_.find(write.key); found != versions_.end()) {
             newest = found->second;

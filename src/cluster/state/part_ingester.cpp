@@ -7,9 +7,8 @@ namespace aerolith {
 /// The files of one transaction. Thread-safe.
 class PartIngester::Job {
   public:
-    Job(MvccStore& store, const PartRef& first, const Placement* placement,
-        std::optional<Timestamp> commit)
-        : first(first), store_(store), placement_(placement), commit_(commit) {}
+    Job(MvccStore& store, const PartRef& first, std::optional<Timestamp> commit)
+        : first(first), store_(store), commit_(commit) {}
     ~Job() {
         if (staged_) store_.engine().discard_staging(staged_->id);
     }
@@ -66,24 +65,21 @@ class PartIngester::Job {
             writer_.reset();
             return true;
         }
-        // The part arrives through another group's log, which may be lagging.
-        if (!TRY(store_.get_state(state_names::part(next->group, next->index), body_)))
-            return is_busy = false;
+        // A part that was dropped meanwhile belongs to a transaction that cannot commit.
+        if (!TRY(store_.get_state(state_names::part(next->index), body_))) return is_busy = false;
         is_busy.store(true);
         unparsed_ += TRY(verified_writes(*next, body_));
         const std::string_view whole = TRY(whole_writes(unparsed_));
-        TRY(for_each_write(
-            whole, [&](WriteEffect effect, std::string_view key, std::string_view row) {
-                return !placement_ || placement_->applies_to(key) ? writer_->add(effect, key, row)
-                                                                  : Status();
-            }));
+        TRY(for_each_write(whole,
+                           [&](WriteEffect effect, std::string_view key, std::string_view row) {
+                               return writer_->add(effect, key, row);
+                           }));
         unparsed_.erase(0, whole.size());
         ++done_;
         return true;
     }
 
     MvccStore& store_;
-    const Placement* const placement_;
     const std::optional<Timestamp> commit_;
 
     std::mutex queue_mutex_;  // lock after work_mutex_
@@ -107,15 +103,14 @@ void PartIngester::stop() {
     discarded_.clear();
 }
 
-void PartIngester::prepare(const PartRef& first, std::vector<PartRef> parts, bool is_last,
-                           const Placement* placement) {
+void PartIngester::prepare(const PartRef& first, std::vector<PartRef> parts, bool is_last) {
     constexpr std::chrono::milliseconds kLookForPartsEvery{50};
     if (!scheduler_) return;
     {
         const std::lock_guard lock(mutex_);
         auto job = std::ranges::find(jobs_, first, &Job::first);
         if (job == jobs_.end())
-            job = jobs_.insert(job, std::make_shared<Job>(store_, first, placement, std::nullopt));
+            job = jobs_.insert(job, std::make_shared<Job>(store_, first, std::nullopt));
         (*job)->add(std::move(parts), is_last);
     }
     if (!service_)
@@ -150,11 +145,11 @@ PartIngester::JobPtr PartIngester::take(const PartRef& first) {
 }
 
 Result<StagedCommit> PartIngester::finish(const PartRef& first, std::vector<PartRef> parts,
-                                          Timestamp commit, const Placement* placement,
+                                          Timestamp commit,
                                           const std::function<void()>& on_progress) {
     JobPtr job = take(first);
     if (!job || !job->has_exactly(parts)) {
-        job = std::make_shared<Job>(store_, first, placement, commit);
+        job = std::make_shared<Job>(store_, first, commit);
         job->add(std::move(parts), true);
     }
     while (job->step())
@@ -165,9 +160,7 @@ Result<StagedCommit> PartIngester::finish(const PartRef& first, std::vector<Part
 void PartIngester::discard(const std::vector<PartRef>& parts) {
     const std::lock_guard lock(mutex_);
     std::erase_if(jobs_, [&](const JobPtr& job) {
-        const auto is_first = [&](const PartRef& part) {
-            return part.group == job->first.group && part.index == job->first.index;
-        };
+        const auto is_first = [&](const PartRef& part) { return part.index == job->first.index; };
         if (std::ranges::none_of(parts, is_first)) return false;
         discarded_.push_back(job);
         return true;

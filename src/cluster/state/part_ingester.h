@@ -22,12 +22,10 @@ class PartIngester {
 
     /// Queues transaction parts for conversion in the background. `first` is the transaction's first part, which
     /// identifies it. `is_last` is true if no more parts will follow.
-    void prepare(const PartRef& first, std::vector<PartRef> parts, bool is_last,
-                 const Placement* placement);
+    void prepare(const PartRef& first, std::vector<PartRef> parts, bool is_last);
     /// Completes and returns the table files for exactly these transaction parts; `first` identifies the transaction.
     /// Calls `on_progress`, if set, after each part.
     Result<StagedCommit> finish(const PartRef& first, std::vector<PartRef> parts, Timestamp commit,
-                                const Placement* placement,
                                 const std::function<void()>& on_progress);
     /// Discards the files and queued work of each transaction whose first transaction part is in `parts`.
     void discard(const std::vector<PartRef>& parts);

@@ -11,8 +11,6 @@ struct SalvagedLog {
     RaftIndex index = 0;
     RaftTerm term = 0;
     Timestamp commit;
-    /// The number of log entries that were not applied, because the first of them needs a missing transaction part.
-    std::uint64_t entries_left = 0;
     std::vector<KeySpan> missing;     ///< key ranges that this node lacked, fully or in part
     bool has_undone_commits = false;  ///< the node had parts of commits after `commit`
     bool has_lost_row_locks = false;  ///< commit groups held those of prepared transactions
@@ -22,7 +20,7 @@ struct SalvagedLog {
 /// in the member's log, since committed ones cannot be told from the rest, and erases the cluster metadata. Fails with
 /// 55000 if the member was installing a snapshot. With commit groups, then rolls back to `point`; see salvage_groups.h.
 /// REQUIRES: `store` and `log` are not otherwise in use.
-Result<SalvagedLog> salvage_member(RaftNode self, MvccStore& store, LogStore& log,
+Result<SalvagedLog> salvage_member(MvccStore& store, LogStore& log,
                                    const std::optional<RecoveryPoint>& point);
 
 }  // namespace aerolith

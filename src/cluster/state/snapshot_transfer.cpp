@@ -1,9 +1,9 @@
 #include "cluster/state/snapshot_transfer.h"
 
 #include "cluster/commands/group_commit.h"
-#include "cluster/placement/placement.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/shards/shard_map.h"
+#include "cluster/state/applied_state.h"
 #include "cluster/state/state_names.h"
 #include "common/bytes.h"
 
@@ -181,7 +181,6 @@ Status SnapshotImport::wipe() {
           KeySpan{first_group + '\0', prefix_end(state_names::kAppliedPrefix)},
           KeySpan::of_prefix(state_names::kGroupPrefix),
           KeySpan::of_prefix(state_names::kMemberPrefix),
-          KeySpan::of_prefix(state_names::kPartPrefix),
           KeySpan::of_prefix(state_names::kAdminStatePrefix)}) {
         batch->erase_range(Family::kState, from, kept.start);
         from = kept.end;
@@ -222,12 +221,10 @@ void SnapshotImport::take(Result<std::string> answer) {
         ask(transfer_);
 }
 
-/// Keys arrive in order, so a group's applied state precedes its parts.
 Status SnapshotImport::take_state(StoreBatch& batch, std::string_view name,
                                   std::string_view value) {
     const bool is_of_group =
         name.starts_with(state_names::kAppliedPrefix) && name != state_names::applied(kSystemGroup);
-    static_assert(state_names::kCommitGroups < state_names::kAppliedPrefix);
     if (name == state_names::kCommitGroups) has_commit_groups_ = true;
     if (!is_of_group) {
         batch.put(Family::kState, name, value);
@@ -236,19 +233,10 @@ Status SnapshotImport::take_state(StoreBatch& batch, std::string_view name,
     if (name.size() != state_names::applied(kSystemGroup).size())
         return Error(SqlState::kDataCorrupted, "a snapshot from another node has a malformed key");
     const auto group = load_big<std::uint64_t>(name.data() + state_names::kAppliedPrefix.size());
-    std::string own;
-    if (has_commit_groups_) {
-        if (TRY(store_.get_state(name, own))) return {};
-        // The node has missed the creation of the group. Its replica starts here, without rows.
-        batch.put(Family::kState, name, value);
-        batch.put(Family::kState, state_names::incomplete_group(group), {});
-        return {};
-    }
-    const RaftIndex theirs = TRY(decode_applied(value)).index;
-    batch.erase_range(Family::kState, state_names::part(group, 0),
-                      state_names::part(group, theirs + 1));
-    if (!TRY(store_.get_state(name, own)) || TRY(decode_applied(own)).index < theirs)
-        batch.put(Family::kState, name, value);
+    if (std::string own; TRY(store_.get_state(name, own))) return {};
+    // The node has missed the creation of the group. Its replica starts here, without rows.
+    batch.put(Family::kState, name, value);
+    batch.put(Family::kState, state_names::incomplete_group(group), {});
     return {};
 }
 
@@ -277,8 +265,11 @@ Status SnapshotImport::complete() {
     TRY(check_applied(store_, least_));
     if (!has_commit_groups_ && TRY(stored_commit_groups(store_)) > 0)
         return Error(SqlState::kCannotConnectNow, "the snapshot is older than the commit groups");
-    TRY(drop_foreign_rows(store_));
     auto batch = store_.engine().new_batch();
+    if (std::string applied; TRY(store_.get_state(state_names::applied(kSystemGroup), applied))) {
+        const RaftIndex index = TRY(decode_applied(applied)).index;
+        batch->put(Family::kState, state_names::kSnapshotInstalled, ByteWriter().put(index).take());
+    }
     batch->erase(Family::kState, state_names::kTakeover);
     TRY(store_.engine().write(*batch));
     return store_.engine().flush();

@@ -101,8 +101,7 @@ Result<RaftIndex> applied_before_install(MvccStore& store);
 
 /// Durably replaces the contents of the store with a snapshot from another node. The old data is erased only after that
 /// node has responded, and is_installing_snapshot() is true from then until the end. Meanwhile nothing else may write to the
-/// store, and only the member list and the nodes' administrative state are valid to read. Groups other than the system
-/// group continue from their own logs, and keep the transaction parts that are newer than the snapshot. Commit groups
+/// store, and only the member list and the nodes' administrative state are valid to read. Commit groups
 /// keep their rows and records, and may apply entries meanwhile.
 class SnapshotImport : public std::enable_shared_from_this<SnapshotImport> {
   public:

@@ -15,10 +15,18 @@ namespace aerolith {
 
 namespace {
 
+/// Later entries depend on whether commit groups are active, or can be activated.
+bool decides_activation(std::string_view entry) {
+    if (entry.size() < sizeof(CommandKind)) return false;
+    const auto kind = load_little<CommandKind>(entry.data());
+    return kind == CommandKind::kSetGroupPlacement || kind == CommandKind::kSetReplication;
+}
+
 /// These entries must end their batch, because the store is inspected as of exactly their index.
 bool ends_batch(const LogRecord& entry) {
     return entry.kind == LogRecordKind::kEntry &&
-           (takes_digests(entry.data) || places_rows(entry.data) || changes_ownership(entry.data));
+           (takes_digests(entry.data) || changes_ownership(entry.data) ||
+            decides_activation(entry.data));
 }
 
 bool is_checked(const LogRecord& entry) {
@@ -37,8 +45,10 @@ bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
 
 /// ApplyContext::read_state() does not see the writes of its own batch.
 bool reads_own_batch(const LogRecord& first, const LogRecord& entry) {
-    return entry.kind == LogRecordKind::kEntry &&
-           (changes_ownership(entry.data) || required_applied_index(entry.data) >= first.index);
+    if (entry.kind != LogRecordKind::kEntry) return false;
+    const Result<std::vector<PartRef>> parts = referenced_parts(entry.data);
+    return (parts.ok() && !parts->empty()) || changes_ownership(entry.data) ||
+           required_applied_index(entry.data) >= first.index;
 }
 
 void record_dropped_locks(RaftNode node, RaftIndex index, ApplyBatch& batch) {
@@ -81,7 +91,6 @@ Status StateMachine::load() {
     const AppliedState before = applied_;
     applied_ = TRY(read(false));
     ingester_.discard_all();
-    if (placement_) TRY(placement_->load(store_));
     if (origins_) TRY(report_skipped_entries(before, applied_, store_, *origins_));
     show(applied_.commit, nullptr);
     return {};
@@ -137,7 +146,7 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     DEBUG_ASSERT(entries.back().index == entries.front().index + entries.size() - 1);
     has_applied_ = true;
     ApplyBatch batch(store_, entries.size() > 1);
-    ApplyContext context(group_, batch, placement_);
+    ApplyContext context(group_, batch);
     context.set_commit_before(applied_.commit);
     context.set_ingester(ingester_);
     DEBUG_ASSERT(entries.size() == 1 || !is_large(entries[0]));
@@ -180,12 +189,6 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     next.head = head;
     next.commit = std::max(applied_.commit, context.last_commit());
     batch.put_state(state_names::applied(group_), encode_applied(next));
-    std::vector<PlacedRange> placed = context.take_placed();
-    if (!placed.empty()) {
-        ingester_.discard_all();  // its files follow the old placement
-        store_.note_new_placement();
-    }
-    if (placement_) placement_->follow(std::move(placed), next.commit, next.index, batch);
     TRY(batch.commit());
     applied_ = std::move(next);
     const bool somebody_waits = origins_ && !context.origins().empty();

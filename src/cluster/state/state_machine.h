@@ -20,7 +20,6 @@ namespace aerolith {
 
 class ApplyContext;
 class OriginRegistry;
-class Placement;
 
 /// Callbacks for row digest commands (commands/digests.h); see StateMachine::set_digest_hooks().
 struct DigestHooks {
@@ -54,7 +53,6 @@ class StateMachine {
 
     /// Durably advances the applied state to `state`. The effects of the skipped entries must already be in the store.
     Status adopt(AppliedState state);
-
     const AppliedState& applied() const { return applied_; }
     Timestamp visible() const { return {visible_.load()}; }
 
@@ -102,12 +100,6 @@ class StateMachine {
         DEBUG_ASSERT(!has_applied_);
         digest_hooks_ = std::move(hooks);
     }
-    /// Sets the placement that decides which rows this node stores; by default it stores all.
-    /// REQUIRES: load() has not been called.
-    void set_placement(Placement* placement) {
-        DEBUG_ASSERT(applied_.index == 0);
-        placement_ = placement;
-    }
     /// Returns whether table files are still being written for the large transaction whose first transaction part is
     /// `first`. Thread-safe.
     bool is_preparing(const PartRef& first) { return ingester_.is_busy(first); }
@@ -137,7 +129,6 @@ class StateMachine {
     std::vector<CommitDecision> rejections_;
     bool has_applied_ = false;  // whether any entry has been applied since construction
     OriginRegistry* origins_ = nullptr;
-    Placement* placement_ = nullptr;
     CatalogHooks catalog_hooks_;
     OnNotified notified_;
     DigestHooks digest_hooks_;

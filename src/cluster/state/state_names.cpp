@@ -10,9 +10,8 @@ std::string applied(std::uint64_t group) {
     return name;
 }
 
-std::string part(std::uint64_t group, std::uint64_t index) {
+std::string part(std::uint64_t index) {
     std::string name(kPartPrefix);
-    append_big(name, group);
     append_big(name, index);
     return name;
 }
@@ -93,10 +92,6 @@ std::string dropped_index(Timestamp commit, std::uint32_t index_id) {
     append_big(name, commit.value);
     append_big(name, index_id);
     return name;
-}
-
-std::string placed(std::string_view start) {
-    return std::string(kPlacedPrefix).append(start);
 }
 
 std::string commit_slot(std::uint64_t node, std::uint32_t slot) {

@@ -22,12 +22,11 @@ namespace aerolith::state_names {
 //   labels node(u64)                    -> see node_labels.h
 //   version                             -> cluster version(u32), see cluster_version.h; absent: the oldest
 //   replication                         -> see encode_mode_change in replication_mode_change.h; absent: never changed
-//   part group(u64) index(u64)           -> see StagePart
+//   part index(u64)                     -> see StagePart
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests
 //   indexes dropped                     -> index(u64) of the last DropIndex in the log
-//   placed start of the range           -> see encode_range in placement/placed_range.h
-//   places changed                      -> index(u64) of the last PlaceRows in the log
+//   unlogged load                       -> index(u64) of the entry after the last UnloggedLoad
 //   commit slot node(u64) slot(u32)     -> index(u64), see CommitTicket
 //   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
 //   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
@@ -37,7 +36,7 @@ namespace aerolith::state_names {
 //   group 0(u64) group(u64)             -> empty; present while this node lacks rows of the group, see GroupCopy
 //   group 0(u64) group(u64) horizon     -> GC horizon(u64) of the node that provided the group's last snapshot
 //   erased index id(u32)                -> index(u64) of its DropIndex; only with commit groups
-//   lost rows                           -> index(u64) at which this node installed a snapshot
+//   snapshot installed                  -> index(u64) at which this node installed a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
 inline constexpr std::string_view kShardMap = "shards";
@@ -58,15 +57,14 @@ inline constexpr std::string_view kReplication = "replication";
 inline constexpr std::string_view kPartPrefix = "part ";
 inline constexpr std::string_view kDigestsPrefix = "digests ";
 inline constexpr std::string_view kIndexesDropped = "indexes dropped";
-inline constexpr std::string_view kPlacedPrefix = "placed ";
-inline constexpr std::string_view kPlacesChanged = "places changed";
-inline constexpr std::string_view kLostRows = "lost rows";
+inline constexpr std::string_view kUnloggedLoad = "unlogged load";
+inline constexpr std::string_view kSnapshotInstalled = "snapshot installed";
 inline constexpr std::string_view kCommitSlotPrefix = "commit slot ";
 inline constexpr std::string_view kTableLocksPrefix = "table locks ";
 inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 
 std::string applied(std::uint64_t group);
-std::string part(std::uint64_t group, std::uint64_t index);
+std::string part(std::uint64_t index);
 std::string group_record(std::uint64_t group, std::string_view record);
 std::string incomplete_group(std::uint64_t group);
 std::string group_snapshot_horizon(std::uint64_t group);
@@ -80,7 +78,6 @@ std::string evidence(std::uint64_t node);
 std::string standing(std::uint64_t node);
 std::string labels(std::uint64_t node);
 std::string dropped_index(Timestamp commit, std::uint32_t index_id);
-std::string placed(std::string_view start);
 std::string commit_slot(std::uint64_t node, std::uint32_t slot);
 std::string table_locks(std::uint32_t table);
 

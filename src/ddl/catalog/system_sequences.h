@@ -1,6 +1,7 @@
 #pragma once
 
 #include "catalog/descriptors.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
@@ -8,7 +9,7 @@ namespace aerolith {
 /// The sequence that allocates OIDs and storage ids.
 inline constexpr SequenceId kOidSequence{1, 0};
 inline constexpr SequenceOptions kOidOptions{
-    .start = kFirstUserOid, .max = UINT32_MAX, .cycle = true};
+    .start = kFirstUserOid, .max = kLedgerBlockIndex - 1, .cycle = true};
 
 /// The sequence that allocates blocks of row ids for tables without a primary key.
 inline constexpr SequenceId kRowIdSequence{2, 0};

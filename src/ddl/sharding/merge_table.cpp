@@ -35,11 +35,16 @@ Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
     const RelationDescriptor& table = *tables.front();
     NodeStorage& storage = context_.storage();
     const auto count = static_cast<std::size_t>(command.number);
-    const MergePlan plan = plan_merge(
+    MergePlan plan = plan_merge(
         *storage.shard_map().shards(), index_prefix(table.storage), count,
         [&](const KeySpan& span) {
             return table.sharding.is_hashed() ? hashes_in(span) : storage.approximate_bytes(span);
         });
+    // Unrelated tables can have the same boundaries and groups.
+    std::erase_if(plan.ended, [&](const std::string& key) {
+        return std::ranges::count(tables, load_big<IndexId>(key.data()),
+                                  &RelationDescriptor::storage) == 0;
+    });
     if (plan.ended.empty()) {
         context_.notice(Severity::kNotice,
                         fmt::format("table \"{}\" has {} shards", table.name, plan.before));

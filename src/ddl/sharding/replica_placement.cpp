@@ -82,21 +82,18 @@ static Status send_table_placement(const RelationDescriptor& table, StatementCon
                                    bool changed, bool is_transactional) {
     ClusterNode* cluster = context.storage().cluster();
     // Commit groups need a rule for every table, to keep its indexes with it.
-    const bool needs_rule = configured_commit_groups > 0 && !table.temporary;
-    if (!cluster || !table.has_rows() || (!may_be_remote(table) && !changed && !needs_rule))
-        return {};
+    if (!table.has_rows() || table.temporary) return {};
+    if (!cluster && !changed && !may_be_remote(table)) return {};
     std::vector<KeySpan> spans;
     for (const IndexId storage : table.storages())
         spans.push_back(KeySpan::of_prefix(index_prefix(storage)));
     PlacementChange order;
-    if (needs_rule) {
-        order.kind = PlacementChange::Kind::kAssign;
-        order.index = colocation_root(table, context.catalog());
-    }
+    order.kind = PlacementChange::Kind::kAssign;
+    order.index = colocation_root(table, context.catalog());
     order.replicas = table.replicas;
     order.labels = table.placement;
     for (const KeySpan& span : spans) order.spans.push_back({span.start, span.end});
-    order.is_transactional = is_transactional && order.kind == PlacementChange::Kind::kAssign;
+    order.is_transactional = is_transactional;
     if (order.is_transactional) {
         IndexRule rule{{table.replicas, table.placement}, order.index, true};
         for (const IndexId storage : table.storages()) {
@@ -105,6 +102,7 @@ static Status send_table_placement(const RelationDescriptor& table, StatementCon
             rule.is_table = false;
         }
     }
+    if (!cluster) return store_standalone_rules(context.storage().transactions(), order);
     return cluster->transactions().place_rows(order, context.cancel_token());
 }
 
@@ -123,11 +121,7 @@ Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
     TRY(cluster.membership().check_known(from));
     TRY(cluster.membership().check_known(to));
     const KeySpan span = rows_of(shard);
-    bool is_there = cluster.transactions().groups() != nullptr;  // the leader checks
-    const auto ranges = cluster.rows().placement().ranges();
-    for (const PlacedRange& range : *ranges)
-        is_there |= range.span.start < span.end && range.span.end > span.start && range.find(from);
-    if (!is_there)
+    if (!cluster.transactions().groups())
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot move a replica of shard {} from node {}", shard.id.value, from)
             .detail("The shard is replicated to every node, or that node has no replica of it.")

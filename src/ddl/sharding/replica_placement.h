@@ -15,9 +15,10 @@ Status choose_replica_placement(ast::List<ast::Option> options, RelationDescript
 /// Fails with 55000 if too few nodes have the labels that the table's placement requires.
 Status check_nodes(const RelationDescriptor& table, StatementContext& context);
 /// Asks the leader to assign replicas for the table and its indexes. Takes effect immediately and is not undone by a
-/// rollback. Does nothing in single-node mode, or for a table replicated to every node unless `changed` is true.
+/// rollback. Does nothing for a temporary table. Activates commit groups if necessary.
+/// In single-node mode, it only records the options.
 /// With commit groups, it also moves the indexes of any table to the group of its first shard, and existing
-/// rows move only once the transaction has committed.
+/// rows move only once the transaction has committed. `changed` means that the options were altered.
 Status place_table_replicas(const RelationDescriptor& table, StatementContext& context,
                             bool changed = false);
 /// Like place_table_replicas(), for a restored or copied table. It is independent of any transaction.

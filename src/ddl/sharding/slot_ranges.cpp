@@ -102,8 +102,7 @@ void SlotRanges::plan_colocated_shards(const RelationDescriptor& table, IndexId 
     const std::size_t first = shard_at(*shards_, prefix);
     fence(other);
     fence(table.storage);
-    if (group_of(other) == kSystemGroup || !is_within_index((*shards_)[first]))
-        starts_.push_back({Group::kOwn, prefix, {}});
+    if (!is_within_index((*shards_)[first])) starts_.push_back({Group::kOwn, prefix, {}});
     starts_.push_back({Group::kLike, key_of(table.storage, 0), prefix});
     if (!table.sharding.is_hashed()) return;
     for (const Shard& shard : std::span(*shards_).subspan(first + 1)) {
@@ -118,11 +117,7 @@ std::size_t SlotRanges::divide(const std::vector<RelationPtr>& tables, std::size
     std::vector<std::uint32_t> slots = slots_of(first);
     slots = slots.size() == 1 ? even_slots(count) : finer(std::move(slots), count);
     fence(first);
-    for (std::uint32_t slot : slots) {
-        const std::string_view key = key_of(first, slot);
-        const bool is_placed = (*shards_)[shard_at(*shards_, key)].group != kSystemGroup;
-        starts_.push_back({is_placed ? Group::kNew : Group::kOwn, key, {}});
-    }
+    for (std::uint32_t slot : slots) starts_.push_back({Group::kNew, key_of(first, slot), {}});
     for (const RelationPtr& table : tables) {
         if (table->storage == first || !table->sharding.is_hashed()) continue;
         fence(table->storage);

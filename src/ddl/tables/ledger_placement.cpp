@@ -2,6 +2,7 @@
 
 #include "catalog/ledger_options.h"
 #include "storage/mvcc/ledger_keys.h"
+#include "txn/groups/group_placement.h"
 #include "txn/node/cluster_node.h"
 #include "txn/transaction_manager.h"
 
@@ -11,12 +12,11 @@ namespace {
 /// The required labels, by the key prefix of a table's blocks.
 using HistoryLabels = std::map<std::string, std::string>;
 
-HistoryLabels assigned_history_labels(std::string_view prefix, ClusterNode& cluster) {
+Result<HistoryLabels> assigned_history_labels(std::string_view prefix, MvccStore& store) {
     HistoryLabels labels;
-    const auto ranges = cluster.rows().placement().ranges();
-    for (auto range = range_from(*ranges, prefix);
-         range != ranges->end() && range->span.start.starts_with(prefix); ++range)
-        if (!range->labels.empty()) labels[range->span.start] = to_string(range->labels);
+    const GroupDirectory directory = TRY(GroupDirectory::read(store));
+    for (const HistoryRule& rule : directory.histories)
+        if (rule.prefix.starts_with(prefix)) labels[rule.prefix] = rule.labels;
     return labels;
 }
 
@@ -53,7 +53,7 @@ Result<bool> place_ledger_history(Oid database, NodeStorage& storage, SessionSlo
     if (!cluster) return false;
     // In the other order, an assignment for a commit between the two reads would be undone.
     HistoryLabels assigned =
-        assigned_history_labels(ledger_key(database, LedgerRow::kBlock), *cluster);
+        TRY(assigned_history_labels(ledger_key(database, LedgerRow::kBlock), storage.store()));
     HistoryLabels wanted = TRY(wanted_history_labels(database, storage.transactions(), session));
     const bool is_placed = !wanted.empty();
     for (const auto& [prefix, labels] : assigned) wanted.try_emplace(prefix);
@@ -61,6 +61,7 @@ Result<bool> place_ledger_history(Oid database, NodeStorage& storage, SessionSlo
         if (assigned[prefix] == labels) continue;
         const KeySpan span = KeySpan::of_prefix(prefix);
         PlacementChange order;
+        order.kind = PlacementChange::Kind::kAssignHistory;
         order.spans = {{span.start, span.end}};
         order.labels = labels;
         Status placed = cluster->transactions().place_rows(order, session.cancel());
@@ -71,11 +72,10 @@ Result<bool> place_ledger_history(Oid database, NodeStorage& storage, SessionSlo
     return is_placed;
 }
 
-std::set<Oid> databases_with_placed_history(NodeStorage& storage) {
+Result<std::set<Oid>> databases_with_placed_history(NodeStorage& storage) {
     std::set<Oid> databases;
-    if (ClusterNode* cluster = storage.cluster())
-        for (const auto& [prefix, labels] : assigned_history_labels(kLedgerIndexPrefix, *cluster))
-            databases.insert(load_big<Oid>(prefix.data() + kLedgerIndexPrefix.size()));
+    for (const auto& [prefix, labels] : TRY(assigned_history_labels({}, storage.store())))
+        databases.insert(load_big<Oid>(prefix.data() + sizeof(kLedgerBlockIndex)));
     return databases;
 }
 

@@ -12,6 +12,6 @@ Status save_ledger_placement(const RelationDescriptor& table, std::string_view o
 /// whether there is such a placement; false in single-node mode. REQUIRES: `session` has no open transaction.
 Result<bool> place_ledger_history(Oid database, NodeStorage& storage, SessionSlot& session);
 /// Returns the databases, including dropped ones, whose history is restricted to labelled nodes.
-std::set<Oid> databases_with_placed_history(NodeStorage& storage);
+Result<std::set<Oid>> databases_with_placed_history(NodeStorage& storage);
 
 }  // namespace aerolith

@@ -227,9 +227,7 @@ Status check_type_not_in_ledger(Oid type, const Catalog& catalog) {
     return {};
 }
 
-Status drop_ledger(Oid database, StatementContext& context) {
-    std::string prefix(kLedgerIndexPrefix);
-    append_big(prefix, database);
+static Status erase_ledger_rows(const std::string& prefix, StatementContext& context) {
     Transaction& transaction = context.transaction();
     const LatestRowsSnapshot newest(context);
     const auto cursor = TRY(transaction.scan(newest.snapshot(), KeySpan::of_prefix(prefix)));
@@ -246,6 +244,13 @@ Status drop_ledger(Oid database, StatementContext& context) {
             TRY(transaction.erase(key));
         }
     }
+}
+
+Status drop_ledger(Oid database, StatementContext& context) {
+    std::string prefix(kLedgerIndexPrefix);
+    append_big(prefix, database);
+    TRY(erase_ledger_rows(prefix, context));
+    return erase_ledger_rows(ledger_key(database, LedgerRow::kBlock), context);
 }
 
 }  // namespace aerolith

@@ -135,6 +135,10 @@ Result<StoredTree> stored_condition(const ast::CreateTriggerStatement& statement
             return refused("BEFORE trigger's WHEN condition cannot reference NEW generated columns")
                 .detail(fmt::format("Column \"{}\" is a generated column.", column.name));
     warn_of_version_columns(*tree, context);
+    if (const ColumnId ctid = row_system_id(system_column(kCtidColumn));
+        read.contains(ctid) && read.contains(kNewRowOffset + ctid))
+        context.notice(Severity::kWarning,
+                       "system column \"ctid\" changes only if an update changes the row's key");
     return tree;
 }
 

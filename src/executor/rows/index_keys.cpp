@@ -6,9 +6,39 @@
 #include "planner/bind/binder.h"
 #include "planner/logical/operator_order.h"
 #include "planner/physical/parallel_safety.h"
+#include "types/datetime/zone.h"
 
 namespace aerolith {
 namespace {
+
+/// Returns whether `node` is a call whose time zone argument may have another meaning in `set` than by default.
+bool may_name_regional_zone(const Expr& node, AbbreviationSet set) {
+    if (node.kind != ExprKind::kFunction || node.call().function->routine) return false;
+    const std::string_view name = node.call().function->signature.name;
+    const bool is_last = name == "date_trunc" || name == "date_add" || name == "date_subtract";
+    if ((!is_last && name != "timezone") || node.children.size() != (is_last ? 3U : 2U))
+        return false;
+    const Expr& zone = is_last ? *node.children.back() : *node.children.front();
+    if (zone.type.oid == type_oid::kInterval) return false;
+    if (!zone.is_constant() || zone.value().is_null()) return true;
+    const auto text = zone.value().as<std::string_view>();
+    const std::optional<Zone> regional = find_zone(text, set), usual = find_zone(text);
+    return regional && (!usual || regional->is_fixed() != usual->is_fixed() ||
+                        regional->offset_at(0) != usual->offset_at(0));
+}
+
+/// Fails with 0A000 if `set` could change a key. An entry is deleted by computing its key again, in any session.
+Status check_key_abbreviations(const IndexDescriptor& index, const std::vector<ExprPtr>& exprs,
+                               AbbreviationSet set) {
+    if (set == AbbreviationSet::kDefault) return {};
+    bool depends = false;
+    for (const ExprPtr& expr : exprs)
+        walk(*expr, [&](const Expr& node) { depends |= may_name_regional_zone(node, set); });
+    if (!depends) return {};
+    return error(SqlState::kFeatureNotSupported,
+                 "index \"{}\" can be written only with timezone_abbreviations = 'Default'",
+                 index.name);
+}
 
 /// Returns whether the error is caused by a value, a domain, a name or a RAISE, and not by the transaction.
 bool is_error_of_expression(const Error& failure) {
@@ -98,6 +128,7 @@ Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const
     if (!has_expressions(index)) return out;
     Index* prepared = TRY(prepare(index));
     if (prepared->denial && !is_deleted_) return prepared->denial->clone();
+    TRY(check_key_abbreviations(index, prepared->exprs, context_.eval.format().abbreviations));
     Chunk one = rows;
     one.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
     // The functions of a deleted row's key run only because this store has to find the entry.

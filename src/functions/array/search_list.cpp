@@ -182,7 +182,9 @@ constexpr FunctionSpec kArraySearches[] = {
                      array_position, "Subscript of the first occurrence of a value in an array.",
                      {"SELECT array_position(ARRAY['sun','mon','tue'], 'mon')", "2"})),
     on_null(function(3278, "array_position(anycompatiblearray, anycompatible, integer) -> integer",
-                     array_position, "Subscript of the first occurrence of a value in an array, searching from the given subscript.")),
+                     array_position,
+                     "Subscript of the first occurrence of a value in an array, searching from the "
+                     "given subscript.")),
     on_null(function(3167, "array_remove(anycompatiblearray, anycompatible) -> anycompatiblearray",
                      change_elements, "Removes all elements equal to a value from an array.",
                      {"SELECT array_remove(ARRAY[1,2,3,2], 2)", "{1,3}"})),
@@ -195,7 +197,8 @@ constexpr FunctionSpec kArraySearches[] = {
                      array_positions, "Subscripts of all occurrences of a value in an array.",
                      {"SELECT array_positions(ARRAY['a','b','a'], 'a')", "{1,3}"})),
     function(3218, "width_bucket(anycompatible, anycompatiblearray) -> integer", bucket_by_bounds,
-             "Number of the bucket that contains a value, given the buckets' lower bounds in ascending order.",
+             "Number of the bucket that contains a value, given the buckets' lower bounds in "
+             "ascending order.",
              {"SELECT width_bucket(5, ARRAY[1, 4, 9])", "2"}),
 };
 

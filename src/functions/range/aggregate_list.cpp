@@ -2,6 +2,7 @@
 #include "functions/aggregate/arena_string_buffer.h"
 #include "functions/families.h"
 #include "types/range/multirange.h"
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -21,7 +22,13 @@ struct GatheredRanges {
     Status merge(const GatheredRanges& other, Arena& arena) {
         return values.append({other.values.text, other.values.size}, arena);
     }
-    void finish(Vector& out, std::size_t row) const {
+    Status finish(Vector& out, std::size_t row) const {
+        return catch_bound_failure([&] {
+            store_result(out, row);
+            return Status();
+        });
+    }
+    void store_result(Vector& out, std::size_t row) const {
         std::optional<Multirange> all;
         for (std::string_view rest(values.text, values.size); !rest.empty();) {
             const auto size = load_little<std::uint32_t>(rest.data());

@@ -1,5 +1,7 @@
+#include "cluster/shards/shard_layout.h"
 #include "server/http/routes.h"
 #include "session/instance_parts.h"
+#include "txn/groups/group_placement.h"
 #include "txn/node/cluster_node.h"
 #include "types/json/json_writer.h"
 
@@ -34,10 +36,14 @@ void write_shard_map(Instance::Parts& node, JsonWriter& json) {
     ClusterNode* cluster = node.storage->cluster();
     if (!cluster) return;
     const auto shards = node.storage->shard_map().shards();
-    const auto placed = cluster->rows().placement().ranges();
+    CommitGroups* groups = cluster->transactions().groups();
+    const Result<PlacedRanges> placed =
+        groups ? placed_ranges_of_groups(*groups) : Result<PlacedRanges>(PlacedRanges());
+    if (!placed.ok()) return;
     std::set<std::string_view> starts;
     for (const Shard& shard : *shards)
-        if (shard.group != kSystemGroup && !has_no_keys(shard)) starts.insert(shard.start);
+        if (!has_no_keys(shard) && (is_within_index(shard) || shard.is_automatic))
+            starts.insert(shard.start);
     for (const PlacedRange& range : *placed) starts.insert(range.span.start);
     if (starts.empty()) return;
 
@@ -50,7 +56,9 @@ void write_shard_map(Instance::Parts& node, JsonWriter& json) {
         const Shard& shard = (*shards)[shard_at(*shards, start)];
         json.open('{').member("relation", name->second).member("shard", shard.id.value);
         json.member("group", shard.group).member("leader", cluster->leader_of(shard.group));
-        if (const PlacedRange* range = range_of(*placed, start)) {
+        const auto range = std::ranges::find_if(
+            *placed, [&](const PlacedRange& each) { return each.span.contains(start); });
+        if (range != placed->end()) {
             json.open('{', "replicas");
             for (const RowHolder& holder : range->holders)
                 json.member(std::to_string(holder.node), holder.state_name());

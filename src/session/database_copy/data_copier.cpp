@@ -74,7 +74,8 @@ Status DataCopier::stage(const RelationDescriptor& old, const RelationPtr& table
 Status DataCopier::run(DatabaseSource& source, Oid old_database) {
     std::vector<KeySpan> spans{keys_of_database(kLargeObjectIndex, old_database),
                                keys_of_database(kLargeObjectPageIndex, old_database),
-                               keys_of_database(kLedgerIndex, old_database)};
+                               keys_of_database(kLedgerIndex, old_database),
+                               keys_of_database(kLedgerBlockIndex, old_database)};
     for (const auto& [storage, destination] : destinations_)
         spans.push_back(KeySpan::of_prefix(index_prefix(storage)));
     std::ranges::sort(spans, {}, &KeySpan::start);
@@ -90,7 +91,7 @@ Status DataCopier::write(std::string_view key, std::optional<std::string_view> r
     Transaction* transaction = &session_.transaction();
     std::string descriptor;
     key_.clear();
-    if (storage < kFirstUserIndex) {
+    if (is_system_storage(storage)) {
         // Large objects keep their OIDs: rows refer to them by plain numbers.
         append_big(key_, storage);
         append_big(key_, session_.database());

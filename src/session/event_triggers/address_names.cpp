@@ -20,12 +20,12 @@ constexpr std::string_view kOtherAddressTypes =
     "table column,foreign table column,type,collation,table constraint,domain "
     "constraint,conversion,default value,operator class,operator family,rule,trigger,policy,user "
     "mapping,text search dictionary,text search configuration,publication relation,publication "
-    "namespace,statistics object";
+    "namespace,statistics object,transform";
 /// PostgreSQL cannot resolve the first seven either.
 constexpr std::string_view kUnresolvableTypes =
     "toast table,composite type,index column,sequence column,toast table column,view "
     "column,materialized view column,operator of access method,function of access method,default "
-    "acl,transform,text search parser,text search template";
+    "acl,text search parser,text search template";
 
 bool is_among(std::string_view type, std::string_view list) {
     return std::ranges::count(split_names(list), type) > 0;
@@ -74,7 +74,8 @@ Result<ObjectAddress> resolve_address(std::string_view type, std::vector<std::st
                                       StatementContext& session) {
     TRY(check_address_form(type, names.size()));
     if (type == "large object") return large_object_address(names[0], session);
-    if (is_among(type, "type,cast,domain constraint")) TRY(normalize_type_name(names[0], session));
+    if (is_among(type, "type,cast,domain constraint,transform"))
+        TRY(normalize_type_name(names[0], session));
     if (is_among(type, kTypesWithSignature))
         for (std::string& argument : arguments) TRY(normalize_type_name(argument, session));
     std::vector<std::vector<std::string>> spellings{names};

@@ -15,9 +15,10 @@ namespace aerolith {
 namespace {
 
 /// The restored history of a dropped table needs its placement although no rows may have one.
-bool may_have_placed_history(ClusterNode& cluster) {
-    if (!cluster.rows().placement().is_everywhere()) return true;
-    const Result<LabelsOfNodes> labels = cluster.membership().labels();
+bool may_have_placed_history(NodeStorage& storage) {
+    if (const auto placed = databases_with_placed_history(storage); placed.ok() && !placed->empty())
+        return true;
+    const Result<LabelsOfNodes> labels = storage.cluster()->membership().labels();
     return labels.ok() &&
            std::ranges::any_of(*labels, [](const auto& node) { return !node.second.empty(); });
 }
@@ -50,8 +51,7 @@ void LedgerCheckpointScheduler::warn(const std::string& message) const {
 void LedgerCheckpointScheduler::step() {
     if (!node_.has_joined || !node_.leads()) return;
     // The next step retries a failure, and the next checkpoint reports a lasting one.
-    if (ClusterNode* cluster = node_.storage->cluster();
-        cluster && may_have_placed_history(*cluster))
+    if (node_.storage->cluster() && may_have_placed_history(*node_.storage))
         (void)seal_placed_ledgers();
     const std::int64_t interval =
         node_.setting_files->integer("aerolith.ledger_checkpoint_interval") * 1'000'000'000;
@@ -73,7 +73,7 @@ Result<bool> LedgerCheckpointScheduler::may_seal() const {
 /// Every node stores the unsealed entries, so those with a placement must not wait for a checkpoint.
 Status LedgerCheckpointScheduler::seal_placed_ledgers() {
     NodeStorage& storage = *node_.storage;
-    std::set<Oid> databases = databases_with_placed_history(storage);
+    std::set<Oid> databases = TRY(databases_with_placed_history(storage));
     const CatalogPtr shared = TRY(node_.catalog(kPostgresDatabase));
     for (const auto& [oid, database] : shared->databases()) databases.insert(oid);
     const auto seal = [&](Oid database) -> Status {

@@ -9,6 +9,8 @@
 #include "runtime/jobs.h"
 #include "session/ledger/ledger_access.h"
 #include "storage/encoding/fields.h"
+#include "txn/groups/commit_groups.h"
+#include "txn/groups/group_placement.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -44,14 +46,24 @@ Result<std::uint64_t> next_checkpoint_size(std::uint64_t covered, std::uint64_t 
     return end;
 }
 
-/// Hashes the entry if this node stores it. A checkpoint must not depend on the nodes of a table's placement.
-Result<Digest> own_leaf_hash(std::uint64_t position, LedgerStore& ledger, NodeStorage& storage) {
+/// Returns the keys of the history that a placement keeps away from this node.
+Result<SpanSet> history_placed_elsewhere(NodeStorage& storage) {
+    SpanSet keys;
+    CommitGroups* groups = storage.transactions().rows().groups();
+    if (!groups) return keys;
+    const GroupDirectory directory = TRY(GroupDirectory::read(storage.store()));
+    for (const HistoryRule& rule : directory.histories)
+        if (!groups->rows().is_member(storage.shard_map().shard_of(rule.prefix).group))
+            keys.add(KeySpan::of_prefix(rule.prefix));
+    return keys;
+}
+
+/// Hashes the entry unless it is `elsewhere`. A signature must not depend on the nodes of a table's placement.
+Result<Digest> own_leaf_hash(std::uint64_t position, LedgerStore& ledger,
+                             const SpanSet& elsewhere) {
     const Digest stored = TRY(ledger.slot(position)).hash;
-    if (ClusterNode* cluster = storage.cluster()) {
-        const std::string key = TRY(ledger.block_key(position));
-        if (!cluster->rows().placement().serves(key, storage.transactions().visible()))
-            return Digest(stored);
-    }
+    if (!elsewhere.empty() && elsewhere.contains(TRY(ledger.block_key(position))))
+        return Digest(stored);
     if (merkle_leaf_hash(TRY(ledger.entry(position)).leaf()) == stored) return Digest(stored);
     return ledger_invalid(fmt::format("entry {} does not match the stored tree", position));
 }
@@ -68,8 +80,9 @@ Status check_against_entries(const LedgerCheckpoint& next, LedgerStore& ledger,
     }
     if (next.tree.size < tree.size() || next.tree.size - tree.size() > kMaxEntriesPerSignature)
         return ledger_invalid("the new checkpoint does not follow the previous one");
+    const SpanSet elsewhere = TRY(history_placed_elsewhere(storage));
     while (tree.size() < next.tree.size)
-        tree.append(TRY(own_leaf_hash(tree.size(), ledger, storage)));
+        tree.append(TRY(own_leaf_hash(tree.size(), ledger, elsewhere)));
     if (tree.root() != next.tree.root || next.ledger != TRY(ledger.subtrees()(0, 0)))
         return ledger_invalid("the stored entries do not match the new checkpoint");
     return {};

@@ -261,19 +261,17 @@ void add_fast_paths(MetricList& list) {
 }
 
 void add_groups(ClusterNode& cluster, MetricList& list) {
-    std::uint64_t groups = 0, led = 0, resting = 0, committed = 0, applied = 0, proposed = 0;
+    std::uint64_t groups = 0, led = 0, committed = 0, applied = 0, proposed = 0;
     for (const auto& replica : cluster.groups().all()) {
         const RaftStatus status = replica->status();
         ++groups;
         led += status.leader == replica->self();
-        resting += replica->is_quiesced();
         committed += status.commit;
         applied += std::min(replica->applied_index(), status.commit);
         proposed += replica->proposed();
     }
     list.add("groups", groups, "", "Number of Raft groups with a replica on this node.");
     list.add("groups_led", led, "", "Number of Raft groups that this node leads.");
-    list.add("groups_quiesced", resting, "", "Number of quiesced (idle) Raft groups on this node.");
     list.add("entries_proposed", proposed, "",
              "Number of Raft log entries that this node has proposed as leader.");
     list.add("entries_committed", committed, "",

@@ -7,6 +7,7 @@
 #include "common/scoped_value.h"
 #include "common/version.h"
 #include "postgresql/setting_summaries.h"
+#include "session/settings/preload_libraries.h"
 #include "session/settings/setting_values.h"
 
 namespace aerolith {
@@ -17,7 +18,6 @@ constexpr SettingSpec kSettings[] = {
     {name,    SettingType::type, value,      SettingContext::context, unit, minimum, \
      maximum, choices,           __VA_ARGS__},
 #include "common/tables/settings.def"
-#include "session/settings/preload_libraries.h"
 #undef SETTING
 };
 

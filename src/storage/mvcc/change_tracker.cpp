@@ -87,11 +87,6 @@ void ChangeTracker::discard_up_to(Timestamp last) {
     std::erase_if(ranges_, [&](const auto& each) { return each.second.newest <= last; });
 }
 
-Timestamp ChangeTracker::archive_horizon() const {
-    const std::lock_guard lock(mutex_);
-    return is_on_.load() ? forgotten_ : Timestamp{UINT64_MAX};
-}
-
 bool ChangeTracker::is_filling() const {
     const std::lock_guard lock(mutex_);
     return std::max(keys_.size(), states_.size()) >= max_keys_ / 2;

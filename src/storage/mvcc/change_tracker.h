@@ -58,9 +58,6 @@ class ChangeTracker {
     std::vector<StateChange> states(Timestamp from, Timestamp to) const;
     /// Discards the records of commits at or below `last`.
     void discard_up_to(Timestamp last);
-    /// Returns the timestamp above which commits may still have to be archived, by this node or another. Returns the
-    /// maximum timestamp while tracking is disabled.
-    Timestamp archive_horizon() const;
     /// Returns whether the tracker has used at least half of its capacity.
     bool is_filling() const;
 

@@ -6,11 +6,14 @@
 
 // The keys of the ledgers (docs/internals/ledger-format.md). On-disk format, big endian; do not change:
 //
-//   index 24: database (u32) LedgerRow ...
+//   index 24, or kLedgerBlockIndex for blocks: database (u32) LedgerRow ...
 namespace aerolith {
 
 inline constexpr std::uint32_t kLedgerIndex = 24;
 inline constexpr std::string_view kLedgerIndexPrefix{"\0\0\0\x18", 4};
+
+/// Blocks follow the keys of all tables, so that commit groups can store them on the nodes of a placement.
+inline constexpr std::uint32_t kLedgerBlockIndex = 0xfffffff0;
 
 /// The kinds of rows, each with the rest of its key and its value.
 enum class LedgerRow : char {
@@ -31,7 +34,8 @@ inline constexpr std::size_t kLedgerKeyPrefixBytes = 9;
 
 /// Returns a key or key prefix that ends with the integers `numbers`.
 std::string ledger_key(std::uint32_t database, LedgerRow kind, auto... numbers) {
-    std::string key(kLedgerIndexPrefix);
+    std::string key;
+    append_big(key, kind == LedgerRow::kBlock ? kLedgerBlockIndex : kLedgerIndex);
     append_big(key, database);
     key += static_cast<char>(kind);
     (append_big(key, numbers), ...);
@@ -46,10 +50,10 @@ inline std::string ledger_chunk_key(std::uint32_t database, std::string_view id,
     return key;
 }
 
-/// Returns whether `key` is among the blocks of a ledger, the only system rows that a placement can cover.
+/// Returns whether `key` is among the blocks of a ledger.
 inline bool is_ledger_block_key(std::string_view key) {
-    return key.size() > kLedgerKeyPrefixBytes && key.starts_with(kLedgerIndexPrefix) &&
-           key[kLedgerKeyPrefixBytes - 1] == static_cast<char>(LedgerRow::kBlock);
+    return key.size() > kLedgerKeyPrefixBytes &&
+           load_big<std::uint32_t>(key.data()) == kLedgerBlockIndex;
 }
 
 /// Returns whether `key` is that of a head to which applying the write must append the commit timestamp.

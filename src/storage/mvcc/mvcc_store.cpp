@@ -136,10 +136,6 @@ bool MvccStore::may_have_changed(std::string_view key, Timestamp snapshot) const
     return false;
 }
 
-void MvccStore::note_new_placement() {
-    newest_writes_->invalidate();
-}
-
 void MvccStore::expect_unordered_commits() {
     newest_writes_->disable();
 }

@@ -168,9 +168,6 @@ class MvccStore {
                               const ChangeVisitor& each);
     /// Returns false only if no commit after `snapshot` has written to the index that contains `key`. Performs no I/O.
     bool may_have_changed(std::string_view key, Timestamp snapshot) const;
-    /// Invalidates the tracking of each index's newest write. Must be called when this node becomes a replica of rows
-    /// whose writes it has skipped so far.
-    void note_new_placement();
     /// Declares that commit timestamps ascend only for each key. Call it before entries are applied concurrently.
     void expect_unordered_commits();
     /// Returns whether the row of `key` has existed continuously since `at` without a change to any unique key.

@@ -2,34 +2,9 @@
 
 #include <algorithm>
 #include "common/assert.h"
-#include "storage/mvcc/history_reader.h"
 #include "storage/mvcc/mvcc_format.h"
 
 namespace aerolith {
-
-Result<std::vector<RowVersion>> scan_versions(MvccStore& store, const KeySpan& span, Timestamp at,
-                                              std::size_t bytes, bool& more) {
-    auto rows = store.engine().iterate(Family::kRows, span.start, span.end, Caching::kNoFill);
-    HistoryReader history(store.engine());
-    std::vector<RowVersion> versions;
-    std::size_t read = 0;
-    std::string past;
-    for (rows->seek(span.start); rows->valid() && read < bytes; rows->next()) {
-        std::string_view version = rows->value();
-        const VersionHead head = TRY(read_version_head(version));
-        if (head.timestamp > at) {
-            if (!TRY(history.get_version(rows->key(), at, past))) continue;
-            version = past;
-        } else if (head.deleted) {
-            continue;
-        }
-        versions.push_back({std::string(rows->key()), std::string(version)});
-        read += versions.back().key.size() + versions.back().stored.size();
-    }
-    TRY(rows->status());
-    more = rows->valid();
-    return versions;
-}
 
 Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timestamp from,
                     Timestamp to, const VersionVisitor& each,
@@ -69,18 +44,6 @@ Status scan_changes(MvccStore& store, const std::vector<KeySpan>& spans, Timesta
         }
     }
     return {};
-}
-
-Status add_missing_versions(MvccStore& store, const std::vector<RowVersion>& versions) {
-    auto batch = store.engine().new_batch();
-    std::string known;
-    for (const RowVersion& version : versions) {
-        if (TRY(store.engine().get(Family::kRows, version.key, known))) continue;
-        const std::string_view stored = version.stored;
-        batch->put(Family::kRows, version.key, stored.substr(0, VersionHead::kBytes),
-                   stored.substr(VersionHead::kBytes));
-    }
-    return store.engine().write(*batch);
 }
 
 }  // namespace aerolith

@@ -18,26 +18,6 @@ void write(MvccStore& store, WriteEffect effect, std::string_view row, std::uint
     REQUIRE(batch.commit().ok());
 }
 
-TEST_CASE("version scan: a copy knows whether the last change kept the row's keys") {
-    for (WriteEffect effect : {WriteEffect::kReplaceKeepingKeys, WriteEffect::kReplace}) {
-        MvccStore from(memory_store()), to(memory_store());
-        write(from, WriteEffect::kInsertNew, "one", 10);
-        write(from, effect, "two", 20);
-        write(from, WriteEffect::kReplace, "three", 30);
-        bool more = true;
-        // As of 20 it lies in the history, as of 30 among the rows.
-        const auto versions = scan_versions(from, {"a", "z"}, {20}, 1000, more).value();
-        CHECK_FALSE(more);
-        REQUIRE(add_missing_versions(to, versions).ok());
-        RowBuffer row;
-        REQUIRE(to.get("k", {20}, row).value());
-        CHECK(row.view() == "two");
-        CHECK(to.latest("k", row).value().commit == Timestamp{20});
-        CHECK(to.keys_kept_since("k", {15}).value() ==
-              (effect == WriteEffect::kReplaceKeepingKeys));
-    }
-}
-
 TEST_CASE("version scan: changes go on in a store that has applied less") {
     MvccStore ahead(memory_store()), behind(memory_store());
     for (MvccStore* store : {&ahead, &behind}) {

@@ -10,12 +10,11 @@ namespace aerolith {
 /// Lists the key ranges that are not replicated to every node, with one row for each node that stores a range.
 Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
-    if (!cluster) return {};
+    CommitGroups* groups = cluster ? cluster->transactions().groups() : nullptr;
+    if (!groups) return {};
     RowBuilder row("aerolith", "row_places", emit);
     const ShownKeys keys(context.session);
-    PlacedRanges ranges = *cluster->rows().placement().ranges();
-    if (CommitGroups* groups = cluster->transactions().groups())
-        std::ranges::move(TRY(placed_ranges_of_groups(*groups)), std::back_inserter(ranges));
+    const PlacedRanges ranges = TRY(placed_ranges_of_groups(*groups));
     for (const PlacedRange& range : ranges) {
         for (const RowHolder& holder : range.holders) {
             keys.set_relation(row, range.span.start);

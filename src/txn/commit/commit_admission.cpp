@@ -1,5 +1,6 @@
 // Decides which transactions may commit when disk space is short.
 #include "cluster/shards/shard_map.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/transaction_manager.h"
 
@@ -25,7 +26,7 @@ Status TransactionManager::admit_commit(const Transaction& transaction) const {
     // TRUNCATE may write the initial state of an index.
     constexpr std::size_t kMaxBytesBesideDrop = 1u << 20;
     const bool writes_rows =
-        transaction.has_written_in(span_of_index_ids(kFirstUserIndexId, UINT32_MAX)) ||
+        transaction.has_written_in(span_of_index_ids(kFirstUserIndexId, kLedgerBlockIndex)) ||
         (transaction.change_log_ && !transaction.change_log_->empty());
     const bool is_exempt =
         transaction.dropped_indexes_.empty()

@@ -59,7 +59,9 @@ class CommitPipeline final : public CommitManager {
     Status close(Timestamp timestamp);
     /// Acts as the timestamp oracle of commit groups: returns the last of `count` new, consecutive timestamps. On return,
     /// this pipeline's earlier commits are decided, and the log keeps later leaders from using the timestamps.
-    Result<Timestamp> issue_timestamps(std::uint32_t count, CancelToken& cancel);
+    /// Stops waiting for the log, and fails, once `ended` is set.
+    Result<Timestamp> issue_timestamps(std::uint32_t count, const std::atomic<bool>& ended,
+                                       CancelToken& cancel);
 
     Result<Timestamp> begin_serializable(LockOwner&, CancelToken&) override {
         return begin_serializable();

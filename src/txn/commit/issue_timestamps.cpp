@@ -6,7 +6,9 @@
 
 namespace aerolith {
 
-Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count, CancelToken& cancel) {
+Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count,
+                                                   const std::atomic<bool>& ended,
+                                                   CancelToken& cancel) {
     // Below the election timeout, so that timestamps stay close to the wall clock after a failover.
     constexpr std::chrono::milliseconds kReserve{350};
     std::unique_lock lock(mutex_);
@@ -24,7 +26,7 @@ Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count, CancelTo
         replica_, encode_entry(OriginatedCommand{{}, encode_entry(TimestampAdvance{mark})}));
     lock.unlock();
     // Unlike a commit, a reservation has no outcome that a cancelled caller has to wait for.
-    TRY(advance.await_or_fail(cancel, [&] { return !cancel.is_cancelled(); }));
+    TRY(advance.await_or_fail(cancel, [&] { return !ended && !cancel.is_cancelled(); }));
     lock.lock();
     reserved_ = std::max(reserved_, mark);
     decided_through_ = std::max(decided_through_, commit);

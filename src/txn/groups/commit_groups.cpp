@@ -13,13 +13,13 @@ static Result<std::string> serve_group_request(GroupLeader& leader, std::string_
     return encode_group_fields(TRY(leader.serve(request, cancel)));
 }
 
-CommitGroups::CommitGroups(CommitGroupsHost host)
+CommitGroups::CommitGroups(CommitGroupsHost host, std::uint32_t requested,
+                           GroupActivation::Publish publish)
     : host_(std::move(host)),
       client_(host_.find, host_.network, *this, host_.system),
       rows_(host_.layout, host_.find, host_.store, client_, routes_, host_.system),
-      next_number_(host_.runtime.random.next()) {
-    host_.store.expect_unordered_commits();
-}
+      next_number_(host_.runtime.random.next()),
+      activation_(*this, requested, std::move(publish)) {}
 
 // Each task can block on another node, and must not delay the others.
 void CommitGroups::start() {
@@ -226,6 +226,7 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
     ByteReader reader(request);
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());
+    if (kind == GroupMessage::kIsReady) return encode_group_fields(activation_.is_ready());
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
     if (kind == GroupMessage::kListCopies)
         return encode_group_fields(groups_with_local_rows(host_));

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "txn/groups/group_activation.h"
 #include "txn/groups/group_leader.h"
 #include "txn/groups/group_rows.h"
 #include "txn/groups/shard_mover.h"
@@ -31,7 +32,9 @@ struct CommitGroupsHost {
 /// that its own transactions share. Handles PeerService::kGroups. Thread-safe.
 class CommitGroups final : public PeerHandler {
   public:
-    explicit CommitGroups(CommitGroupsHost host);
+    /// Creates the object in a dormant state. activation(), which gets the other arguments, starts and stops it.
+    CommitGroups(CommitGroupsHost host, std::uint32_t requested, GroupActivation::Publish publish);
+    GroupActivation& activation() { return activation_; }
     void start();
     /// REQUIRES: the LeaderClient has been stopped.
     void stop();
@@ -112,6 +115,7 @@ class CommitGroups final : public PeerHandler {
     std::uint64_t tracked_store_ =
         UINT64_MAX;  // MvccStore::replacements(); used by follow_leadership()
     std::map<GroupId, ShardMover> movers_;  // used by move_shards()
+    GroupActivation activation_;
 };
 
 /// A transaction in the system group that belongs to no session. Its locks are released when it is destroyed.

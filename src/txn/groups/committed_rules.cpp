@@ -1,7 +1,10 @@
 #include "txn/groups/committed_rules.h"
 
+#include "cluster/commands/set_group_placement.h"
+#include "txn/commit/commit_pipeline.h"
 #include "txn/groups/commit_groups.h"
-#include "txn/transaction.h"
+#include "txn/leader/placement_change.h"
+#include "txn/transaction_manager.h"
 
 namespace aerolith {
 
@@ -31,6 +34,23 @@ Status write_index_rule(Transaction& transaction, std::uint32_t index, const Ind
     if (TRY(transaction.latest(key, stored)).exists() && stored.view() == value) return {};
     TRY(transaction.lock_row(key, RowLockMode::kUpdate));
     return transaction.put(key, value, PutKind::kReplace);
+}
+
+Status store_standalone_rules(TransactionManager& transactions, const PlacementChange& order) {
+    SetGroupPlacement entry;
+    for (const PlacementChange::Span& span : order.spans) {
+        const auto index = load_big<std::uint32_t>(span.start.data());
+        // A transaction's policy comes from its committed row, so that a rollback leaves none behind.
+        IndexRule rule{{}, order.index, &span == &order.spans.front()};
+        if (!order.is_transactional)
+            rule.policy = {order.replicas, std::string(order.labels)};
+        else if (std::string old;
+                 TRY(transactions.store().get_state(state_names::index_rule(index), old)))
+            continue;
+        entry.rules.push_back({index, rule});
+    }
+    if (entry.rules.empty()) return {};
+    return dynamic_cast<CommitPipeline&>(transactions.commits()).propose(encode_entry(entry));
 }
 
 Status apply_committed_rules(MvccStore& store, IndexRules& rules) {

@@ -10,10 +10,16 @@ namespace aerolith {
 
 class CancelToken;
 class Transaction;
+class TransactionManager;
 struct CommitGroupsHost;
+struct PlacementChange;
 
 /// Makes `rule` the rule of the index if the transaction commits. Must precede the creation of a tentative rule.
 Status write_index_rule(Transaction& transaction, std::uint32_t index, const IndexRule& rule);
+
+/// Stores the rules of a PlacementChange::Kind::kAssign for the cluster that this node may found later.
+/// REQUIRES: single-node mode.
+Status store_standalone_rules(TransactionManager& transactions, const PlacementChange& order);
 
 /// Replaces the existing `rules` by those that transactions have committed.
 Status apply_committed_rules(MvccStore& store, IndexRules& rules);

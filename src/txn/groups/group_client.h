@@ -1,6 +1,7 @@
 #pragma once
 
-#include "cluster/groups/part_service.h"
+#include "cluster/replica/raft_replica.h"
+#include "cluster/rpc/peer_network.h"
 #include "txn/groups/group_messages.h"
 #include "txn/leader/leader_client.h"
 #include "txn/leader/leader_errors.h"

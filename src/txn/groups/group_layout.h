@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-/// The value of the test option --commit-groups; 0 if the system group commits all rows. Set once, at startup.
+/// The value of --commit-groups. Set once, at startup. Commit groups can be active even if it is 0.
 inline std::uint32_t configured_commit_groups = 0;
 /// The test option --scatter-keys: new tables start with small neighbouring integer keys in different shards.
 inline bool scatters_keys = false;
@@ -18,7 +18,7 @@ using GroupId = std::uint64_t;
 
 /// The commit groups of a cluster. GroupRoutes tells which of them owns a key.
 struct GroupLayout {
-    std::uint32_t count = 0;  ///< of a new cluster
+    std::uint32_t count = 0;  ///< the minimum size of groups()
     /// If set, groups() includes those that were added later. A node has applied the creation of every group that has a
     /// commit at or below its visible timestamp.
     MvccStore* store = nullptr;

@@ -21,6 +21,8 @@ enum class GroupMessage : std::uint8_t {
     kListOwned = 8,
     kAdopt = 9,  ///< from a leader to another
     kMeasure = 10,
+    kIsReady =
+        19,  ///< from the system group's leader to all nodes; see GroupActivation::is_ready()
     kStageHandover = 28,  ///< from a leader to another
     kStage = 14,
     kFinish = 15,

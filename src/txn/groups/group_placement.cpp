@@ -118,6 +118,7 @@ Status assign_and_await(CommitGroups& groups, const PlacementChange& order,
         owners.insert(host.map.shard_of(start).group);
     }
     TRY(send());
+    if (!host.locks.groups()) return {};  // the policy has not activated them
     const ReplicaPolicy policy{order.replicas, std::string(order.labels)};
     if (policy == ReplicaPolicy())
         return owners.size() > 1 ? groups.await_moves(starts, cancel) : Status();
@@ -202,7 +203,7 @@ Result<PlacedRanges> placed_ranges_of_groups(CommitGroups& groups) {
         ranges.push_back({slice.keys, policy.replicas, {}, std::move(labels)});
         for (const auto& [node, count] : pieces_of) {
             const bool stays = wanted.contains(node);
-            ranges.back().holders.push_back({node, stays && count < pieces.size(), !stays, {}});
+            ranges.back().holders.push_back({node, stays && count < pieces.size(), !stays});
         }
     }
     return ranges;

@@ -1,9 +1,12 @@
 #pragma once
 
 #include "txn/groups/group_routes.h"
-#include "txn/rows/read_remote_keys.h"
+#include "txn/rows/committed_rows.h"
 
 namespace aerolith {
+
+/// Receives a key and its entry in the reply, or nullptr if it has none. Returns whether to continue.
+using RemoteKeyVisitor = std::function<bool(const std::string& key, const RowReadEntry* entry)>;
 
 /// Returns the highest commit timestamp that can affect the result of `read`.
 Timestamp newest_version_read(const RowReadRequest& read);
@@ -39,7 +42,8 @@ class GroupRows {
     Status read_changes(const RowReadRequest& request,
                         const std::function<Status(const RowReadResponse&)>& visit,
                         CancelToken& cancel);
-    /// Like read_remote_keys(). Skips system keys, and those that have moved or do not fit into one reply.
+    /// Reads distinct keys with one call to each group. `kind` is kRows or kNewestRows.
+    /// Skips system keys, and those that have moved or do not fit into one reply.
     Status read_keys(RowReadKind kind, std::vector<std::string> keys, Timestamp at,
                      const RemoteKeyVisitor& visit, CancelToken& cancel);
 

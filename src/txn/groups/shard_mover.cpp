@@ -44,7 +44,7 @@ Result<bool> ShardMover::step(CancelToken& cancel) {
 Result<bool> ShardMover::is_ready(GroupId recipient, CancelToken& cancel) {
     if (!TRY(has_only_allowed_members(host_, recipient))) return false;
     // A node applies this commit, and so learns of the group, before it uses any timestamp of the group's commits.
-    if (recipient >= kFirstCommitGroup + host_.layout.count && !announced_.contains(recipient)) {
+    if (!announced_.contains(recipient)) {
         SystemLockOwner owner(host_.locks);
         TRY(commit_in_system_group(host_, owner, WriteTransactionBuilder({}), cancel));
         announced_.insert(recipient);

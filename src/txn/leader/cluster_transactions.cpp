@@ -1,4 +1,5 @@
 #include "txn/leader/cluster_transactions.h"
+#include "storage/log/log_store.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/group_placement.h"
 
@@ -19,7 +20,7 @@ std::size_t gateway_lock_bytes(const SpillSpace* spill) {
 
 /// A transaction that has spilled is always sent in pieces.
 std::size_t piece_bytes(const ClusterTransactionsOptions& options) {
-    return std::min(2 * options.part_sizes.part,
+    return std::min(2 * options.part_bytes,
                     options.spill ? options.spill->transaction_bytes() : SIZE_MAX);
 }
 
@@ -31,17 +32,18 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
     : source_(source),
       runtime_(runtime),
       origins_(source.self()),
-      service_(
-          {source, replica, store, runtime.clock, *options.map, options.parts, options.part_sizes,
-           options.shard_bytes, options.shard_writes, options.placement,
-           std::move(options.placement_members), options.rows, options.byzantine, options.spill,
-           [&network](RaftNode node, const RecallMessage& recall) {
-               network.send(node, PeerService::kLeader, encode_request(recall));
-           },
-           options.commit_groups, options.disabled_ssi_guard,
-           options.disabled_guard == GroupGuard::kGracePeriod},
-          network, options.members, options.times,
-          [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
+      service_({source, replica, store, runtime.clock, *options.map, options.part_bytes,
+                options.shard_bytes, options.shard_writes, std::move(options.placement_members),
+                options.rows, options.byzantine, options.spill,
+                [&network](RaftNode node, const RecallMessage& recall) {
+                    network.send(node, PeerService::kLeader, encode_request(recall));
+                },
+                options.commit_groups, options.disabled_ssi_guard,
+                options.disabled_guard == GroupGuard::kGracePeriod,
+                options.on_activation && !options.byzantine,
+                [&network](RaftNode node) { return network.connected(node); }},
+               network, options.members, options.times,
+               [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
       client_(source, network, service_, replica, options.timeouts, runtime.random.next()),
       locks_(client_, snapshots_, origins_, gateway_lock_bytes(options.spill),
              options.calls_before_lease, [this] { wake(); }),
@@ -54,22 +56,24 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
         byzantine_ = std::make_unique<ByzantineCommits>(commits_, client_, locks_, origins_,
                                                         *options.byzantine, store, *quorum_);
     }
-    if (options.commit_groups > 0) {
-        groups_ = std::make_unique<CommitGroups>(CommitGroupsHost{{options.commit_groups, &store},
-                                                                  options.disabled_guard,
-                                                                  options.find_replica,
-                                                                  options.members,
-                                                                  store,
-                                                                  network,
-                                                                  runtime,
-                                                                  options.spill,
-                                                                  client_,
-                                                                  snapshots_,
-                                                                  locks_,
-                                                                  commits_,
-                                                                  *options.map,
-                                                                  options.shard_writes});
-        locks_.set_groups(*groups_);
+    if (options.on_activation && !options.byzantine) {
+        groups_ =
+            std::make_unique<CommitGroups>(CommitGroupsHost{{0, &store},
+                                                            options.disabled_guard,
+                                                            options.find_replica,
+                                                            options.members,
+                                                            store,
+                                                            network,
+                                                            runtime,
+                                                            options.spill,
+                                                            client_,
+                                                            snapshots_,
+                                                            locks_,
+                                                            commits_,
+                                                            *options.map,
+                                                            options.shard_writes},
+                                           options.commit_groups, std::move(options.on_activation));
+        follow_activation();
     }
     replica.set_origins(&origins_);
     source.on_change([this](const Leadership& leadership) { changed(leadership); });
@@ -96,14 +100,14 @@ void ClusterTransactions::start() {
         leader_maintenance_ = std::move(leader);
     }
     changed(now);
-    if (groups_) groups_->start();
+    if (groups_) groups_->activation().start();
 }
 
 void ClusterTransactions::stop() {
     service_.stop();
     client_.stop();
     if (quorum_) quorum_->stop();
-    if (groups_) groups_->stop();
+    if (groups_) groups_->activation().stop();
     std::unique_ptr<Service> gateway, leader;
     {
         std::lock_guard lock(mutex_);
@@ -112,13 +116,19 @@ void ClusterTransactions::stop() {
     }
 }
 
+void ClusterTransactions::follow_activation() {
+    if (!groups_) return;
+    if (const Status followed = groups_->activation().follow_store(); !followed.ok())
+        stop_node(followed.error());
+}
+
 Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, CancelToken& cancel) {
     Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(
             PlaceShardsRequest{client_.head(leader), {starts.begin(), starts.end()}});
     }));
     TRY(client_.await_reply(reply, cancel));
-    return groups_ ? groups_->await_moves(starts, cancel) : Status();
+    return groups() ? groups_->await_moves(starts, cancel) : Status();
 }
 
 Status ClusterTransactions::place_rows(const PlacementChange& order, CancelToken& cancel) {
@@ -128,7 +138,7 @@ Status ClusterTransactions::place_rows(const PlacementChange& order, CancelToken
         }));
         return client_.await_reply(reply, cancel);
     };
-    if (order.kind != PlacementChange::Kind::kAssign) return send();
+    if (!groups_ || order.kind != PlacementChange::Kind::kAssign) return send();
     return assign_and_await(*groups_, order, send, cancel);
 }
 

@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "cluster/replica/raft_replica.h"
 #include "runtime/random.h"
 #include "runtime/scheduler.h"
 #include "txn/groups/group_layout.h"
@@ -21,15 +22,10 @@ struct ClusterTransactionsOptions {
     LeaderTimeouts timeouts;
     /// This node's applied copy of the shard map. Must outlive the ClusterTransactions.
     const ShardMap* map = nullptr;
-    /// The logs of the shards' Raft groups, to which transactions append their writes before the commit; nullptr if
-    /// there will only ever be one Raft group. Must outlive the ClusterTransactions.
-    PartLogs* parts = nullptr;
-    PartSizes part_sizes;
+    /// The maximum size of the writes in one log entry. A gateway sends up to twice this much per message to the leader.
+    std::size_t part_bytes = 4u << 20;
     std::uint64_t shard_bytes = 0;   ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
-    /// Records which nodes store which rows; nullptr if every node always stores all rows. Must outlive the
-    /// ClusterTransactions.
-    const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;
     /// This node's replica of the system Raft group in byzantine mode, otherwise nullptr. Must outlive the
@@ -40,11 +36,14 @@ struct ClusterTransactionsOptions {
     SpillSpace* spill = nullptr;
     /// How many calls for the row locks of one index a transaction makes before it requests a lease (IndexLeases).
     std::uint64_t calls_before_lease = 2;
-    /// The number of groups that lock and commit the rows of user tables; 0 leaves that to the system group.
+    /// If not 0, activates commit groups at once, and keeps at least this many.
     std::uint32_t commit_groups = 0;
     FindReplica find_replica;  ///< required with commit groups
     GroupGuard disabled_guard = GroupGuard::kNone;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
+    /// Called once, when this node starts to use commit groups; it must pass them to NodeRows. If it is empty, or in
+    /// byzantine mode, they are never activated.
+    std::function<void(CommitGroups&)> on_activation;
 };
 
 /// The transaction services of a cluster node. The leader manages locks, snapshots, commits and sequences. This class
@@ -70,8 +69,12 @@ class ClusterTransactions {
     void stop();
 
     PeerHandler& handler() { return service_; }
-    /// Returns the handler for PeerService::kGroups, or nullptr without commit groups. Pass it to NodeRows too.
-    CommitGroups* groups() { return groups_.get(); }
+    /// Returns nullptr until this node has applied the activation of commit groups.
+    CommitGroups* groups() { return locks_.groups(); }
+    /// Returns the handler for PeerService::kGroups, even before the activation; nullptr if there can be none.
+    CommitGroups* group_service() { return groups_.get(); }
+    /// Must be called from ReplicaGroupsOptions::on_map; see GroupActivation::follow_store().
+    void follow_activation();
     LockManager& locks() { return locks_; }
     /// Returns the handler for PeerService::kReadQuorum in byzantine mode, otherwise nullptr.
     PeerHandler* read_quorum() { return quorum_.get(); }

@@ -67,7 +67,7 @@ std::vector<LockManager::Listed> GatewayLocks::list() {
     });
     std::vector<Listed> result;
     if (groups_) {
-        for (const ListKeyLocks::Line& line : groups_->list_locks(false, statement_cancel_token()))
+        for (const ListKeyLocks::Line& line : groups()->list_locks(false, statement_cancel_token()))
             result.push_back({row_tag(line.lock.key), static_cast<std::uint8_t>(line.lock.mode),
                               line.blockers.empty(), false, line.process_id, line.transaction_id});
     }
@@ -84,7 +84,8 @@ std::vector<LockManager::Listed> GatewayLocks::list() {
 
 std::vector<std::int32_t> GatewayLocks::blockers(std::int32_t process_id) {
     if (groups_) {
-        for (const ListKeyLocks::Line& line : groups_->list_locks(true, statement_cancel_token())) {
+        for (const ListKeyLocks::Line& line :
+             groups()->list_locks(true, statement_cancel_token())) {
             if (line.process_id != process_id) continue;
             const std::set<std::int32_t> distinct(line.blockers.begin(), line.blockers.end());
             return {distinct.begin(), distinct.end()};

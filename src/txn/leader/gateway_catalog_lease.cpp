@@ -11,7 +11,7 @@ Result<SnapshotBatcher::Answer> GatewayLocks::snapshot_confirming(TableLeaseId l
                                                   Deadline::after(CatalogLease::kDuration)};
     const SnapshotBatcher::Answer answer = TRY(snapshots_.take(cancel));
     if (lease.number != 0 && answer.table_lease == lease)
-        groups_->catalog_lease().confirm(confirmation);
+        groups()->catalog_lease().confirm(confirmation);
     return answer;
 }
 
@@ -29,7 +29,7 @@ Result<bool> GatewayLocks::lock_under_catalog_lease(LockOwner& owner,
     for (const auto& [tag, mode] : tables)
         if (!session.covers(tag, mode)) missing.emplace_back(tag, mode);
     const std::optional<TableLeaseId> lease = TRY(usable_table_lease(session, leader, missing));
-    if (!lease || !groups_->catalog_lease().is_valid(*lease, session.drops_before)) return false;
+    if (!lease || !groups()->catalog_lease().is_valid(*lease, session.drops_before)) return false;
     for (const LockName& table : missing)
         if (!session.covers(table.tag(), table.mode))
             session.record_leased_table(table, lease->number);

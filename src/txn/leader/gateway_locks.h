@@ -63,10 +63,12 @@ class GatewayLocks final : public LockManager {
     /// Schedules the return of the recalled leases. Does not block.
     void on_recall(const RecallMessage& recall);
 
-    /// Includes the row locks of `groups` in list() and blockers(). REQUIRES: no request has been sent yet.
+    /// Includes the row locks of `groups` in list() and blockers() from now on.
     void set_groups(CommitGroups& groups) { groups_ = &groups; }
     /// Returns nullptr if the cluster has no commit groups.
     CommitGroups* groups() const { return groups_; }
+    /// Returns the attached sessions.
+    std::vector<GatewaySessionPtr> sessions();
     /// Returns the epoch in which the owner's locks are intact, or 40001 if they are lost. `applied` returns the system
     /// group's applied index.
     Result<LockEpoch> lock_epoch(LockOwner& owner, const std::function<RaftIndex()>& applied,
@@ -125,7 +127,6 @@ class GatewayLocks final : public LockManager {
     std::string gather(const Leadership& leadership);
     bool settle(const Leadership& leader);
     static void settled(GatewaySession& session, const Release& release, const Leadership& leader);
-    std::vector<GatewaySessionPtr> sessions();
 
     /// A larger batch of locks is worth a call of its own.
     static constexpr std::size_t kMaxLeasedBatch = 64;
@@ -135,7 +136,7 @@ class GatewayLocks final : public LockManager {
     LeaderClient& client_;
     SnapshotBatcher& snapshots_;
     GatewayTableLease table_lease_;
-    CommitGroups* groups_ = nullptr;
+    std::atomic<CommitGroups*> groups_{nullptr};
     OriginRegistry& origins_;
     const std::size_t max_bytes_;
     const std::uint64_t calls_before_lease_;

@@ -48,7 +48,7 @@ void await_no_parts(World& world) {
 }
 
 void await_parts(Node& leader, std::size_t count) {
-    while (leader.parts.staged < count) std::this_thread::yield();
+    while (leader.replica.parts < count) std::this_thread::yield();
 }
 
 TEST_CASE("large transactions: all of it is there at once, wherever it was written") {
@@ -58,7 +58,7 @@ TEST_CASE("large transactions: all of it is there at once, wherever it was writt
         write_much(writer);
         CHECK(reader.read(0) == "-");
         REQUIRE(writer.commit().ok());
-        CHECK(world[1].parts.staged > kRows / 7 * 5);
+        CHECK(world[1].replica.parts > kRows / 7 * 5);
         for (auto& each : world.nodes) check_written(*each);
         await_no_parts(world);
     }
@@ -68,7 +68,7 @@ TEST_CASE("large transactions: a new leader gets it from the beginning") {
     World world(3, hasty(), kPartBytes);
     Client writer(world[3]);
     write_much(writer);
-    world[1].parts.most = 12;
+    world[1].replica.max_parts = 12;
     Background committing([&] { return writer.commit(); });
     await_parts(world[1], 12);
     CHECK(parts_at(world[1]) > 0);
@@ -88,7 +88,7 @@ TEST_CASE("large transactions: what was cancelled on its way, or is lost, leaves
     World world(3, hasty(), kPartBytes);
     Client writer(world[3]), other(world[2]);
     write_much(writer);
-    world[1].parts.most = 12;
+    world[1].replica.max_parts = 12;
     Background committing([&] { return writer.commit(); });
     await_parts(world[1], 12);
     SUBCASE("cancelled") {
@@ -102,11 +102,11 @@ TEST_CASE("large transactions: what was cancelled on its way, or is lost, leaves
         other.begin();
         CHECK(other.lock(1).ok());
         other.transaction->rollback();
-        world[1].parts.most = SIZE_MAX;
+        world[1].replica.max_parts = SIZE_MAX;
         world.mend(3);
         CHECK(committing.result().error().state() == SqlState::kSerializationFailure);
     }
-    world[1].parts.most = SIZE_MAX;
+    world[1].replica.max_parts = SIZE_MAX;
     CHECK(other.read(0) == "-");
     await_no_parts(world);
     write_much(writer);
@@ -121,7 +121,7 @@ TEST_CASE("large transactions: one whose answer was lost is committed once") {
     world.lose_commit_answers = 1;
     Background committing([&] { return writer.commit(); });
     while (world.lost_answers == 0) std::this_thread::yield();
-    const std::size_t parts = world[1].parts.staged;
+    const std::size_t parts = world[1].replica.parts;
     const RaftIndex last = world.log.last();
     SUBCASE("by asking the same leader again") {
         world.lose_commit_answers = 0;
@@ -132,7 +132,7 @@ TEST_CASE("large transactions: one whose answer was lost is committed once") {
     }
     CHECK(committing.result().ok());
     CHECK(world.log.last() == last);
-    CHECK(world[1].parts.staged + world[2].parts.staged == parts);
+    CHECK(world[1].replica.parts + world[2].replica.parts == parts);
     other.write(1, "later");
     CHECK(other.read(1) == "later");
 }

@@ -24,6 +24,7 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
         recovered = std::max(recovered, Timestamp{mark});
     }
     std::shared_ptr<LeaderTerm> begun(new LeaderTerm(term, parts, recovered));
+    TRY(begun->recover_activation());
     begun->watch_group_waits();
     TRY(begun->prepared_.recover(parts.store));
     if (begun->tracks_xids()) {
@@ -45,16 +46,11 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
       prepared_(locks_),
       sequences_(parts.store, replica_),
       commits_(replica_, parts.clock, recovered, locks_, prepared_),
-      stager_(term, parts.map, parts.parts, parts.part_sizes,
-              [this] { return lists_key_ranges(); }),
+      stager_(term, replica_, parts.part_bytes),
       load_(parts.shard_writes),
       sessions_(locks_, leases_, table_leases_, commits_, xids_) {
     // Replicas could not verify the leader's decisions.
     if (!parts.byzantine) commits_.enable_ssi();
-    if (parts.commit_groups > 0)
-        table_leases_.cover_catalog(parts.clock, parts.skips_grace_period
-                                                     ? std::chrono::milliseconds(0)
-                                                     : CatalogLease::kGracePeriod);
 }
 
 void LeaderTerm::end() {
@@ -149,6 +145,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<PlaceShardsRequest>(from, reader, cancel);
         case LeaderRequest::kPlaceRows:
             return run<PlaceRowsRequest>(from, reader, cancel);
+        case LeaderRequest::kActivateGroups:
+            return run<ActivateGroupsRequest>(from, reader, cancel);
         case LeaderRequest::kIssueTimestamps:
             return run<IssueTimestampsRequest>(from, reader, cancel);
         case LeaderRequest::kAllocateXid:
@@ -247,14 +245,13 @@ void LeaderTerm::maintain() {
     }
     table_leases_.recall_expired();
     const std::int64_t now = parts_.clock.monotonic_nanos();
-    if (!parts_.parts || now < shards_looked_at_ + kLookAtShards) return;
+    if (now < shards_looked_at_ + kLookAtShards) return;
     shards_looked_at_ = now;
     drop_dead_parts();
-    if (parts_.commit_groups > 0 && !has_commit_groups_) return;
+    if (!activate_if_needed().ok()) return;
     merge_dropped_shards();
     split_large_shards();
-    rebalance_placement();
-    if (parts_.commit_groups > 0) return maintain_commit_groups(now);
+    if (has_commit_groups_) return maintain_commit_groups(now);
     if (!load_.advance(now)) return;
     split_busy_shard();
     merge_small_shards(now);

@@ -5,9 +5,9 @@
 #include <mutex>
 #include <string>
 
-#include "cluster/placement/placement.h"
-#include "cluster/placement/placement_plan.h"
+#include "cluster/placement/placement_members.h"
 #include "cluster/replica/leadership.h"
+#include "txn/leader/activation_gate.h"
 #include "txn/leader/leader_sessions.h"
 #include "txn/leader/merge_candidate_finder.h"
 #include "txn/leader/part_stager.h"
@@ -24,6 +24,7 @@ namespace aerolith {
 
 class RaftReplica;
 struct GroupPlacement;
+struct ReplicaPolicy;
 
 /// The node's components and settings that a LeaderTerm uses.
 struct LeaderComponents {
@@ -32,13 +33,9 @@ struct LeaderComponents {
     MvccStore& store;
     Clock& clock;
     const ShardMap& map;
-    /// The logs of the shards' Raft groups; nullptr if there will only ever be one group.
-    PartLogs* parts;
-    PartSizes part_sizes;
+    std::size_t part_bytes;          ///< see ClusterTransactionsOptions
     std::uint64_t shard_bytes;       ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
-    /// Records which nodes store which rows; nullptr if every node always stores all rows.
-    const Placement* placement = nullptr;
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;        ///< locates rows stored on other nodes
     const RaftReplica* byzantine = nullptr;  ///< same as `replica` in byzantine mode, else nullptr
@@ -46,9 +43,11 @@ struct LeaderComponents {
     SpillSpace* spill = nullptr;
     /// Sends a RecallMessage to a node, without blocking.
     std::function<void(RaftNode, const RecallMessage&)> recall_leases;
-    std::uint32_t commit_groups = 0;  ///< see ClusterTransactionsOptions
+    std::uint32_t requested_groups = 0;  ///< ClusterTransactionsOptions::commit_groups
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
     bool skips_grace_period = false;  ///< only for the simulator; see GroupGuard::kGracePeriod
+    bool may_activate_groups = false;
+    std::function<bool(RaftNode)> is_connected{};
 };
 
 /// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
@@ -148,8 +147,24 @@ class LeaderTerm {
                           const std::function<std::string()>& read);
     /// Returns the first of `count` new timestamps, which are above all that any leader has issued.
     Result<OracleTime> issue_timestamps(std::uint32_t count, CancelToken& cancel);
-    /// Creates the commit groups unless they exist. Fails with 0A000 if the cluster has stored rows without them.
+
+    // --- leader_term_activation.cpp
+    std::string take(RaftNode from, const ActivateGroupsRequest& request, CancelToken& cancel);
+    /// Returns whether commit groups exist, or their activation may be in the log. Can become true at any time.
+    bool uses_commit_groups() const { return uses_commit_groups_; }
+    Status recover_activation();
+    void begin_using_groups();
+    /// Activates commit groups unless they exist. `reason` names the job. Fails with 0A000 in byzantine mode.
+    Status activate_commit_groups(std::string reason, CancelToken& cancel);
+    /// Completes an activation that has begun. On success, the recipients of later replies learn of it.
     Status create_commit_groups(CancelToken& cancel);
+    /// Activates commit groups if the policy excludes some node.
+    Status activate_for_policy(const ReplicaPolicy& policy, CancelToken& cancel);
+    /// Activates commit groups if the number of nodes, or the rule of an index, needs them.
+    Status activate_if_needed();
+    /// A shortcut of assign_indexes() for the default policy before the activation, which does not read the rules of other
+    /// tables. Returns false if it does not apply.
+    Result<bool> record_default_rules(const PlacementChange& order, CancelToken& cancel);
 
     /// Returns a timestamp at or above every acknowledged commit. Without a lease, it waits for a quorum to confirm
     /// this node's leadership (Raft's ReadIndex). Returns nullopt if the leadership could not be confirmed.
@@ -174,13 +189,13 @@ class LeaderTerm {
     /// the new half. `why` is appended to the description of the job that reports the split.
     Status split_shard(const Shard& shard, const std::string& middle, ShardStart::Group group,
                        std::string_view why);
-    /// Chooses the Raft group for the new half of a shard that is split because of its size.
-    ShardStart::Group group_of_half(const KeySpan& rows) const;
     void split_large_shards();
-    /// Like change_map(), for a cluster with commit groups.
+    /// Like change_map(), but can also change the rules of indexes and, after their activation, the commit groups.
     Status change_groups(const std::function<Status(GroupPlacement&)>& change);
     /// Executes PlacementChange::Kind::kAssign.
     Status assign_indexes(const PlacementChange& order, CancelToken& cancel);
+    /// Executes PlacementChange::Kind::kAssignHistory.
+    Status assign_history(const PlacementChange& order, CancelToken& cancel);
     /// Executes PlacementChange::Kind::kMove.
     Status move_group_replica(const PlacementChange& order);
     void maintain_commit_groups(std::int64_t now);
@@ -190,17 +205,6 @@ class LeaderTerm {
     Status erase_unused_rules();
     /// Makes at most one move, split for load, or merge. Fails with 57P03 while keys are moving.
     Status balance_commit_groups(std::int64_t now);
-    /// Changes the row placement and waits until the change has been applied on this node. With `awaits_nodes`, first
-    /// gives lagging nodes a moment to catch up.
-    Status change_places(const std::function<Status(PlacementPlan&)>& change,
-                         bool awaits_nodes = false);
-    Status check_order(const PlacementChange& order) const;
-    void rebalance_placement();
-    /// Refreshes the size estimates of the key ranges that are stored on only some nodes, at most once a minute.
-    void refresh_placement_sizes();
-    /// Returns whether a commit record must list the key ranges of the writes that were logged separately (transaction
-    /// parts), so that nodes that do not store those rows can skip them.
-    bool lists_key_ranges() const;
     /// Splits at most one shard because of its write rate. The rates of the other shards are then measured again.
     void split_busy_shard();
     void merge_dropped_shards();
@@ -232,7 +236,11 @@ class LeaderTerm {
     LeaderSessions sessions_;
     RegistrationGate gate_;
     std::atomic<bool> ended_{false};
-    std::atomic<bool> has_commit_groups_{false};
+    ActivationGate activation_;
+    std::atomic<bool> uses_commit_groups_{false};
+    std::atomic<bool> has_commit_groups_{false};  // create_commit_groups() has succeeded
+    std::atomic<std::size_t> rules_checked_for_{
+        0};  // a number of nodes for which no IndexRule needs groups
     std::atomic<bool> has_fenced_{false};
     FiberMutex registering_;
     std::mutex mutex_;
@@ -249,9 +257,7 @@ class LeaderTerm {
     std::int64_t plan_groups_at_ = 0, rates_settle_at_ = 0;
     MergeCandidateFinder small_;
     FiberMutex changing_map_;
-    std::optional<PendingProposal> last_change_;         // under changing_map_
-    std::map<std::string, std::uint64_t> placed_bytes_;  // under changing_map_
-    std::int64_t weigh_places_at_ = 0;
+    std::optional<PendingProposal> last_change_;  // under changing_map_
 };
 
 }  // namespace aerolith

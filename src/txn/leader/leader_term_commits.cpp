@@ -1,4 +1,6 @@
 // The leader's handlers for snapshot, commit and sequence requests.
+#include <boost/scope_exit.hpp>
+
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/replica/raft_replica.h"
@@ -33,7 +35,7 @@ std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
 }
 
 std::string LeaderTerm::take(RaftNode from, const SnapshotRequest&, CancelToken& cancel) {
-    if (parts_.commit_groups > 0) {
+    if (uses_commit_groups()) {
         const Result<OracleTime> time = issue_timestamps(1, cancel);
         if (!time.ok()) return failure(time.error());
         return done(SnapshotAnswer{time->timestamp, table_leases_.lease_of(from)});
@@ -74,7 +76,7 @@ std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelT
             if (ended_.load()) return stale();
             Status cancelled = cancel.check();
             if (!cancelled.ok()) return failure(cancelled.error());
-            if (!added.ok()) return encode_failure(added.error(), parts_.replica.visible());
+            if (!added.ok()) return failure(added.error());
         }
         return done(StageAnswer{staged.bytes()});
     });
@@ -93,6 +95,13 @@ void LeaderTerm::prepare_replicas(const PartStager::Staged& staged, std::size_t 
 
 std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const CommitMessage& request,
                                CancelToken& cancel) {
+    if (request.bypasses_groups && !activation_.enter()) {
+        const Status created = create_commit_groups(cancel);
+        return created.ok() ? failure(commit_needs_groups()) : failure(created.error());
+    }
+    BOOST_SCOPE_EXIT_ALL(&) {
+        if (request.bypasses_groups) activation_.leave();
+    };
     Status sound = for_each_key(request.entry, [this](std::string_view key) { load_.note(key); });
     if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
         (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
@@ -113,7 +122,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
             session.staged.reset();  // a repeated request must not finish it a second time
             return failure(cancel.error());
         }
-        return encode_failure(entry.error(), parts_.replica.visible());
+        return failure(entry.error());
     }
     session.commit_number = request.number;
     session.commit_answer.reset();

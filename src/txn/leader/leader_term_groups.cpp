@@ -3,6 +3,7 @@
 #include "cluster/placement/group_plan.h"
 #include "cluster/placement/move_replica.h"
 #include "runtime/statement_cancel.h"
+#include "storage/mvcc/ledger_keys.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/committed_rules.h"
 #include "txn/groups/group_health.h"
@@ -13,7 +14,7 @@ namespace aerolith {
 
 /// A removed node leaves the system group last, but counts no longer.
 static Result<PlacementMembers> nodes_for_groups(const LeaderComponents& parts) {
-    const CommitGroupsHost& host = parts.rows->groups->host();
+    const CommitGroupsHost& host = parts.rows->groups.load()->host();
     PlacementMembers nodes = parts.placement_members();
     for (const RaftNode node : std::set(nodes.all)) {
         if (node != host.system.self() && !host.network.connected(node)) nodes.behind.insert(node);
@@ -30,10 +31,12 @@ static Result<PlacementMembers> nodes_for_groups(const LeaderComponents& parts) 
 static Status replan_groups(GroupPlacement& placement, const LeaderComponents& parts,
                             std::set<ReplicaPolicy> policies = {}) {
     const PlacementMembers nodes = TRY(nodes_for_groups(parts));
-    observe_groups(placement.directory, parts.rows->groups->host(), nodes.all);
+    observe_groups(placement.directory, parts.rows->groups.load()->host(), nodes.all);
     TRY(apply_committed_rules(parts.store, placement.rules));
     for (const auto& [index, rule] : placement.rules)
         if (!placement.dropped.contains(index)) policies.insert(rule.policy);
+    for (const HistoryRule& history : placement.directory.histories)
+        policies.insert({0, history.labels});
     placement.directory = plan_groups(std::move(placement.directory), std::move(policies), nodes);
     return {};
 }
@@ -46,7 +49,8 @@ Status LeaderTerm::change_groups(const std::function<Status(GroupPlacement&)>& c
     const GroupPlacement before = TRY(read_group_placement(parts_.store, parts_.map));
     GroupPlacement after = before;
     TRY(change(after));
-    const std::vector<Shard> shards = TRY(assign_shards(after, before.directory));
+    const std::vector<Shard> shards =
+        after.directory.groups.empty() ? after.shards : TRY(assign_shards(after, before.directory));
     SetGroupPlacement entry;
     if (after.directory != before.directory) entry.directory = after.directory;
     if (shards != before.shards) entry.map = ShardMap::encode(shards);
@@ -61,7 +65,8 @@ Status LeaderTerm::change_groups(const std::function<Status(GroupPlacement&)>& c
 }
 
 Status LeaderTerm::assign_indexes(const PlacementChange& order, CancelToken& cancel) {
-    TRY(create_commit_groups(cancel));
+    TRY(activate_for_policy({order.replicas, std::string(order.labels)}, cancel));
+    if (!has_commit_groups_ && TRY(record_default_rules(order, cancel))) return {};
     const ReplicaPolicy policy{order.replicas, std::string(order.labels)};
     return change_groups([&](GroupPlacement& placement) -> Status {
         for (const PlacementChange::Span& span : order.spans) {
@@ -73,7 +78,8 @@ Status LeaderTerm::assign_indexes(const PlacementChange& order, CancelToken& can
                 placement.rules.emplace(load_big<std::uint32_t>(span.start.data()), rule).first;
             if (!order.is_transactional) found->second = rule;
         }
-        if (policy == ReplicaPolicy()) return {};
+        rules_checked_for_ = 0;
+        if (policy == ReplicaPolicy() || placement.directory.groups.empty()) return {};
         const PlacementMembers nodes = parts_.placement_members();
         const std::set<RaftNode>& usable =
             placement.directory.pool(policy).empty() ? nodes.take : nodes.all;
@@ -86,6 +92,30 @@ Status LeaderTerm::assign_indexes(const PlacementChange& order, CancelToken& can
         if (!placement.directory.pool(policy).empty()) return {};
         return Error(SqlState::kProgramLimitExceeded, "there are too many commit groups")
             .hint("Use the same replicas and placement as an existing table.");
+    });
+}
+
+Status LeaderTerm::assign_history(const PlacementChange& order, CancelToken& cancel) {
+    if (order.spans.size() != 1 || !is_ledger_block_key(order.spans.front().start))
+        return FieldReader::corrupt();
+    const HistoryRule rule{std::string(order.spans.front().start), std::string(order.labels)};
+    const ReplicaPolicy policy{0, rule.labels};
+    const PlacementMembers nodes = parts_.placement_members();
+    const auto no_group = [&] {
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot place ledger history: no commit group has the labels \"{}\"",
+                     rule.labels);
+    };
+    if (parts_.byzantine || nodes_for_policy(policy, nodes.take, nodes.labels).empty())
+        return no_group();
+    TRY(activate_commit_groups("ledger placement", cancel));
+    return change_groups([&](GroupPlacement& placement) -> Status {
+        std::vector<HistoryRule>& rules = placement.directory.histories;
+        std::erase_if(rules, [&](const HistoryRule& old) { return old.prefix == rule.prefix; });
+        if (rule.labels.empty()) return {};
+        rules.insert(std::ranges::lower_bound(rules, rule.prefix, {}, &HistoryRule::prefix), rule);
+        TRY(replan_groups(placement, parts_));
+        return placement.directory.pool(policy).empty() ? Status(no_group()) : Status();
     });
 }
 
@@ -111,7 +141,7 @@ Status LeaderTerm::resize_commit_groups() {
 }
 
 Status LeaderTerm::erase_unused_rules() {
-    const CommitGroupsHost& host = parts_.rows->groups->host();
+    const CommitGroupsHost& host = parts_.rows->groups.load()->host();
     CancelToken never;
     TRY(erase_purged_rules(host, never));
     const GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));

@@ -6,27 +6,9 @@
 
 namespace aerolith {
 
-Status LeaderTerm::create_commit_groups(CancelToken& cancel) {
-    if (has_commit_groups_) return {};
-    if (parts_.commit_groups == 0) return FieldReader::corrupt();
-    if (TRY(stored_commit_groups(parts_.store)) == 0) {
-        const auto rows = parts_.store.engine().iterate(Family::kRows, GroupLayout::kFirstKey, {});
-        rows->seek(GroupLayout::kFirstKey);
-        if (rows->valid() || !parts_.map.has_one_group() || lists_key_ranges()) {
-            // A concurrent request may just have created the groups.
-            if (TRY(stored_commit_groups(parts_.store)) == 0)
-                return unsupported_with_commit_groups("a cluster that already has rows");
-        }
-        TRY(PendingProposal(replica_, encode_entry(CreateCommitGroups{parts_.commit_groups}))
-                .await_or_fail(cancel));
-    }
-    has_commit_groups_ = true;
-    return {};
-}
-
 Result<OracleTime> LeaderTerm::issue_timestamps(std::uint32_t count, CancelToken& cancel) {
     TRY(create_commit_groups(cancel));
-    const Timestamp last = TRY(commits_.issue_timestamps(count, cancel));
+    const Timestamp last = TRY(commits_.issue_timestamps(count, ended_, cancel));
     xids_.note_issued(last);
     const std::optional<Timestamp> system = latest(cancel);
     if (!system) return no_leader_error();

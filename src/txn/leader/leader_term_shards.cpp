@@ -68,18 +68,14 @@ std::string at_slot_start(const std::string& start, const std::string& middle,
     return is_balanced ? rounded : middle;
 }
 
-std::uint32_t commit_groups_in(const std::vector<Shard>& shards, const LeaderComponents& parts) {
-    if (parts.commit_groups == 0) return 0;
-    return static_cast<std::uint32_t>(std::ranges::max(shards, {}, &Shard::group).group -
-                                      kSystemGroup);
-}
-
-/// Keeps the keys of the tables that are colocated with that of `middle`. Unrelated shards share commit groups too.
+/// Keeps the keys of the tables that are colocated with that of `middle`. Unrelated shards share groups too.
 Status keep_same_family(std::vector<std::string>& keys, const std::string& middle,
                         MvccStore& store) {
+    if (keys.empty() || keys == std::vector{middle}) return {};
     IndexRules rules = TRY(read_index_rules(store));
     std::erase_if(keys, [&](const std::string& key) {
         const IndexRule& rule = rules[load_big<std::uint32_t>(key.data())];
+        if (key == middle) return false;
         const IndexRule& split = rules[load_big<std::uint32_t>(middle.data())];
         return !rule.is_table || !split.is_table || rule.family != split.family ||
                rule.policy != split.policy;
@@ -111,33 +107,19 @@ Status LeaderTerm::propose_change(std::string entry) {
         .await_or_fail(statement_cancel_token(), [this] { return !ended_.load(); });
 }
 
-// A transaction that chose a group from the old map may still write to that group, because a part's location does not
-// depend on the map.
 Status LeaderTerm::change_map(const ChangeMap& change) {
-    if (parts_.commit_groups > 0)
-        return change_groups([&](GroupPlacement& placement) -> Status {
-            placement.shards = TRY(change(placement.shards));
-            return {};
-        });
-    TRY(changing_map_.lock(statement_cancel_token()));
-    std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
-    TRY(check_last_change());
-    const auto before = parts_.map.shards();
-    const std::vector<Shard> after = TRY(change(*before));
-    if (after == *before) return {};
-    return propose_change(encode_entry(SetShardMap{ShardMap::encode(after)}));
+    return change_groups([&](GroupPlacement& placement) -> Status {
+        placement.shards = TRY(change(placement.shards));
+        return {};
+    });
 }
 
 std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken& cancel) {
-    if (!parts_.parts)
-        return failure(Error(SqlState::kObjectNotInPrerequisiteState,
-                             "cannot split or merge shards in single-node mode"));
-    if (parts_.commit_groups > 0)
+    if (uses_commit_groups())
         if (const Status created = create_commit_groups(cancel); !created.ok())
             return failure(created.error());
-    Status changed = change_map([&](const std::vector<Shard>& before) {
-        return place_shards_in_groups(commit_groups_in(before, parts_), before, request.starts);
-    });
+    Status changed = change_map(
+        [&](const std::vector<Shard>& before) { return place_shards(before, request.starts); });
     if (ended_.load()) return stale();
     return changed.ok() ? done() : failure(changed.error());
 }
@@ -150,25 +132,14 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
         return {};
     auto split = [&](const std::vector<Shard>& before) -> Result<std::vector<Shard>> {
         std::vector<std::string> alike = colocated_split_keys(before, middle);
-        if (parts_.commit_groups > 0) TRY(keep_same_family(alike, middle, parts_.store));
+        TRY(keep_same_family(alike, middle, parts_.store));
         std::vector<ShardStart> starts{{group, middle, {}}};
         for (const std::string& key : alike)
             starts.push_back({ShardStart::Group::kLike, key, middle});
-        return place_shards_in_groups(commit_groups_in(before, parts_), before, starts, true);
+        return place_shards(before, starts, true);
     };
     return run_as_job("shard split", fmt::format("shard {}{}", shard.id.value, why),
                       [&](Job&) { return change_map(split); });
-}
-
-/// A commit within one group takes one consensus round, and all nodes receive the system group's log. A new group pays
-/// off only if it spares nodes that do not store the rows.
-ShardStart::Group LeaderTerm::group_of_half(const KeySpan& rows) const {
-    if (parts_.commit_groups > 0) return ShardStart::Group::kNew;
-    if (!parts_.placement) return ShardStart::Group::kSame;
-    const auto ranges = parts_.placement->ranges();
-    const auto placed = range_from(*ranges, rows.start);
-    const bool all_everywhere = placed == ranges->end() || placed->span.start >= rows.end;
-    return all_everywhere ? ShardStart::Group::kSame : ShardStart::Group::kNew;
 }
 
 void LeaderTerm::split_large_shards() {
@@ -186,7 +157,7 @@ void LeaderTerm::split_large_shards() {
         Result<std::vector<KeySpan>> halves = rows.divide(live.largest, 2, never);
         if (!halves.ok() || halves->size() < 2) continue;
         const std::string middle = at_slot_start(live.largest.start, (*halves)[1].start, rows);
-        if (!split_shard(shard, middle, group_of_half(span), {}).ok()) return;
+        if (!split_shard(shard, middle, ShardStart::Group::kNew, {}).ok()) return;
     }
 }
 
@@ -210,8 +181,7 @@ void LeaderTerm::merge_dropped_shards() {
             const auto index = load_big<std::uint32_t>(shard.start.data());
             if (dropped.contains(index)) with_shards.insert(index);
         }
-        const auto remove = parts_.commit_groups > 0 ? without_index_in_groups : without_index;
-        for (std::uint32_t index : with_shards) shards = remove(std::move(shards), index);
+        for (std::uint32_t index : with_shards) shards = without_index(std::move(shards), index);
         return shards;
     };
     const auto shards = parts_.map.shards();
@@ -227,9 +197,7 @@ void LeaderTerm::merge_small_shards(std::int64_t now) {
         Shard both = (*shards)[at - 1];
         both.end = (*shards)[at].end;
         const KeySpan span = rows_of(both);
-        // The size of rows on other nodes may be unavailable right now.
-        const bool is_here = !parts_.placement || parts_.placement->serves(span, {UINT64_MAX});
-        return (*shards)[at].is_automatic && is_here &&
+        return (*shards)[at].is_automatic &&
                parts_.store.engine().approximate_bytes(Family::kRows, span.start, span.end) <
                    parts_.shard_bytes / kSmallPart &&
                load_.per_second(both) <= parts_.shard_writes / kSmallPart;
@@ -237,12 +205,16 @@ void LeaderTerm::merge_small_shards(std::int64_t now) {
     const std::optional<std::string> joint = small_.find(
         *shards,
         [&](const std::string& key) {
-            return std::ranges::all_of(colocated_boundaries(*shards, key), is_small);
+            if (!is_small(key)) return false;
+            std::vector<std::string> keys = colocated_boundaries(*shards, key);
+            return keep_same_family(keys, key, parts_.store).ok() &&
+                   std::ranges::all_of(keys, is_small);
         },
         now);
     if (!joint) return;
-    auto merge = [&](const std::vector<Shard>& before) {
-        const std::vector<std::string> joints = colocated_boundaries(before, *joint);
+    auto merge = [&](const std::vector<Shard>& before) -> Result<std::vector<Shard>> {
+        std::vector<std::string> joints = colocated_boundaries(before, *joint);
+        TRY(keep_same_family(joints, *joint, parts_.store));
         std::vector<ShardStart> starts;
         starts.reserve(joints.size());
         for (const std::string& key : joints) starts.push_back({ShardStart::Group::kNone, key, {}});

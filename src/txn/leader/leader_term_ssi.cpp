@@ -9,9 +9,8 @@ std::string LeaderTerm::take(RaftNode from, const BeginSsiRequest& request, Canc
     return for_session(from, request.session, [&](LeaderSession& session) {
         sessions_.end_serializable(session);
         // This comes first, so that the tracked snapshot includes all of this group's commits up to `issued`.
-        const Result<OracleTime> issued = parts_.commit_groups > 0
-                                              ? issue_timestamps(1, cancel)
-                                              : Result<OracleTime>(OracleTime());
+        const Result<OracleTime> issued =
+            uses_commit_groups() ? issue_timestamps(1, cancel) : Result<OracleTime>(OracleTime());
         if (!issued.ok()) return failure(issued.error());
         auto ssi = std::make_unique<LeaderSession::Ssi>();
         auto begun = commits_.begin_ssi(session.owner, request.mode, ssi->reads, cancel);

@@ -118,10 +118,18 @@ class FakeReplica final : public Replica {
         for (const OnApplied& done : waiting) done(lost());
     }
 
-    void propose(std::string entry, ProposeOptions, OnApplied on_applied) override {
+    std::atomic<std::size_t> parts{0};             ///< the number of transaction parts proposed
+    std::atomic<std::size_t> max_parts{SIZE_MAX};  ///< further transaction parts get no answer
+
+    void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override {
         std::unique_lock lock(mutex_);
+        if (load_little<CommandKind>(entry.data()) == StagePart::kId) {
+            if (parts >= max_parts) return;
+            ++parts;
+        }
         RaftIndex index = log_.append(node_, std::move(entry));
         if (index != 0) {
+            if (options.index) *options.index = index;
             if (index > applied_.load()) {
                 proposed_[index] = std::move(on_applied);
                 return;
@@ -167,40 +175,6 @@ class FakeReplica final : public Replica {
     std::mutex mutex_;
     std::map<RaftIndex, OnApplied> proposed_;
     std::thread thread_;
-};
-
-/// A PartLogs that appends all transaction parts (batches of writes) to the single shared log.
-class FakeParts final : public PartLogs {
-  public:
-    FakeParts(RaftNode node, FakeLog& log, FakeReplica& replica)
-        : node_(node), log_(log), replica_(replica) {}
-
-    Result<std::vector<std::uint64_t>> stage(const std::vector<Part>& parts, bool,
-                                             const std::function<bool()>& go_on) override {
-        std::vector<std::uint64_t> places;
-        for (const Part& part : parts) {
-            RaftIndex index = 0;
-            while (index == 0) {
-                if (!go_on()) return Error(SqlState::kCannotConnectNow, "no more is wanted");
-                index = staged < most ? log_.append(node_, part.entry()) : 0;
-                if (index == 0) std::this_thread::yield();
-            }
-            while (replica_.applied() < index) std::this_thread::yield();
-            places.push_back(index);
-            ++staged;
-        }
-        return places;
-    }
-
-    std::vector<PendingPart> remote_pending_parts(std::uint64_t) override { return {}; }
-
-    std::atomic<std::size_t> staged{0};
-    std::atomic<std::size_t> most{SIZE_MAX};  ///< stage() stalls after this many transaction parts
-
-  private:
-    const RaftNode node_;
-    FakeLog& log_;
-    FakeReplica& replica_;
 };
 
 class FakeSource final : public LeadershipSource {
@@ -276,7 +250,6 @@ struct Node {
     const RaftNode id;
     MvccStore store;
     FakeReplica replica;
-    FakeParts parts;
     FakeSource source;
     FakeNetwork network;
     std::unique_ptr<ClusterTransactions> cluster;
@@ -288,11 +261,11 @@ struct Node {
 class World {
   public:
     /// Creates `count` nodes. Transactions that write more than `part_bytes` log their writes in batches (transaction
-    /// parts) before the commit; 0 disables that.
+    /// parts) before the commit; 0 keeps the default.
     explicit World(std::size_t count, ClusterTransactionsOptions times = {},
                    std::size_t part_bytes = 0)
-        : options(times), has_parts(part_bytes > 0) {
-        if (has_parts) options.part_sizes = {.record = 0, .part = part_bytes};
+        : options(times) {
+        if (part_bytes > 0) options.part_bytes = part_bytes;
         options.map = &map;
         options.members = [count] {
             std::vector<RaftNode> members;
@@ -389,7 +362,6 @@ class World {
     };
 
     ClusterTransactionsOptions options;
-    const bool has_parts;
     testing::PausableClock clock;  ///< for the timeouts of leaders
     Runtime runtime{clock, system_runtime().random, system_runtime().disk, thread_scheduler()};
     FakeLog log;
@@ -414,11 +386,9 @@ inline Node::Node(World& world, RaftNode id)
     : id(id),
       store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>())),
       replica(id, world.log, store),
-      parts(id, world.log, replica),
       source(id),
       network(world, id) {
     ClusterTransactionsOptions mine = world.options;
-    if (world.has_parts) mine.parts = &parts;
     cluster = std::make_unique<ClusterTransactions>(source, network, replica, store, world.runtime,
                                                     std::move(mine));
     replica.start();

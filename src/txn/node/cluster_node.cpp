@@ -7,7 +7,6 @@
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
-#include "storage/mvcc/change_tracker.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/group_digests.h"
 #include "txn/groups/group_health.h"
@@ -17,22 +16,9 @@
 
 namespace aerolith {
 
-/// Returns whether `node` is the only node that can serve some range at the oldest snapshot still in use (such as the
-/// archiver's), because the other replicas received the range later.
-static bool is_sole_history_holder(RaftNode node, NodeRows& rows) {
-    const auto serves = [at = rows.needed_elsewhere()](const RowHolder& holder) {
-        return !holder.fills && holder.since <= at;
-    };
-    return std::ranges::any_of(*rows.placement().ranges(), [&](const PlacedRange& range) {
-        const RowHolder* own = range.find(node);
-        return own && serves(*own) && std::ranges::count_if(range.holders, serves) == 1;
-    });
-}
-
 /// Returns whether removing `node` would leave a commit group without its rows or its quorum.
 static bool is_needed_by_group(RaftNode node, const ReplicaGroups& groups,
                                const ClusterMembership& membership, MvccStore& store) {
-    if (configured_commit_groups == 0) return false;
     const Result<AddressBook> nodes = membership.members();
     const Result<GroupDirectory> directory = GroupDirectory::read(store);
     if (!nodes.ok() || !directory.ok()) return true;
@@ -48,18 +34,8 @@ static bool is_needed_by_group(RaftNode node, const ReplicaGroups& groups,
 
 namespace {
 
-/// A node with another setting than its cluster would read and write rows in the wrong groups.
-Status check_commit_groups(MvccStore& store) {
-    const std::uint32_t stored = TRY(GroupDirectory::read(store)).min_groups;
-    if (stored == 0 || stored == configured_commit_groups) return {};
-    return error(SqlState::kConfigFileError, "the cluster was created with --commit-groups={}",
-                 stored)
-        .hint("Start every node with that option.");
-}
-
 constexpr RaftMillis kElectionTimeout = 400;
 constexpr RaftMillis kHeartbeat = 50;
-constexpr RaftMillis kRestAfter = 1000;
 constexpr std::chrono::milliseconds kMaintenanceInterval{200};
 
 PeerNetworkOptions network_options(const ClusterNodeOptions& options,
@@ -171,7 +147,6 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     replica.raft.self = configuration_.node;
     replica.raft.election_timeout = kElectionTimeout * failure_timeout_scale;
     replica.raft.heartbeat = kHeartbeat;
-    replica.quiesce_after = kRestAfter;
     replica.founder = configuration_.founder;
     replica.log_poll = options_.log_poll;
     replica.signing = {configuration_.replication, configuration_.cluster, signatures_, {}};
@@ -185,22 +160,13 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         digests_->on_snapshot_install();
         if (options_.before_install) options_.before_install();
     };
-    groups.retain_after = [this](std::uint64_t group) { return rows_->log_needed_behind(group); };
-    groups.has_commit_groups = configured_commit_groups > 0;
-    groups.placement = &rows_->placement();
-    groups.may_lose_rows = [this](RaftNode node, RaftIndex applied) {
-        return rows_->may_lose_rows(node, applied);
-    };
     groups.has_only_copy = [this](RaftNode node) {
-        const bool answers = node == configuration_.node || network_->connected(node);
-        return rows_->placement().has_only_copy(node) ||
-               is_needed_by_group(node, *groups_, *membership_, store_) ||
-               (answers && is_sole_history_holder(node, *rows_));
+        return is_needed_by_group(node, *groups_, *membership_, store_);
     };
     groups.others = [this] { return connected_peers(); };
     groups.on_map = [this](const std::vector<Shard>& map) {
-        if (const Status same = check_commit_groups(store_); !same.ok()) stop_node(same.error());
         options_.map->replace(map);
+        if (transactions_) transactions_->follow_activation();
     };
     groups.configure = [this](RaftReplica& replica) {
         replica.set_catalog_hooks(options_.catalog);
@@ -208,7 +174,6 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         replica.set_on_shard_map([this] { follow_shard_map(); });
         if (replica.group() != kSystemGroup) return;
         replica.set_digest_hooks(digests_->hooks());
-        replica.set_placement(&rows_->placement());
     };
     groups_ = std::make_unique<ReplicaGroups>(
         std::move(groups), store, log, runtime,
@@ -226,10 +191,6 @@ DigestOptions ClusterNode::digest_options() {
     digests.self = configuration_.node;
     digests.cluster = configuration_.cluster;
     digests.signatures = signatures_;
-    digests.placed = [this] { return *rows_->placement().ranges(); };
-    digests.serves = [this](const KeySpan& span, Timestamp at) {
-        return rows_->placement().serves(span, at);
-    };
     digests.leadership = [this] { return replica().leadership(); };
     digests.jury = [this] {
         // Standbys count, because they may be the only nodes that store a shard.
@@ -238,8 +199,7 @@ DigestOptions ClusterNode::digest_options() {
     };
     digests.network = network_.get();
     digests.on_differs = [this](const Error& damage) {
-        if (rows_->placement().has_only_copy(configuration_.node) ||
-            is_needed_by_group(configuration_.node, *groups_, *membership_, store_))
+        if (is_needed_by_group(configuration_.node, *groups_, *membership_, store_))
             stop_node(
                 damage.clone().hint("This node stores the only copy of some rows, so it cannot "
                                     "repair itself from another node."));
@@ -263,7 +223,6 @@ RaftNode ClusterNode::leader_of(std::uint64_t group) const {
 
 Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     TRY(read_cluster_version(store));
-    TRY(check_commit_groups(store));
     if (configured_commit_groups > 0 &&
         configuration_.replication.mode == ReplicationMode::kByzantine)
         return unsupported_with_commit_groups("byzantine mode");
@@ -284,19 +243,15 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     peers.before_send = [this] { replica().announce_commits(); };
     network_ = std::make_unique<TlsPeerNetwork>(std::move(peers));
     fetches_ = std::make_unique<Fetches>(runtime.scheduler);
-    rows_ = std::make_unique<NodeRows>(configuration_.node, *options_.map, runtime.clock);
+    rows_ = std::make_unique<NodeRows>(configuration_.node, runtime.clock);
     digests_ = std::make_unique<DigestService>(digest_options(), store, runtime);
     TRY(open_groups(store, log, runtime));
     // Not earlier: a founder has just replayed the commits that it staged in single-node mode.
     store.engine().discard_all_stagings();
-    rows_->connect(store, *network_, replica());
     membership_ = std::make_unique<ClusterMembership>(configuration_, *groups_, store, *network_,
                                                       membership_host(runtime.disk));
     frames_ = std::make_unique<RaftFrames>(*groups_, *membership_);
     fetches_->set_membership(*membership_);
-    parts_ =
-        std::make_unique<PartService>([this](std::uint64_t group) { return groups_->find(group); },
-                                      store, *network_, configuration_.node, runtime.random.next());
     ClusterTransactionsOptions transactions;
     transactions.times.silence = std::chrono::seconds(2);  // four missed pings
     for (auto* timeout : {&transactions.times.registration, &transactions.times.silence,
@@ -304,15 +259,15 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
                           &transactions.timeouts.answer, &transactions.timeouts.release})
         *timeout *= failure_timeout_scale;
     transactions.map = options_.map;
-    transactions.parts = parts_.get();
     transactions.shard_bytes = options_.shard_bytes;
-    transactions.placement = &rows_->placement();
     transactions.rows = rows_->sources();
-    if (options_.commit_record_bytes)
-        transactions.part_sizes.record = *options_.commit_record_bytes;
     transactions.placement_members = [this] { return placement_members(); };
     transactions.shard_writes = options_.shard_writes;
     transactions.commit_groups = configured_commit_groups;
+    transactions.on_activation = [this](CommitGroups& groups) {
+        rows_->set_groups(&groups);
+        if (options_.report) options_.report(Severity::kLog, "commit groups are active");
+    };
     transactions.find_replica = [this](std::uint64_t group) { return groups_->find(group); };
     transactions.spill = options_.spill;
     if (configuration_.replication.mode == ReplicationMode::kByzantine)
@@ -327,14 +282,12 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
                                                           runtime, std::move(transactions));
     network_->serve(PeerService::kRaft, *frames_);
     network_->serve(PeerService::kMembers, *membership_);
-    network_->serve(PeerService::kParts, *parts_);
     network_->serve(PeerService::kDigests, *digests_);
     network_->serve(PeerService::kLeader, transactions_->handler());
-    network_->serve(PeerService::kRows, rows_->handler());
+    network_->serve(PeerService::kRows, rows_->board());
     if (PeerHandler* quorum = transactions_->read_quorum())
         network_->serve(PeerService::kReadQuorum, *quorum);
-    if (CommitGroups* groups = transactions_->groups()) {
-        rows_->set_groups(groups);
+    if (CommitGroups* groups = transactions_->group_service()) {
         digests_->set_groups(groups_for_digests(*groups));
         network_->serve(PeerService::kGroups, *groups);
     }
@@ -368,9 +321,6 @@ MembershipHost ClusterNode::membership_host(Disk& disk) {
     host.dial = [this](const AddressBook& peers) { network_->set_peers(peers); };
     host.report = options_.report;
     host.log_needs = [this] { return log_needs(); };
-    host.has_written = [this](RaftNode node, RaftIndex entry) {
-        return rows_->board().has_written(node, entry);
-    };
     host.record_version = [this, &disk](std::uint32_t version) {
         return DataDirectory::raise_format(disk, options_.data_directory, version);
     };
@@ -391,21 +341,13 @@ Status ClusterNode::change_replication(const Replication& next, Disk& disk) {
     return {};
 }
 
-/// In byzantine mode every member is needed to confirm each log, so no group's membership is reduced.
 LogNeeds ClusterNode::log_needs() const {
     LogNeeds needs;
-    const bool may_differ = configuration_.replication.mode != ReplicationMode::kByzantine &&
-                            !rows_->placement().is_everywhere();
-    needs.commit_groups = configured_commit_groups;
-    if (!may_differ && needs.commit_groups == 0) return needs;
-    if (needs.commit_groups > 0) {
-        const Result<GroupDirectory> directory = GroupDirectory::read(store_);
-        if (!directory.ok()) stop_node(directory.error());
-        needs.group_members = directory->members();
-    }
+    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
+    if (!directory.ok()) stop_node(directory.error());
+    if (directory->groups.empty()) return needs;
+    needs.group_members = directory->members();
     needs.able = placement_members().take;
-    needs.shards = options_.map->shards();
-    needs.ranges = rows_->placement().ranges();
     return needs;
 }
 
@@ -418,35 +360,20 @@ PlacementMembers ClusterNode::placement_members() const {
     for (const RaftNode node : members.behind)
         if (members.take.contains(node) && (node == configuration_.node || connected(node)))
             members.catching_up.insert(node);
-    // During a failover, no snapshot protects the versions that the archiver has yet to read.
-    members.oldest_snapshot = std::min(members.oldest_snapshot, store_.watch().archive_horizon());
     if (Result<LabelsOfNodes> labels = membership_->labels(); labels.ok())
         members.labels = std::move(*labels);
     return members;
 }
 
 void ClusterNode::start_rows(TransactionManager& transactions, Runtime& runtime) {
-    RowReplicatorHost host{*rows_->sources(), store_, rows_->board(), runtime.clock};
-    host.hold = [this] { return replica().hold_to_write(); };
-    host.durable = [this] { return groups_->durable(); };
-    host.applied = [this] { return replica().applied_index(); };
-    host.votes = [this](std::uint64_t group) {
-        const auto replica = groups_->find(group);
-        return replica && is_voter(replica->status().configuration, replica->self());
-    };
-    host.oldest_snapshot = [&transactions] { return transactions.oldest_snapshot(); };
-    host.members = [this] { return connected_members(); };
-    host.order = [this](const PlacementChange& order, CancelToken& cancel) {
-        return transactions_->place_rows(order, cancel);
-    };
-    rows_->start(runtime.scheduler, std::move(host));
+    rows_->start(runtime.scheduler, *network_, replica(),
+                 [&transactions] { return transactions.oldest_snapshot(); });
 }
 
 void ClusterNode::stop() {
     if (transactions_) transactions_->stop();
     if (rows_) rows_->stop();
     if (digests_) digests_->stop();
-    if (parts_) parts_->stop();
     if (groups_) groups_->stop();  // wakes callers that wait for a proposal
     if (network_) network_->stop();
     maintenance_.reset();

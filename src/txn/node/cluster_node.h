@@ -4,7 +4,6 @@
 
 #include "cluster/digests/digest_service.h"
 #include "cluster/groups/leader_balancer.h"
-#include "cluster/groups/part_service.h"
 #include "cluster/membership/cluster_administration.h"
 #include "cluster/rpc/peer_traffic.h"
 #include "txn/leader/cluster_transactions.h"
@@ -28,9 +27,6 @@ struct ClusterNodeOptions {
     std::uint64_t shard_writes = 0;
     /// Temporary disk space for the state of large transactions. Must outlive the node.
     SpillSpace* spill = nullptr;
-    /// The size up to which a transaction's writes go into its commit record; nullopt keeps the default of
-    /// PartSizes::record.
-    std::optional<std::size_t> commit_record_bytes;
     CatalogHooks catalog;
     OnNotified notified;
     /// Handles requests from other nodes about this node's sessions. Must outlive the node.
@@ -69,8 +65,7 @@ class ClusterNode {
     ClusterTransactions& transactions() { return *transactions_; }
     DigestService& digests() { return *digests_; }
     NodeRows& rows() { return *rows_; }
-    /// Starts backfilling the rows for which this node has been made a replica.
-    /// REQUIRES: `transactions` is the manager through which this node reads those rows.
+    /// Starts to report the oldest snapshot of `transactions` to the other nodes.
     void start_rows(TransactionManager& transactions, Runtime& runtime);
     ClusterMembership& membership() const { return *membership_; }
     ClusterAdministration administration() { return {*groups_, *membership_}; }
@@ -112,8 +107,7 @@ class ClusterNode {
     Status change_replication(const Replication& next, Disk& disk);
     Status open_groups(MvccStore& store, LogStore& log, Runtime& runtime);
     Status start(MvccStore& store, LogStore& log, Runtime& runtime);
-    Result<std::string> writes_of_part(RaftReplica& group, const PartRef& part,
-                                       CancelToken& cancel);
+    Result<std::string> writes_of_part(const PartRef& part, CancelToken& cancel);
     /// Adds to `proof` the separately logged writes (transaction parts) that the commit `entry` refers to, up to the
     /// part that contains the row.
     Status add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel);
@@ -131,7 +125,6 @@ class ClusterNode {
     std::unique_ptr<ReplicaGroups> groups_;
     std::unique_ptr<RaftFrames> frames_;
     std::unique_ptr<ClusterMembership> membership_;
-    std::unique_ptr<PartService> parts_;
     std::unique_ptr<LeaderBalancer> balance_;
     std::unique_ptr<ClusterTransactions> transactions_;
     std::unique_ptr<Service> maintenance_;

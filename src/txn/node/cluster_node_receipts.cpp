@@ -1,6 +1,5 @@
 // Builds receipts, which prove that an entry is in the replicated log.
 #include "cluster/commands/list.h"
-#include "cluster/groups/part_transfer.h"
 #include "runtime/timeout_scale.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/groups/commit_groups.h"
@@ -152,22 +151,9 @@ Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
     return receipt_of_entry(replica(), index, cancel);
 }
 
-Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartRef& part,
-                                                CancelToken& cancel) {
-    if (group.is_spare()) {
-        const std::string bytes = TRY(membership_->fetch_state(
-            group.status().leader, PartsRequest{part.group, part.index, part.index, 0}.encode()));
-        const PartsResponse answer = TRY(PartsResponse::decode(bytes));
-        if (answer.parts.empty())
-            return Error(SqlState::kObjectNotInPrerequisiteState,
-                         "could not build the receipt: some writes of the transaction are no "
-                         "longer in the in-memory log")
-                .hint("Request the receipt soon after the commit.");
-        ByteReader reader(answer.parts[0].body);
-        return std::string(TRY(StagePart::decode(reader)).writes);
-    }
+Result<std::string> ClusterNode::writes_of_part(const PartRef& part, CancelToken& cancel) {
     const RaftBytes bytes = TRY(
-        await_answer<RaftBytes>([&](auto then) { group.entry(part.index, std::move(then)); },
+        await_answer<RaftBytes>([&](auto then) { replica().entry(part.index, std::move(then)); },
                                 Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
     ByteReader reader(*bytes);
     if (TRY(reader.get<CommandKind>()) != CommandKind::kStagePart)
@@ -178,17 +164,10 @@ Result<std::string> ClusterNode::writes_of_part(RaftReplica& group, const PartRe
 }
 
 Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel) {
-    std::map<std::uint64_t, std::string> begun;  // by group, the writes read so far
     for (const PartRef& part : TRY(referenced_parts(entry))) {
-        const std::shared_ptr<RaftReplica> group = groups_->find(part.group);
-        if (!group)
-            return error(SqlState::kObjectNotInPrerequisiteState,
-                         "could not build the receipt: Raft group {} no longer exists on this node",
-                         part.group);
-        begun[part.group].append(TRY(writes_of_part(*group, part, cancel)));
-        if (begun[part.group].size() > kMaxParts) return too_large("its staged writes", kMaxParts);
-        proof.group = part.group;
-        proof.writes = begun[part.group];
+        proof.group = kSystemGroup;
+        proof.writes.append(TRY(writes_of_part(part, cancel)));
+        if (proof.writes.size() > kMaxParts) return too_large("its staged writes", kMaxParts);
         if (proven_write(entry, proof).ok()) return {};
     }
     return {};

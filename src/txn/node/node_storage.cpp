@@ -160,7 +160,6 @@ Status NodeStorage::Parts::join_cluster(const std::string& data_directory,
     node.map = shard_map.get();
     node.shard_bytes = options.shard_bytes;
     node.shard_writes = options.shard_writes;
-    node.commit_record_bytes = options.commit_record_bytes;
     node.log_poll = options.log_poll;
     node.catalog = options.catalog;
     node.notified = options.notified;

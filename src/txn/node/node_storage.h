@@ -71,9 +71,6 @@ struct NodeStorageOptions {
     std::uint64_t shard_bytes = 0;
     /// The rate in writes per second at which a shard is split; 0 disables splitting by load.
     std::uint64_t shard_writes = 0;
-    /// The size up to which a transaction's writes go into its commit record; nullopt keeps the default of
-    /// PartSizes::record.
-    std::optional<std::size_t> commit_record_bytes;
     /// Handles requests from other nodes about this node's sessions. Must outlive the node.
     PeerHandler* sessions = nullptr;
     /// Executes query plan fragments for other nodes. Must outlive the node.

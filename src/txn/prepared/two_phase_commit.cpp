@@ -6,6 +6,7 @@
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/read_spans.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/transaction.h"
@@ -47,6 +48,8 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     ASSERT(active_);
     PreparedHold& hold = prepared.hold;
     hold.transaction_id = transaction_id();
+    if (CommitGroups* groups = manager_.rows_.groups())
+        prepared.has_group_locks = !groups->activation().is_early(session_.locks_);
     Result<std::string> written = effects_to_prepare(hold);
     if (!written.ok()) {
         finish();

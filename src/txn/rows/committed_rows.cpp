@@ -6,7 +6,6 @@
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/group_health.h"
 #include "txn/rows/execute_row_read.h"
-#include "txn/rows/read_remote_keys.h"
 
 namespace aerolith {
 
@@ -17,32 +16,11 @@ constexpr Timestamp kNewest{UINT64_MAX};
 // NOLINTNEXTLINE(bugprone-throwing-static-initialization): a short string does not allocate
 const std::string kEndOfKeys(8, '\xff');
 
-/// Dropping a table is the way to give up rows whose nodes are lost, so reads must not wait for such rows.
-class DroppedRows {
-  public:
-    explicit DroppedRows(std::multimap<std::uint32_t, Timestamp> indexes)
-        : indexes_(std::move(indexes)) {}
-
-    bool were_dropped_by(const KeySpan& span, Timestamp moment) const {
-        constexpr std::size_t kIndexBytes = sizeof(std::uint32_t);
-        if (span.start.size() < kIndexBytes ||
-            span.end > prefix_end(span.start.substr(0, kIndexBytes)))
-            return false;
-        const auto found = indexes_.find(load_big<std::uint32_t>(span.start.data()));
-        return found != indexes_.end() && found->second <= moment;
-    }
-    /// Converts an unreachable-node error into 72000 if the span belongs to a dropped table.
-    Error explain_failure(Error failure, const KeySpan& span) const {
-        if (failure.state() != SqlState::kCannotConnectNow || !were_dropped_by(span, kNewest))
-            return failure;
-        return Error(SqlState::kSnapshotTooOld,
-                     "could not read the history of a dropped table: the nodes that store it are "
-                     "unreachable");
-    }
-
-  private:
-    const std::multimap<std::uint32_t, Timestamp> indexes_;
-};
+std::vector<std::string> distinct_row_keys(std::vector<std::string> keys) {
+    std::ranges::sort(keys);
+    keys.erase(std::unique(keys.begin(), keys.end()), keys.end());
+    return keys;
+}
 
 /// A range that one set of nodes stores, with the keys at which it can be cut into pieces of similar size.
 struct DividedRange {
@@ -67,27 +45,12 @@ void apportion_parts(std::vector<DividedRange>& ranges, std::size_t total) {
 
 }  // namespace
 
-/// The placement is checked again after the read, because rows that left this node meanwhile may have been missing from
-/// the result.
-Result<std::optional<RowReadResponse>> CommittedRows::try_to_ask(const RowReadRequest& question,
-                                                                 CancelToken& cancel) {
-    if (is_in_group(question.span.start))
-        return std::optional(TRY(groups()->rows().read(question, cancel)));
-    const auto is_served = [&] {
-        return !sources_ || sources_->placement.serves(question.span, question.at);
-    };
-    for (;;) {
-        if (is_served()) {
-            std::optional<RowReadResponse> answer = TRY(execute_row_read(store_, question));
-            if (is_served()) return answer;
-        }
-        std::optional<RowReadResponse> answer = TRY(read_remote_rows(*sources_, question, cancel));
-        if (answer || !is_served()) return answer;
-    }
-}
-
 Result<RowReadResponse> CommittedRows::ask(const RowReadRequest& question, CancelToken& cancel) {
-    return TRY(try_to_ask(question, cancel)).value_or(RowReadResponse());
+    if (!is_in_group(question.span.start)) {
+        Result<RowReadResponse> answer = execute_row_read(store_, question);
+        if (!is_in_group(question.span.start)) return answer;
+    }
+    return groups()->rows().read(question, cancel);
 }
 
 Result<bool> CommittedRows::get_placed(std::string_view key, Timestamp at, RowBuffer& out,
@@ -105,7 +68,8 @@ Status CommittedRows::prefetch_remote_rows(std::vector<std::string> keys, Timest
         rows.add(key, entry ? std::optional(entry->row) : std::nullopt);
         return !rows.is_full();
     };
-    return read_remote_keys(*sources_, RowReadKind::kRows, std::move(keys), at, add, cancel);
+    return groups()->rows().read_keys(RowReadKind::kRows, distinct_row_keys(std::move(keys)), at,
+                                      add, cancel);
 }
 
 PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_view> keys,
@@ -114,7 +78,7 @@ PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_vi
     if (all_here()) return versions;
     std::vector<std::string> remote;
     for (const std::string_view key : keys)
-        if (!is_here(key, since)) remote.emplace_back(key);
+        if (is_in_group(key)) remote.emplace_back(key);
     const auto add = [&](const std::string& key, const RowReadEntry* entry) {
         if (!entry)
             versions.add(key, {});
@@ -123,16 +87,16 @@ PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_vi
         return versions.bytes() < PrefetchedVersions::kMaxBytes;
     };
     // After a cancellation, the read of a missing key reports the error.
-    (void)read_remote_keys(*sources_, RowReadKind::kNewestRows, std::move(remote), since, add,
-                           cancel);
+    (void)groups()->rows().read_keys(RowReadKind::kNewestRows, distinct_row_keys(std::move(remote)),
+                                     since, add, cancel);
     return versions;
 }
 
 Result<MvccStore::Version> CommittedRows::latest(std::string_view key, Timestamp since,
                                                  RowBuffer& out, CancelToken& cancel) {
-    if (is_here(key, since)) {
+    if (!is_in_group(key)) {
         Result<MvccStore::Version> version = store_.latest(key, out);
-        if (is_here(key, since)) return version;
+        if (!is_in_group(key)) return version;
     }
     const RowReadRequest question{RowReadKind::kNewest, since, {}, KeySpan::of_key(key)};
     RowReadResponse answer = TRY(ask(question, cancel));
@@ -142,9 +106,9 @@ Result<MvccStore::Version> CommittedRows::latest(std::string_view key, Timestamp
 
 Result<MvccStore::Version> CommittedRows::follow(std::string_view key, Timestamp since,
                                                  RowBuffer& out, CancelToken& cancel) {
-    if (is_here(key, since)) {
+    if (!is_in_group(key)) {
         Result<MvccStore::Version> version = store_.follow(key, since, out);
-        if (is_here(key, since)) return version;
+        if (!is_in_group(key)) return version;
     }
     const RowReadRequest question{RowReadKind::kFollow, since, {}, KeySpan::of_key(key)};
     const RowReadResponse answer = TRY(ask(question, cancel));
@@ -160,14 +124,11 @@ Result<bool> CommittedRows::keys_kept_since(std::string_view key, Timestamp at,
 }
 
 KeySpan CommittedRows::first_piece(const KeySpan& span) const {
-    if (!sources_) return span;
-    const KeySpan routed = groups() ? groups()->routes().first_piece(span).span : span;
-    return sources_->placement.first_piece(routed, Direction::kForward, kNewest).span;
+    return groups() ? groups()->routes().first_piece(span).span : span;
 }
 
 SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const KeySpan& span,
                                         Timestamp at) {
-    if (!sources_) return store_.segments().first_piece(request, span, at);
     if (is_in_group(span.start)) {
         GroupRows& rows = groups()->rows();
         const auto [group, owned] = groups()->routes().first_piece(span);
@@ -179,19 +140,15 @@ SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const Key
         if (rows.local_version(group, scan) != version) piece.cursor.reset();
         return piece;
     }
-    const Placement& placement = sources_->placement;
-    Placement::Piece placed = placement.first_piece(span, Direction::kForward, at);
-    if (!placed.here) return {std::move(placed.span)};
-    SegmentPiece piece = store_.segments().first_piece(request, placed.span, at);
-    if (!placement.serves(piece.span, at)) piece.cursor.reset();
+    SegmentPiece piece = store_.segments().first_piece(request, span, at);
+    if (is_in_group(span.start)) piece.cursor.reset();
     return piece;
 }
 
 void CommittedRows::missed_segments(const SegmentRequest& request, const KeySpan& span,
                                     std::size_t rows) {
     if (groups() && !groups()->rows().is_member(groups()->routes().group_of(span.start))) return;
-    if (!sources_ || sources_->placement.serves(span, kNewest))
-        store_.segments().missed(request, span, rows);
+    store_.segments().missed(request, span, rows);
 }
 
 Result<bool> CommittedRows::untouched(const KeySpan& span, CancelToken& cancel) {
@@ -234,9 +191,7 @@ Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::siz
 
 Result<bool> CommittedRows::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                                          const MvccStore::ChangeVisitor& each) {
-    const auto is_served = [&] { return !sources_ || sources_->placement.serves(span, since); };
-    return !groups() && is_served() && TRY(store_.scan_written(span, since, at, each)) &&
-           is_served();
+    return !groups() && TRY(store_.scan_written(span, since, at, each)) && !groups();
 }
 
 Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
@@ -249,57 +204,41 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
         }
         return {};
     };
-    const std::string system_end(groups() ? GroupLayout::kFirstKey : kEndOfKeys);
-    const DroppedRows dropped(TRY(read_dropped_indexes(store_)));
+    const bool had_groups = groups() != nullptr;
+    const std::string system_end(had_groups ? GroupLayout::kFirstKey : kEndOfKeys);
     for (KeySpan rest{{}, system_end}; rest.start < rest.end;) {
         TRY(cancel.check());
-        const RowReadRequest question{RowReadKind::kChanges, from, to, first_piece(rest)};
-        if (dropped.were_dropped_by(question.span, from)) {
-            rest.start = question.span.end;
-            continue;
-        }
-        Result<std::optional<RowReadResponse>> asked = try_to_ask(question, cancel);
-        if (!asked.ok()) return dropped.explain_failure(asked.take_error(), question.span);
-        const std::optional<RowReadResponse>& answer = *asked;
-        if (!answer) continue;
-        TRY(visit(*answer));
-        rest.start = answer->more ? answer->row : question.span.end;
+        const RowReadResponse page =
+            TRY(execute_row_read(store_, {RowReadKind::kChanges, from, to, rest}));
+        if (!had_groups && groups()) return scan_changes(from, to, each, cancel);
+        TRY(visit(page));
+        rest.start = page.more ? page.row : rest.end;
     }
-    if (!groups()) return {};
+    if (!had_groups) return {};
     const std::vector<KeySpan> spans =
         TRY(spans_with_changes(store_, {system_end, kEndOfKeys}, from));
     for (const KeySpan& span : spans) {
         Status read =
             groups()->rows().read_changes({RowReadKind::kChanges, from, to, span}, visit, cancel);
-        if (!read.ok()) return dropped.explain_failure(read.take_error(), span);
+        if (read.ok()) continue;
+        // Dropping a table is the way to give up rows whose nodes are lost.
+        if (read.error().state() == SqlState::kCannotConnectNow &&
+            span.end <= prefix_end(span.start.substr(0, sizeof(std::uint32_t))) &&
+            TRY(read_dropped_indexes(store_)).contains(load_big<std::uint32_t>(span.start.data())))
+            return Error(SqlState::kSnapshotTooOld,
+                         "could not read the history of a dropped table: the nodes that store it "
+                         "are unreachable");
+        return read;
     }
     return {};
 }
 
-Status CommittedRows::check_kept(Timestamp since, CancelToken& cancel) {
-    if (all_here()) return {};
-    RowBuffer row;
-    const auto ranges = sources_->placement.ranges();
-    const DroppedRows dropped(TRY(read_dropped_indexes(store_)));
-    for (const PlacedRange& range : *ranges) {
-        if (dropped.were_dropped_by(range.span, since)) continue;
-        Result<bool> read = get(range.span.start, since, row, cancel);
-        if (!read.ok()) return dropped.explain_failure(read.take_error(), range.span);
-    }
-    return {};
-}
-
-bool CommittedRows::has_all(Timestamp since) const {
-    if (groups()) return false;
-    return !sources_ || sources_->placement.serves(KeySpan{{}, kEndOfKeys}, since);
+bool CommittedRows::has_all() const {
+    return all_here();
 }
 
 bool CommittedRows::is_on_all_nodes(const KeySpan& span) const {
-    if (groups() && span.end > GroupLayout::kFirstKey) return false;
-    if (all_here()) return true;
-    const auto ranges = sources_->placement.ranges();
-    const auto range = range_from(*ranges, span.start);
-    return range == ranges->end() || range->span.start >= span.end;
+    return all_here() || span.end <= GroupLayout::kFirstKey;
 }
 
 std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
@@ -318,7 +257,7 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     return bytes;
 }
 
-/// Scans a span one placed range at a time, locally or remotely. `rest_` is the part not yet returned.
+/// Scans a span one group at a time, locally or remotely. `rest_` is the part not yet returned.
 class CommittedRows::PlacedCursor final : public ScanCursor {
   public:
     PlacedCursor(CommittedRows& reader, KeySpan span, Timestamp at, Direction direction,
@@ -336,21 +275,12 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
             if (reader_.groups())
                 TRY(read_with_groups(batch, max_rows));
             else
-                TRY(read_placed(rest_, batch, max_rows));
+                TRY(read_here(rest_, batch, max_rows, [&] { return reader_.all_here(); }));
         }
         return {};
     }
 
   private:
-    Status read_placed(const KeySpan& span, KeyValueBatch& batch, std::size_t max_rows) {
-        const Placement& placement = reader_.sources_->placement;
-        const Placement::Piece piece =
-            placement.first_piece(span, forward_ ? Direction::kForward : Direction::kReverse, at_);
-        if (!piece.here) return read_there(piece.span, batch, max_rows);
-        return read_here(piece.span, batch, max_rows,
-                         [&] { return placement.serves(piece.span, at_); });
-    }
-
     void skip(const KeySpan& piece) {
         if (forward_)
             rest_.start = piece.end;
@@ -393,7 +323,8 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
         const GroupRoutes::Piece routed = reader_.groups()->routes().first_piece(
             rest_, forward_ ? Direction::kForward : Direction::kReverse);
         const KeySpan& piece = routed.span;
-        if (routed.group == kSystemGroup) return read_placed(piece, batch, max_rows);
+        if (routed.group == kSystemGroup)
+            return read_here(piece, batch, max_rows, [] { return true; });
         GroupRows& rows = reader_.groups()->rows();
         if (std::exchange(group_, routed.group) != routed.group) {
             pages_ = 0;
@@ -413,22 +344,6 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
         batch.finish();
         if (page.more)
             pass(page.lines.back().key);
-        else
-            skip(piece);
-        return {};
-    }
-
-    Status read_there(const KeySpan& piece, KeyValueBatch& batch, std::size_t max_rows) {
-        RowReadRequest question{RowReadKind::kScan, at_, {}, piece, !forward_};
-        question.count = static_cast<std::uint32_t>(std::min<std::size_t>(max_rows, UINT32_MAX));
-        const std::optional<RowReadResponse> answer =
-            TRY(read_remote_rows(*reader_.sources_, question, cancel_));
-        if (!answer) return {};
-        batch.clear();
-        for (const RowReadEntry& line : answer->lines) batch.add(line.key, line.row);
-        batch.finish();
-        if (answer->more && !batch.empty())
-            pass(batch.key(batch.size() - 1));
         else
             skip(piece);
         return {};

@@ -1,6 +1,7 @@
 #pragma once
 
-#include "cluster/placement/placement.h"
+#include <atomic>
+
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
 #include "txn/groups/group_layout.h"
@@ -11,22 +12,16 @@
 namespace aerolith {
 
 class CommitGroups;
-class PeerNetwork;
-class Replica;
 struct SegmentPiece;
 struct SegmentRequest;
 
 /// The components through which a cluster node reads rows that are stored on other nodes.
 struct RowSources {
-    const Placement& placement;
-    PeerNetwork& network;
-    const Replica& replica;          ///< this node's replica of the system Raft group
-    CommitGroups* groups = nullptr;  ///< if set, they serve all rows of user tables
+    std::atomic<CommitGroups*> groups{nullptr};  ///< once set, they serve all rows of user tables
 };
 
-/// Reads committed rows for transactions, from the local store or, if this node does not store them, from a node that
-/// does. A failed remote read is retried on another replica. Methods fail with 57P03 if no replica is reachable, and
-/// with 72000 if none has data for so old a snapshot. Thread-safe.
+/// Reads committed rows for transactions, from the local store or from the commit group that owns them. Methods fail
+/// with 57P03 if that group is unavailable, and with 72000 if it has no data for so old a snapshot. Thread-safe.
 class CommittedRows {
   public:
     /// `sources` is nullptr on a node that stores all rows. Otherwise it must outlive this object.
@@ -34,9 +29,9 @@ class CommittedRows {
 
     /// Reads the row at `key` as of `at` into `out`, and returns whether it exists.
     Result<bool> get(std::string_view key, Timestamp at, RowBuffer& out, CancelToken& cancel) {
-        if (is_here(key, at)) [[likely]] {
+        if (!is_in_group(key)) [[likely]] {
             Result<bool> found = store_.get(key, at, out);
-            if (is_here(key, at)) [[likely]]
+            if (!is_in_group(key)) [[likely]]
                 return found;
         }
         return get_placed(key, at, out, cancel);
@@ -73,11 +68,8 @@ class CommittedRows {
     /// earlier are passed without their row. REQUIRES: `to` is visible, and a snapshot at `from` is held.
     Status scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
                         CancelToken& cancel);
-    /// Returns 72000 if, for some key range, no node has the row versions back to `since`. REQUIRES: a snapshot at
-    /// `since` is held.
-    Status check_kept(Timestamp since, CancelToken& cancel);
-    /// Returns whether this node can serve all rows at `since` and later.
-    bool has_all(Timestamp since) const;
+    /// Returns whether this node can serve all rows.
+    bool has_all() const;
     /// Returns whether every node stores all rows of the span, because none of them is assigned to specific nodes.
     bool is_on_all_nodes(const KeySpan& span) const;
     /// Returns the leading subrange of `span` for a columnar scan; see SegmentStore::first_piece(). Only rows stored on
@@ -90,7 +82,7 @@ class CommittedRows {
     /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.
     std::uint64_t approximate_bytes(const KeySpan& span);
     /// Returns nullptr if the cluster has no commit groups.
-    CommitGroups* groups() const { return sources_ ? sources_->groups : nullptr; }
+    CommitGroups* groups() const { return sources_ ? sources_->groups.load() : nullptr; }
     /// Returns whether a commit group owns the key.
     bool is_in_group(std::string_view key) const { return groups() && GroupLayout::is_data(key); }
 
@@ -99,31 +91,16 @@ class CommittedRows {
 
     /// Returns whether every node stores all rows. That can change during a read, so check it both before and after
     /// reading the store.
-    bool all_here() const {
-        return !sources_ || (sources_->placement.is_everywhere() && !sources_->groups);
-    }
-    bool is_here(std::string_view key, Timestamp at) const {
-        return !sources_ || (sources_->placement.serves(key, at) && !is_in_group(key));
-    }
+    bool all_here() const { return !groups(); }
     Result<bool> get_placed(std::string_view key, Timestamp at, RowBuffer& out,
                             CancelToken& cancel);
-    /// Answers from the local store if it serves the span both before and after the read, and otherwise from another
-    /// node. Returns nullopt if the span has just been split between different nodes.
-    Result<std::optional<RowReadResponse>> try_to_ask(const RowReadRequest& question,
-                                                      CancelToken& cancel);
-    /// Like try_to_ask(), but returns an empty answer instead of nullopt.
+    /// Answers from the commit group that owns the keys, or else from the local store.
     Result<RowReadResponse> ask(const RowReadRequest& question, CancelToken& cancel);
-    /// Returns the longest prefix of `span` that is stored on one set of nodes.
+    /// Returns the longest prefix of `span` that one group owns.
     KeySpan first_piece(const KeySpan& span) const;
 
     MvccStore& store_;
     const RowSources* const sources_;
 };
-
-/// Sends the request to the nodes that store the span, in turn, until one answers. Returns nullopt if this node now
-/// serves the span itself. Fails with 57P03 or 72000, as described for CommittedRows.
-Result<std::optional<RowReadResponse>> read_remote_rows(const RowSources& sources,
-                                                        const RowReadRequest& question,
-                                                        CancelToken& cancel);
 
 }  // namespace aerolith

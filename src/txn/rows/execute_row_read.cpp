@@ -9,7 +9,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::size_t kPageBytes = 512u << 10;
-constexpr std::size_t kVersionBytes = 1u << 20;
 
 Result<RowReadResponse> row(MvccStore& store, const RowReadRequest& question) {
     RowReadResponse answer;
@@ -89,16 +88,6 @@ Result<RowReadResponse> scan(MvccStore& store, const RowReadRequest& question) {
     return answer;
 }
 
-Result<RowReadResponse> versions(MvccStore& store, const RowReadRequest& question) {
-    RowReadResponse answer;
-    for (RowVersion& version :
-         TRY(scan_versions(store, question.span, question.at, kVersionBytes, answer.more))) {
-        const VersionHead head = TRY(read_version_head(version.stored));
-        answer.lines.push_back({std::move(version.key), std::move(version.stored), head.timestamp});
-    }
-    return answer;
-}
-
 Result<RowReadResponse> changes(MvccStore& store, const RowReadRequest& question) {
     constexpr std::size_t kChangeBytes = 8u << 20, kBytesOfStep = 32;
     RowReadResponse answer;
@@ -154,8 +143,6 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
             answer.size = store.engine().approximate_bytes(Family::kRows, question.span.start,
                                                            question.span.end);
             return answer;
-        case RowReadKind::kStored:
-            return versions(store, question);
         case RowReadKind::kChanges:
             return changes(store, question);
     }
@@ -164,9 +151,8 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
 
 bool reads_at_snapshot(RowReadKind kind) {
     return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
-           kind == RowReadKind::kScan || kind == RowReadKind::kStored ||
-           kind == RowReadKind::kRows || kind == RowReadKind::kChanges ||
-           kind == RowReadKind::kFollow;
+           kind == RowReadKind::kScan || kind == RowReadKind::kRows ||
+           kind == RowReadKind::kChanges || kind == RowReadKind::kFollow;
 }
 
 bool is_below_horizon(const RowReadRequest& request, MvccStore& store) {

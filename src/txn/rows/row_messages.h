@@ -18,10 +18,9 @@ enum class RowReadKind : std::uint8_t {
     kKeysKept = 3,
     kUntouched = 4,  ///< whether the span has no versions at all
     kScan = 5,
-    kDivide = 6,   ///< The start keys of subranges of similar size; see MvccStore::divide().
-    kSize = 7,     ///< the estimated size in bytes
-    kRows = 9,     ///< the keys' rows in the snapshot, as many as fit in one answer
-    kStored = 10,  ///< a scan of raw stored versions, including the VersionHead
+    kDivide = 6,  ///< The start keys of subranges of similar size; see MvccStore::divide().
+    kSize = 7,    ///< the estimated size in bytes
+    kRows = 9,    ///< the keys' rows in the snapshot, as many as fit in one answer
     /// The row versions created or superseded after RowReadRequest::at and up to RowReadRequest::seen; see
     /// scan_changes(). Each row is prefixed with the version's end timestamp (u64 LE). RowReadResponse::row is the key
     /// at which to continue.
@@ -34,8 +33,6 @@ enum class RowReadKind : std::uint8_t {
 };
 
 inline constexpr std::uint8_t kRowsVersion = 2;
-/// How long a node waits for a RowReadResponse before it tries another replica.
-inline constexpr std::chrono::seconds kRowReplyTimeout{5};
 
 /// A request to read rows from a node that stores them.
 struct RowReadRequest {
@@ -67,7 +64,7 @@ struct RowReadRequest {
 struct RowReadEntry {
     std::string key;
     std::string row;
-    Timestamp commit;  ///< the commit timestamp; set for kStored, kChanges and kNewestRows
+    Timestamp commit;  ///< the commit timestamp; set for kChanges and kNewestRows
     void fields(auto& archive) { archive(key, row, commit); }
 };
 
@@ -83,24 +80,13 @@ struct RowReadResponse {
     void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines); }
 };
 
-/// A special value of NodeRowStatus::Durable::index: the node does not need the Raft group's log.
-inline constexpr RaftIndex kNeedsNone = UINT64_MAX;
-/// A special value of NodeRowStatus::Durable::group: the entry's index is the applied index of the system Raft group,
-/// not a flushed index.
-inline constexpr std::uint64_t kAppliedOfFirst = 0;
-
-/// The status that each node periodically broadcasts, so that the others know which log entries and row versions to
-/// retain. The flushed indexes of the Raft groups are included only while some rows are not on all nodes.
+/// The status that each node periodically broadcasts, so that the others know whether it lags, and which row versions
+/// to retain for it.
 struct NodeRowStatus {
-    struct Durable {
-        std::uint64_t group = 0;
-        /// The Raft group's log is applied and flushed to the node's store up to this index.
-        RaftIndex index = 0;
-        void fields(auto& archive) { archive(group, index); }
-    };
-    std::vector<Durable> durable;
+    RaftIndex applied = 0;      ///< in the system group's log
     Timestamp oldest_snapshot;  ///< the oldest snapshot of the node's sessions
-    void fields(auto& archive) { archive(durable, oldest_snapshot); }
+
+    void fields(auto& archive) { archive(applied, oldest_snapshot); }
 };
 
 template <class T>

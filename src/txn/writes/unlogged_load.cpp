@@ -23,7 +23,7 @@ Status UnloggedLoad::finish() {
     if (!TRY(store_.get_state(state_names::applied(kSystemGroup), applied))) return {};
     append_little(next_entry, TRY(decode_applied(applied)).index + 1);
     const auto batch = store_.engine().new_batch();
-    batch->put(Family::kState, state_names::kPlacesChanged, next_entry);
+    batch->put(Family::kState, state_names::kUnloggedLoad, next_entry);
     return store_.engine().write(*batch);
 }
 

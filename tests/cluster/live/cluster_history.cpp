@@ -114,9 +114,8 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
     std::string why_not;
     std::unique_ptr<NodeNetwork> network = NodeNetwork::create(why_not);
     if (!network) std::printf("links are not cut: %s\n", why_not.c_str());
-    std::vector<std::string> options;
-    if (seed % 2 != 0) options = {"--commit-record-size", "0"};  // each group gets what is its own
-    Cluster cluster(binary, 3, options, network.get());
+    if (seed % 2 != 0) setenv("AEROLITH_COMMIT_GROUPS", "3", 0);
+    Cluster cluster(binary, 3, {}, network.get());
     set_up(cluster);
     Lists lists;
     Recorder recorder;

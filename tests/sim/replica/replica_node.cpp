@@ -26,9 +26,6 @@ std::string ReplicaNode::start() {
     options.founder = founder_;
     options.kept_bytes = kept_bytes;
     options.large_bytes = large_bytes;
-    if (retain_after) groups_options.retain_after = retain_after;
-    groups_options.may_lose_rows = may_lose_rows;
-    groups_options.placement = placement();
     groups_options.before_install = before_install;
     options.on_fatal = [this](const Error& error) {
         on_fatal(fmt::format("node {} stops: {}", id_, error.message()));
@@ -40,8 +37,7 @@ std::string ReplicaNode::start() {
     groups_options.on_map = on_map;
     if (on_map) on_map(ShardMap::initial());
     options.quiesce_after = quiesce_after;
-    groups_options.system_quiesces = true;
-    groups_options.has_commit_groups = commit_groups > 0;
+    groups_options.system_quiesces = commit_groups == 0;
     auto groups = std::make_unique<ReplicaGroups>(
         std::move(groups_options), *store_, *log_, *runtime_,
         [this](RaftNode to, std::string message) {

@@ -55,14 +55,7 @@ class ReplicaNode {
     /// Returns the IDs of the other nodes.
     std::function<std::vector<RaftNode>()> others = [] { return std::vector<RaftNode>(); };
     /// See ReplicaGroupsOptions.
-    std::function<RaftIndex(std::uint64_t group)> retain_after;
-    std::function<Status(RaftNode, RaftIndex)> may_lose_rows = [](RaftNode, RaftIndex) {
-        return Status();
-    };
-    /// See ReplicaGroupsOptions.
     std::function<void()> before_install;
-    /// Called at each start. Returns nullptr if the node stores all rows.
-    std::function<const Placement*()> placement = [] { return nullptr; };
     /// Whether a crash erases all of the node's state.
     bool forgets = false;
     /// Called with each version of the shard map.

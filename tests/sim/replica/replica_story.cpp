@@ -132,7 +132,7 @@ void ReplicaStory::fetch(RaftNode by, RaftNode from, std::string request,
         if (!asked.up() || network_.is_cut(asking.id(), asked.id()) ||
             !are_of_one_mode(asking.id(), asked.id()))
             return once(Error(SqlState::kConnectionFailure, "cut off"));
-        asked.groups().serve_state(asking.id(), request, [this, once](Result<std::string> answer) {
+        asked.groups().serve_state(request, [this, once](Result<std::string> answer) {
             auto kept = std::make_shared<Result<std::string>>(std::move(answer));
             after_a_while([once, kept] { once(std::move(*kept)); });
         });

@@ -14,17 +14,18 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
       calmness_(1 + random_.below(6)),
       moves_(focus == Focus::kNone ? seed % 4 != 2 : focus == Focus::kMoves),
       forces_snapshots_(seed % 8 < 5),
-      starts_with_one_group_(count() == 6 && groups_ == 2) {
+      starts_with_one_group_(count() == 6 && groups_ == 2),
+      activates_later_(focus == Focus::kNone && seed / 3 % 2 == 1) {
     // Byzantine mode has no commit groups.
     set_replication({seed % 11 < 4 ? ReplicationMode::kCrash : ReplicationMode::kUnsigned});
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
     network_.faults.spike_millis = std::array{0u, 150u, 3000u}[seed % 3];
     world_.is_serializable = seed % 7 >= 5;
-    world_.splits = world_.places = false;
+    world_.splits = false;
     world_.has_commit_groups = true;
     // Otherwise a part has a few dozen bytes, and most transactions stage their writes.
-    if (focus != Focus::kNone || seed % 2 == 0) part_sizes_.part = 4096;
+    if (focus != Focus::kNone || seed % 2 == 0) part_bytes_ = 4096;
     world_.uses_point_statements = focus == Focus::kNone;
     if (focus == Focus::kNone) return;
     network_.faults = {};
@@ -38,6 +39,7 @@ std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
     std::unique_ptr<ReplicaNode> node = TransactionStory::make_node(id);
     node->commit_groups = starts_with_one_group_ ? 1 : groups_;
     if (forces_snapshots_) node->kept_bytes = 256;
+    static_cast<TransactionNode&>(*node).activates_later = activates_later_;
     static_cast<TransactionNode&>(*node).disabled_guard = disabled_;
     static_cast<TransactionNode&>(*node).loses_group_locks = focus_ != Focus::kNone || id == 3;
     return node;
@@ -48,6 +50,7 @@ bool CommitGroupsStory::skips_fault() {
 }
 
 void CommitGroupsStory::propose() {
+    if (activates_later_ && random_.below(60) == 0) activate();
     if (world_.quiet) return;
     grow();
     if (!is_split_ || (moves_ && random_.below(4) == 0)) change_shards();
@@ -62,6 +65,18 @@ void CommitGroupsStory::propose() {
     if (ReplicaNode* from = random_.below(fails_over ? 3 : 10) == 0 ? leader(group) : nullptr)
         from->groups().find(group)->transfer_leadership(1 + random_.below(count()),
                                                         [](RaftOutcome) {});
+}
+
+void CommitGroupsStory::activate() {
+    auto& gateway = static_cast<TransactionNode&>(node(1 + random_.below(count())));
+    if (!gateway.up() || !gateway.alive() || std::exchange(is_activating_, true)) return;
+    gateway.run([this, &gateway] {
+        auto slot = gateway.open_session();
+        is_activating_ =
+            gateway.alive() &&
+            gateway.cluster().group_service()->activation().request(groups_, slot->cancel()).ok();
+        gateway.close_session(std::move(slot));
+    });
 }
 
 void CommitGroupsStory::change_shards() {
@@ -108,11 +123,18 @@ bool CommitGroupsStory::have_shards_arrived() {
 
 void CommitGroupsStory::check_content() {
     TransactionStory::check_content();
+    for (int waits = 0; activates_later_ && !leader(kFirstCommitGroup); run_for(100)) {
+        if (++waits > 200) return fail("the commit groups are not activated");
+        activate();
+    }
+    if (activates_later_) activate();  // six nodes may have activated fewer groups
     check_copies();
     // A prepared transaction keeps its keys from moving.
     if (has_failed() || !read_prepared_transactions(node(1).store()).value().empty()) return;
     for (int waits = 0; !have_shards_arrived(); run_for(100))
         if (++waits > 200) return fail("shards do not reach their groups");
+    for (int waits = 0; !has_transition_ended(node(1).store(), {UINT64_MAX}).value(); run_for(100))
+        if (++waits > 200) return fail("the transition to commit groups does not end");
 }
 
 bool are_group_guards_needed(std::uint64_t count) {

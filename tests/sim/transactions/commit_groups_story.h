@@ -28,6 +28,8 @@ class CommitGroupsStory : public TransactionStory {
     void check_content() override;
     /// Gives each list a shard, or later moves or merges one.
     void change_shards();
+    /// Makes a node request commit groups, unless a request has succeeded or is under way.
+    void activate();
     /// Returns whether each group owns exactly the keys of its shards.
     bool have_shards_arrived();
 
@@ -38,6 +40,8 @@ class CommitGroupsStory : public TransactionStory {
     const bool moves_;
     const bool forces_snapshots_;
     const bool starts_with_one_group_;
+    const bool activates_later_;  // under load and faults, instead of at the start
+    bool is_activating_ = false;
     bool uses_three_nodes_ = false;  // whether the commit groups are to leave the other nodes
     bool is_split_ = false, is_changing_shards_ = false;
 };

@@ -30,12 +30,11 @@ void CommitGroupsStory::grow(ReplicaNode& node, RaftReplica& replica) {
     if (!uses_three_nodes_ || replica.group() == kSystemGroup)
         return TransactionStory::grow(node, replica);
     LogNeeds needs;
-    needs.commit_groups = groups_;
     for (RaftNode id = 1; id <= count(); ++id) needs.nodes.insert(id);
     needs.able = needs.nodes;
     const auto always = [](RaftNode) { return true; };
-    if (const auto change = next_change(replica.status().configuration, node.id(), needs, {1, 2, 3},
-                                        always, always))
+    if (const auto change =
+            next_change(replica.status().configuration, node.id(), needs, {1, 2, 3}, always))
         start_member_change(replica, *change, std::make_shared<std::atomic<bool>>());
 }
 

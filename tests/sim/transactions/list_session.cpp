@@ -11,8 +11,6 @@ using history::Outcome;
 
 namespace {
 
-constexpr std::string_view kRegions[] = {"", "region=a", "region=b"};
-
 history::List decode_list(std::string_view row) {
     history::List list(row.size() / 8);
     std::memcpy(list.data(), row.data(), list.size() * 8);
@@ -53,8 +51,6 @@ void ListSession::run() {
     // A prepared transaction keeps its locks until a session gets around to rolling it back.
     if (world_.uses_all_requests) slot_->set_lock_timeout(std::chrono::milliseconds(1000));
     while (node_.alive() && !world_.quiet) {
-        if (world_.places && random_.below(20) == 0) place();
-        if (world_.places && random_.below(20) == 0) label_node();
         if (random_.below(20) == 0) node_.collect();
         if (world_.splits && random_.below(30) == 0) change_shards();
         if (world_.uses_all_requests) use_other_requests();
@@ -88,30 +84,6 @@ void ListSession::change_shards() {
     const std::string key = any_key();
     if (random_.below(5) < 2) return (void)node_.merge(key, slot_->cancel());
     (void)node_.split(key, random_.below(3) == 0 ? any_key() : std::string(), slot_->cancel());
-}
-
-/// Comes to nothing where another node leads.
-void ListSession::label_node() {
-    const SetLabels command{1 + random_.below(3), kRegions[random_.below(3)]};
-    node_.replica().propose(encode_entry(command), {}, [](const Status&) {});
-}
-
-/// One list or several are to be at so many nodes, or at another one.
-void ListSession::place() {
-    const auto first = static_cast<history::Key>(random_.below(ListWorld::kKeys));
-    const std::string start = ListWorld::key_of(first);
-    const std::string end =
-        ListWorld::key_of(first + 1 + static_cast<history::Key>(random_.below(ListWorld::kKeys)));
-    PlacementChange order;
-    order.spans = {{start, end}};
-    order.replicas = static_cast<std::uint32_t>(random_.below(4));
-    if (random_.below(2) == 0) order.labels = kRegions[random_.below(3)];
-    if (random_.below(3) == 0) {
-        order.kind = PlacementChange::Kind::kMove;
-        order.node = 1 + random_.below(3);
-        order.to = 1 + random_.below(3);
-    }
-    (void)node_.place(order, slot_->cancel());
 }
 
 void ListSession::transact() {
@@ -292,14 +264,14 @@ Result<std::map<history::Key, history::List>> ListSession::read_lists(Transactio
     return lists;
 }
 
-Result<std::map<history::Key, history::List>> ListSession::read_all(TransactionNode& node) {
-    std::unique_ptr<SessionSlot> slot = node.open_session();
+Result<std::map<history::Key, history::List>> ListSession::read_all() {
+    std::unique_ptr<SessionSlot> slot = node_.open_session();
     auto lists = [&]() -> Result<std::map<history::Key, history::List>> {
-        auto transaction = node.transactions().begin(*slot);
+        auto transaction = node_.transactions().begin(*slot);
         const Snapshot snapshot = TRY(transaction->begin_statement());
         return read_lists(*transaction, snapshot);
     }();
-    node.close_session(std::move(slot));
+    node_.close_session(std::move(slot));
     return lists;
 }
 

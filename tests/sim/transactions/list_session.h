@@ -19,7 +19,6 @@ struct ListWorld {
     std::size_t acknowledged = 0;
     std::map<std::string, int> errors;
     bool splits = false;  ///< shards are split and merged
-    bool places = false;  ///< shards are placed on subsets of the nodes
     bool quiet = false;   ///< sessions exit after their current transaction
     /// Sessions also lock and rewrite the table, prepare transactions, use sequences and read the past.
     bool uses_all_requests = false;
@@ -51,12 +50,10 @@ class ListSession {
     /// fibers.
     void run();
     /// Returns all lists as read on the node. Call it on a fiber.
-    static Result<std::map<history::Key, history::List>> read_all(TransactionNode& node);
+    Result<std::map<history::Key, history::List>> read_all();
 
   private:
     void change_shards();
-    void place();
-    void label_node();
     void transact();
     /// Reports a failure if the session cannot lock a row of its own after the faults have ended.
     void check_recovered();
@@ -72,8 +69,8 @@ class ListSession {
     Result<std::pair<Snapshot, std::string>> begin_statement(Transaction& transaction,
                                                              history::Key key, bool writes);
     history::Outcome outcome_of(const Status& commit) const;
-    static Result<std::map<history::Key, history::List>> read_lists(Transaction& transaction,
-                                                                    const Snapshot& snapshot);
+    Result<std::map<history::Key, history::List>> read_lists(Transaction& transaction,
+                                                             const Snapshot& snapshot);
 
     // list_session_points.cpp
     /// Like begin_statement(), for a point statement. Returns nullopt if the node's leases do not permit one.
@@ -90,9 +87,9 @@ class ListSession {
         std::uint32_t generation = 0;
         bool is_frozen = false;  ///< appends fail until the table has been rewritten
     };
-    static Result<TableState> table_state(Transaction& transaction, const Snapshot& snapshot);
-    static Status set_table_state(Transaction& transaction, TableState state);
-    static Status copy_table(Transaction& transaction, const Snapshot& snapshot, TableState state);
+    Result<TableState> table_state(Transaction& transaction, const Snapshot& snapshot);
+    Status set_table_state(Transaction& transaction, TableState state);
+    Status copy_table(Transaction& transaction, const Snapshot& snapshot, TableState state);
     void sleep_up_to(std::uint64_t millis);
     void use_other_requests();
     Status rewrite_table();

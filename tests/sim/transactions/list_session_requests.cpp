@@ -1,5 +1,6 @@
 // What sessions do besides lists when ListWorld::uses_all_requests is set, so that every kind of
 // request reaches the leader.
+#include "cluster/shards/group_directory.h"
 #include "runtime/fiber.h"
 #include "sim/transactions/list_session.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -19,8 +20,8 @@ std::string numbered_key(std::uint32_t table, std::int64_t number) {
 }
 
 /// Point statements rely on the descriptor being in the catalog.
-std::string descriptor_key(const Transaction& transaction) {
-    return numbered_key(transaction.has_commit_groups() ? kCatalogIndexIds[0] : kCatalogTable, 0);
+std::string descriptor_key(const ListWorld& world) {
+    return numbered_key(world.has_commit_groups ? kCatalogIndexIds[0] : kCatalogTable, 0);
 }
 
 }  // namespace
@@ -28,12 +29,12 @@ std::string descriptor_key(const Transaction& transaction) {
 Result<ListSession::TableState> ListSession::table_state(Transaction& transaction,
                                                          const Snapshot& snapshot) {
     RowBuffer row;
-    if (!TRY(transaction.get(snapshot, descriptor_key(transaction), row))) return TableState();
+    if (!TRY(transaction.get(snapshot, descriptor_key(world_), row))) return TableState();
     return TableState{load_little<std::uint32_t>(row.view().data()), row.view().back() != 0};
 }
 
 Status ListSession::set_table_state(Transaction& transaction, TableState state) {
-    return transaction.put(descriptor_key(transaction),
+    return transaction.put(descriptor_key(world_),
                            ByteWriter().put(state.generation).put(state.is_frozen).take(),
                            PutKind::kReplace);
 }
@@ -75,7 +76,7 @@ void ListSession::use_other_requests() {
 Status ListSession::rewrite_table() {
     const auto transaction = node_.transactions().begin(*slot_);
     TRY(transaction->lock_relation(ListWorld::kTable, RelationLockMode::kAccessExclusive));
-    TRY(transaction->lock_row(descriptor_key(*transaction), RowLockMode::kUpdate));
+    TRY(transaction->lock_row(descriptor_key(world_), RowLockMode::kUpdate));
     const Snapshot snapshot = TRY(transaction->begin_statement());
     TRY(copy_table(*transaction, snapshot, TRY(table_state(*transaction, snapshot))));
     return node_.alive() ? transaction->commit() : Status();
@@ -83,7 +84,7 @@ Status ListSession::rewrite_table() {
 
 Status ListSession::freeze_table() {
     const auto transaction = node_.transactions().begin(*slot_);
-    TRY(transaction->lock_row(descriptor_key(*transaction), RowLockMode::kUpdate));
+    TRY(transaction->lock_row(descriptor_key(world_), RowLockMode::kUpdate));
     const Snapshot snapshot = TRY(transaction->begin_statement());
     TRY(set_table_state(*transaction, {TRY(table_state(*transaction, snapshot)).generation, true}));
     return node_.alive() ? transaction->commit() : Status();
@@ -97,7 +98,7 @@ Status ListSession::rewrite_frozen_table() {
     if (!before.is_frozen) return {};
     TRY(transaction->lock_relation(ListWorld::kTable, RelationLockMode::kShare,
                                    WaitPolicy::kOutwait));
-    TRY(transaction->lock_row(descriptor_key(*transaction), RowLockMode::kUpdate));
+    TRY(transaction->lock_row(descriptor_key(world_), RowLockMode::kUpdate));
     const Snapshot snapshot = TRY(transaction->begin_statement());
     if (TRY(table_state(*transaction, snapshot)).generation != before.generation) return {};
     TRY(copy_table(*transaction, snapshot, before));
@@ -166,7 +167,7 @@ void ListSession::ask_unchecked() {
     (void)cluster.sequences().set(kOtherSequence, 7, true);
     (void)cluster.sequences().state(kOtherSequence, {});
     (void)cluster.sequences().discard(kOtherSequence);
-    const std::string start = numbered_key(kEmptyTable, 0), end = numbered_key(kEmptyTable, 1);
+    const auto [start, end] = keys_of_index(kEmptyTable);
     PlacementChange order;
     order.spans = {{start, end}};
     (void)node_.place(order, slot_->cancel());

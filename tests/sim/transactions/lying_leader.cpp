@@ -252,11 +252,6 @@ std::string LyingLeader::garble(std::string bytes) {
 
 void LyingLeader::receive(PeerService service, PeerHandler& honest, RaftNode from,
                           std::string message) {
-    // A proposal is the only long message of its service, and ends with the part's writes.
-    constexpr std::size_t kEmptyProposalBytes = 36;
-    if (service == PeerService::kParts && message.size() > kEmptyProposalBytes &&
-        tells(LeaderLie::kAlterPart))
-        message.back() ^= 1;
     if (service == PeerService::kReadQuorum &&
         message[0] == static_cast<char>(ReadQuorum::Kind::kProbe) &&
         (tells(LeaderLie::kStaleSnapshot, 1) || tells(LeaderLie::kAnyReply, 10))) {
@@ -312,15 +307,7 @@ void LyingLeader::frame_leader() {
     const Leadership lead = replica_ ? replica_->leadership() : Leadership();
     if (lead.leader == 0 || lead.leader == replica_->self() || !tells(LeaderLie::kFrameLeader, 10))
         return;
-    if (random_.below(8) == 0) return replica_->depose(lead.term, "it is honest");
-    // Two entries with falling timestamps would convict a leader that proposed them as parts.
-    for (const std::uint64_t timestamp : {2u, 1u}) {
-        ByteWriter message;
-        message.put(std::uint8_t{1}).put(random_.next()).put(kSystemGroup).put(true);
-        message.bytes().append(
-            CheckedCommit{{replica_->self(), 0}, {}, empty_transaction({timestamp})}.entry());
-        network_->send(lead.leader, PeerService::kParts, message.take());
-    }
+    if (random_.below(8) == 0) replica_->depose(lead.term, "it is honest");
 }
 
 }  // namespace aerolith::sim

@@ -20,7 +20,6 @@ enum class LeaderLie : std::uint8_t {
     kReplay,          ///< logs a commit a second time
     kDropWrites,      ///< logs a commit without its writes, or as an unchecked entry without them
     kDropStaged,      ///< confirms the staged writes of a large transaction and discards them
-    kAlterPart,       ///< as the leader of a shard's group, logs a different write batch
     kStaleSnapshot,   ///< returns old snapshots, and reports false indexes to the read quorum
     kFalseClose,      ///< reports a timestamp as closed without closing it
     kGrantRows,       ///< grants row locks that others hold, or refuses a request that must wait
@@ -34,11 +33,12 @@ enum class LeaderLie : std::uint8_t {
     kAnyReply,        ///< falsifies the verdict, the position or the bytes of any reply
     kFrameLeader,     ///< as a follower, tries to get honest leaders deposed and convicted
 };
-inline constexpr std::array<std::string_view, 20> kLeaderLies = {
-    "none",          "false success",   "false failure", "late commit",    "replay",
-    "drop writes",   "drop staged",     "alter part",    "stale snapshot", "false close",
-    "grant rows",    "grant tables",    "skip wait",     "stale grant",    "skip validation",
-    "low timestamp", "repeat sequence", "drop prepared", "any reply",      "frame leader"};
+inline constexpr std::array<std::string_view, 19> kLeaderLies = {
+    "none",          "false success",   "false failure", "late commit",
+    "replay",        "drop writes",     "drop staged",   "stale snapshot",
+    "false close",   "grant rows",      "grant tables",  "skip wait",
+    "stale grant",   "skip validation", "low timestamp", "repeat sequence",
+    "drop prepared", "any reply",       "frame leader"};
 
 /// Sits between an otherwise honest node and both its peers and its log, and tells one kind of lie.
 class LyingLeader {

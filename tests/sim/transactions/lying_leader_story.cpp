@@ -21,18 +21,15 @@ LyingLeaderStory::LyingLeaderStory(std::uint64_t seed, LeaderLie lie, SigningGua
       liar_node_(lie == LeaderLie::kNone ? 0 : 2 + random_.below(kByzantineNodes - 1)),
       guards_(guards),
       faults_one_in_(2 + random_.below(10)),
-      splits_(world_.splits || lie == LeaderLie::kAlterPart),
+      splits_(world_.splits),
       liar_(lie, scheduler_, random_) {
     set_replication({ReplicationMode::kByzantine});
     world_.uses_all_requests = true;
     world_.splits = false;
-    // Replicas do not check rows that have a placement.
-    world_.places = world_.places && lie == LeaderLie::kNone;
     // Only a commit without parts can be kept for later.
     if (lie == LeaderLie::kLateCommit || lie == LeaderLie::kReplay || random_.below(2) == 0)
-        part_sizes_ = {.record = 2'000, .part = 2'000};
-    if (lie == LeaderLie::kDropStaged || lie == LeaderLie::kAlterPart)
-        part_sizes_ = {.record = 0, .part = 40 + random_.below(40)};
+        part_bytes_ = 2'000;
+    if (lie == LeaderLie::kDropStaged) part_bytes_ = 40 + random_.below(40);
 }
 
 std::unique_ptr<ReplicaNode> LyingLeaderStory::make_node(RaftNode id) {
@@ -87,8 +84,6 @@ void LyingLeaderStory::give_liar_the_lead() {
     // A transfer to a node that gets no votes would stall the group.
     if (!system || clock_.monotonic_nanos() < liar_banned_until_) return;
     for (const std::uint64_t group : system->groups().list()) {
-        // A part goes to another node only from a system leader that is honest.
-        if ((group == kSystemGroup) == (liar_.lie() == LeaderLie::kAlterPart)) continue;
         ReplicaNode* lead = leader(group);
         if (lead && lead->id() != liar_node_)
             lead->groups().find(group)->transfer_leadership(liar_node_, [](RaftOutcome) {});

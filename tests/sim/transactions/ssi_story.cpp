@@ -8,7 +8,7 @@ SsiStory::SsiStory(std::uint64_t seed, SsiGuard disabled)
     network_.faults.delay_millis = 1 + random_.below(10);
     network_.faults.spike_millis = std::array{0u, 150u, 3000u}[seed % 3];
     world_.is_serializable = world_.stresses_ssi = true;
-    world_.splits = world_.places = false;
+    world_.splits = false;
 }
 
 std::unique_ptr<ReplicaNode> SsiStory::make_node(RaftNode id) {

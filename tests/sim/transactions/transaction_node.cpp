@@ -23,13 +23,9 @@ void TransactionNode::wire(Runtime& runtime) {
         return nodes;
     };
     options.map = &map_;
-    parts_ =
-        std::make_unique<PartService>([this](std::uint64_t group) { return groups().find(group); },
-                                      store(), *network_, id(), runtime.random.next());
-    options.parts = parts_.get();
-    options.part_sizes = part_sizes;
-    rows_->connect(store(), *network_, replica());
-    options.placement = &rows_->placement();
+    options.part_bytes = part_bytes;
+    rows_ = std::make_unique<NodeRows>(id(), clock_);
+    changes_.emplace([](const RaftReplica&, RaftNode) { return false; });
     options.rows = rows_->sources();
     options.placement_members = [this] { return placement_members(); };
     options.shard_writes = shard_writes;
@@ -41,14 +37,15 @@ void TransactionNode::wire(Runtime& runtime) {
     options.timeouts.next_leader = std::chrono::milliseconds(3000);
     options.timeouts.answer = std::chrono::milliseconds(1000);
     if (replication.mode == ReplicationMode::kByzantine) options.byzantine = &replica();
-    options.commit_groups = commit_groups;
+    options.commit_groups = activates_later ? 0 : commit_groups;
+    if (commit_groups > 0)
+        options.on_activation = [this](CommitGroups& active) { rows_->set_groups(&active); };
     options.disabled_guard = disabled_guard;
     options.disabled_ssi_guard = disabled_ssi_guard;
     options.find_replica = [this](std::uint64_t group) { return groups().find(group); };
     Replica& log = liar ? liar->attach(replica(), *network_) : replica();
     cluster_ = std::make_unique<ClusterTransactions>(replica(), *network_, log, store(), runtime,
                                                      std::move(options));
-    rows_->set_groups(cluster_->groups());
     TransactionManagerOptions manager;
     manager.node = id();
     manager.spill = spill_.get();
@@ -68,41 +65,24 @@ PlacementMembers TransactionNode::placement_members() {
 
 void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
     LogNeeds needs;
-    needs.commit_groups = commit_groups;
     needs.group_members = GroupDirectory::read(store()).value().members();
     for (RaftNode node = 1; node <= nodes; ++node) needs.nodes.insert(node);
-    if (replication.mode != ReplicationMode::kByzantine) {
-        needs.able = placement_members().take;
-        needs.shards = map_.shards();
-        needs.ranges = rows_->placement().ranges();
-    }
-    changes_->advance(replica, needs, this->replica().applied_index());
-}
-
-bool TransactionNode::rows_are_where_they_may() {
-    LabelsOfNodes labels = read_labels(store()).value();
-    const RaftConfiguration nodes = replica().status().configuration;
-    const PlacedRanges ranges = *rows_->placement().ranges();
-    return std::ranges::all_of(ranges, [&](const PlacedRange& range) {
-        const auto may = [&](RaftNode node) { return has_labels(labels[node], range.labels); };
-        return std::ranges::none_of(nodes, may, &RaftMember::id) ||
-               std::ranges::all_of(range.holders, may, &RowHolder::node);
-    });
+    needs.able = placement_members().take;
+    changes_->advance(replica, needs);
 }
 
 void TransactionNode::started() {
     SimPeers::Handlers handlers{{PeerService::kLeader, &cluster_->handler()},
-                                {PeerService::kParts, parts_.get()},
-                                {PeerService::kRows, &rows_->handler()}};
+                                {PeerService::kRows, &rows_->board()}};
     if (PeerHandler* quorum = cluster_->read_quorum()) handlers[PeerService::kReadQuorum] = quorum;
-    if (CommitGroups* groups = cluster_->groups()) handlers[PeerService::kGroups] = groups;
+    if (CommitGroups* groups = cluster_->group_service()) handlers[PeerService::kGroups] = groups;
     if (loses_group_locks) {
-        lock_loser_ = std::make_unique<LockLosingHandler>(*cluster_->groups());
+        lock_loser_ = std::make_unique<LockLosingHandler>(*cluster_->group_service());
         handlers[PeerService::kGroups] = lock_loser_.get();
     }
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);
     cluster_->start();
-    start_rows();
+    rows_->start(scheduler_, *network_, replica(), [this] { return manager_->oldest_snapshot(); });
     alive_ = true;
     start_clients_(*this);
 }
@@ -122,31 +102,8 @@ void TransactionNode::stopping() {
     end_clients();
     if (liar) liar->detach();
     peers_.stop(id());
-    parts_->stop();
     cluster_->stop();
     rows_->stop();
-}
-
-void TransactionNode::start_rows() {
-    RowReplicatorHost host{*rows_->sources(), store(), rows_->board(), clock_};
-    host.hold = [this] { return replica().hold_to_write(); };
-    host.durable = [this] { return groups().durable(); };
-    host.applied = [this] { return replica().applied_index(); };
-    host.votes = [this](std::uint64_t group) {
-        const auto replica = groups().find(group);
-        return replica && is_voter(replica->status().configuration, replica->self());
-    };
-    host.oldest_snapshot = [this] { return manager_->oldest_snapshot(); };
-    host.members = [this] {
-        std::vector<RaftNode> nodes;
-        for (const RaftMember& member : replica().status().configuration)
-            nodes.push_back(member.id);
-        return nodes;
-    };
-    host.order = [this](const PlacementChange& order, CancelToken& cancel) {
-        return cluster_->place_rows(order, cancel);
-    };
-    rows_->start(scheduler_, std::move(host));
 }
 
 void TransactionNode::stopped() {
@@ -157,7 +114,6 @@ void TransactionNode::stopped() {
     manager_.reset();
     cluster_.reset();
     rows_.reset();
-    parts_.reset();
     network_.reset();
 }
 

@@ -26,33 +26,24 @@ class TransactionNode final : public ReplicaNode {
           scheduler_(scheduler),
           peers_(peers),
           start_clients_(std::move(clients)) {
-        on_map = [this](const std::vector<Shard>& map) { map_.replace(map); };
-        retain_after = [this](std::uint64_t group) { return rows_->log_needed_behind(group); };
-        may_lose_rows = [this](RaftNode node, RaftIndex applied) {
-            return rows_->may_lose_rows(node, applied);
+        on_map = [this](const std::vector<Shard>& map) {
+            map_.replace(map);
+            if (cluster_) cluster_->follow_activation();
         };
         before_install = [this] { end_clients(); };
-        placement = [this] {
-            rows_ = std::make_unique<NodeRows>(this->id(), map_, clock_);
-            changes_.emplace([](const RaftReplica&, RaftNode) { return false; },
-                             [this](RaftNode node, RaftIndex entry) {
-                                 return rows_->board().has_written(node, entry);
-                             });
-            return &rows_->placement();
-        };
         configure = [this](RaftReplica& replica) {
-            if (replica.group() == kSystemGroup) replica.set_placement(&rows_->placement());
             replica.set_on_shard_map([this] {
                 if (up()) (void)groups().follow_stored_map();
             });
         };
     }
 
-    /// The sizes above which a transaction's writes are split into shard write batches.
-    PartSizes part_sizes;
-    std::uint64_t shard_writes = 2;  ///< see ClusterTransactionsOptions
+    std::size_t part_bytes = 4u << 20;  ///< see ClusterTransactionsOptions
+    std::uint64_t shard_writes = 2;     ///< see ClusterTransactionsOptions
     /// Must outlive the node. nullptr for an honest node.
     LyingLeader* liar = nullptr;
+    /// If true, the node starts without --commit-groups, although `commit_groups` is set.
+    bool activates_later = false;
     GroupGuard disabled_guard = GroupGuard::kNone;
     bool loses_group_locks = false;  ///< see LockLosingHandler
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
@@ -62,7 +53,7 @@ class TransactionNode final : public ReplicaNode {
     bool alive() const { return alive_; }
     /// Restarts the clients after the node has installed a snapshot.
     void invite_clients();
-    /// Requests a shard that begins at `key`, either in a new Raft group or in the group of the key `like`.
+    /// Requests a shard that begins at `key`, either in the emptiest group or in the group of the key `like`.
     Status split(const std::string& key, const std::string& like, CancelToken& cancel) {
         const ShardStart start{like.empty() ? ShardStart::Group::kNew : ShardStart::Group::kLike,
                                key, like};
@@ -74,8 +65,6 @@ class TransactionNode final : public ReplicaNode {
     }
     /// Makes one membership change that moves a group led by this node towards the nodes that need its log.
     void advance_members(RaftReplica& replica, RaftNode nodes);
-    /// Returns whether all rows are on nodes with the labels of their placement, where such a node exists.
-    bool rows_are_where_they_may();
     /// Garbage-collects the row versions that no snapshot needs, as a node's background maintenance does.
     void collect() {
         (void)manager_->advance_horizon(false);
@@ -98,7 +87,6 @@ class TransactionNode final : public ReplicaNode {
     PlacementMembers placement_members();
     void wire(Runtime& runtime) override;
     void started() override;
-    void start_rows();
     /// Ends the clients, whose reads would be invalid from now on.
     void end_clients();
     void stopping() override;
@@ -115,7 +103,6 @@ class TransactionNode final : public ReplicaNode {
     std::vector<SessionSlot*> sessions_;
     std::unique_ptr<SpillSpace> spill_;
     std::unique_ptr<PeerNetwork> network_;
-    std::unique_ptr<PartService> parts_;
     std::unique_ptr<NodeRows> rows_;
     std::optional<MemberChanges> changes_;
     std::unique_ptr<ClusterTransactions> cluster_;

@@ -100,7 +100,6 @@ constexpr NeededGuard kNeededGuards[] = {
     {SigningGuards::kTimestamps, "timestamps", LeaderLie::kLowTimestamp, 1},
     {SigningGuards::kReadQuorum, "read quorum", LeaderLie::kStaleSnapshot, 1},
     {SigningGuards::kClosedPast, "closed past", LeaderLie::kFalseClose, 1},
-    {SigningGuards::kParts, "parts", LeaderLie::kAlterPart, 1},
 };
 
 /// Runs the story in a child process, because a node that cannot apply its log ends the process.

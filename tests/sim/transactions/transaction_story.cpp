@@ -17,14 +17,12 @@ constexpr std::int64_t kReadNanos = 20'000'000'000;
 
 TransactionStory::TransactionStory(std::uint64_t seed, RaftNode nodes)
     : ReplicaStory(seed),
-      part_sizes_{.record = random_.below(2) ? 0 : random_.below(8 * kFewestPartBytes),
-                  .part = kFewestPartBytes + random_.below(2 * kFewestPartBytes)},
+      part_bytes_(kFewestPartBytes + random_.below(2 * kFewestPartBytes)),
       peers_(scheduler_, random_, network_, nodes != 0 ? nodes : count()),
       kept_bytes_(random_.below(2) ? kMuchKept : kLittleKept) {
     if (nodes != 0) set_count(nodes);
     scheduler_.waiting_services = {"gateway", "leader", "rows"};
     world_.splits = random_.below(3) != 0;
-    world_.places = random_.below(2) != 0;
     world_.uses_all_requests = seed % 2 == 0;
 }
 
@@ -36,8 +34,8 @@ std::unique_ptr<ReplicaNode> TransactionStory::make_node(RaftNode id) {
                 started.run([this, &started] { ListSession(started, world_, random_).run(); });
         });
     node->kept_bytes = kept_bytes_;
-    node->part_sizes = part_sizes_;
-    node->large_bytes = 2 * part_sizes_.part;
+    node->part_bytes = part_bytes_;
+    node->large_bytes = 2 * part_bytes_;
     return node;
 }
 
@@ -90,7 +88,8 @@ TransactionStory::Lists TransactionStory::read_lists(RaftNode id) {
     for (;;) {
         // It may come when nobody waits any more.
         auto lists = std::make_shared<std::optional<Lists>>();
-        asked.run([&asked, lists] { *lists = ListSession::read_all(asked); });
+        asked.run(
+            [this, &asked, lists] { *lists = ListSession(asked, world_, random_).read_all(); });
         while (!*lists && clock_.monotonic_nanos() < end && !has_failed()) run_for(10);
         if (!*lists) return error(SqlState::kCannotConnectNow, "does not answer");
         if ((*lists)->ok() || (*lists)->error().state() != SqlState::kSnapshotTooOld ||
@@ -102,13 +101,14 @@ TransactionStory::Lists TransactionStory::read_lists(RaftNode id) {
 
 void TransactionStory::check_inserted(RaftNode id) {
     SpanSet led;
-    for (const GroupId group : GroupLayout{node(id).commit_groups, &node(id).store()}.groups()) {
+    const std::vector<GroupId> groups = GroupLayout{0, &node(id).store()}.groups();
+    for (const GroupId group : groups) {
         if (leader(group) != &node(id)) continue;
         const GroupOwnership ownership = GroupOwnership::read(node(id).store(), group).value();
         for (const KeySpan& span : ownership.owned) led.add(span);
     }
     for (const auto& [key, row] : world_.inserted) {
-        if (node(id).commit_groups > 0 && !led.contains(key)) continue;
+        if (!groups.empty() && !led.contains(key)) continue;
         RowBuffer stored;
         if (!node(id).store().latest(key, stored).value().found || stored.view() != row)
             return fail(fmt::format("node {} has lost the acknowledged insert of {}", id, row));
@@ -128,11 +128,6 @@ void TransactionStory::check_content() {
             return fail(fmt::format("nodes 1 and {} show different lists", id));
         check_inserted(id);
     }
-    const std::int64_t end = clock_.monotonic_nanos() + kReadNanos;
-    while (!transaction_node(1).rows_are_where_they_may() && clock_.monotonic_nanos() < end &&
-           !has_failed())
-        run_for(10);
-    if (!transaction_node(1).rows_are_where_they_may()) return fail("rows are where they may not");
     seen.complete = true;
     for (const history::Anomaly& anomaly : history::check(seen))
         fail(fmt::format("{}: {}", history::name(anomaly.kind), anomaly.what));

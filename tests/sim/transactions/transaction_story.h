@@ -27,7 +27,7 @@ class TransactionStory : public ReplicaStory {
     void quieten() override { world_.quiet = true; }
     void check_content() override;
 
-    PartSizes part_sizes_;
+    std::size_t part_bytes_;
     ListWorld world_;
 
   private:
