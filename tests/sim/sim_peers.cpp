@@ -40,7 +40,9 @@ class SimPeers::Side final : public PeerNetwork {
         return peers_.call({self_, to}, service, std::move(request), deadline, cancel);
     }
     void give_up(RaftNode peer, PeerService) override { peers_.give_up({self_, peer}); }
-    bool connected(RaftNode peer) const override { return peers_.connected({self_, peer}); }
+    bool connected(RaftNode peer) const override {
+        return peer != self_ && peers_.connected({self_, peer});
+    }
 
   private:
     SimPeers& peers_;
