@@ -128,7 +128,9 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         candidate = std::min(candidate, std::max(Timestamp::start_of_millisecond(oldest),
                                                  read_history_floor(store_)));
     }
-    if (options_.needed_elsewhere) candidate = std::min(candidate, options_.needed_elsewhere());
+    // The horizon is not stored. After a restart, versions that another node needs may already have been removed.
+    if (options_.needed_elsewhere && old != Timestamp())
+        candidate = std::min(candidate, options_.needed_elsewhere());
     horizon_.store(std::max(candidate, old).value);
     for (SessionSlot* slot : sessions_)
         candidate = std::min(candidate, Timestamp{slot->oldest_snapshot_.load()});
