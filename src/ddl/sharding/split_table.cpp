@@ -118,6 +118,42 @@ Status TableAlteration::split_at(const ast::AlterTableCommand& command) {
     return split(boundaries);
 }
 
+/// Returns the start keys of `count` shards of `span`. The existing shards are kept, and the largest are divided.
+static Result<std::vector<std::string>> boundaries_for_count(const KeySpan& span, std::size_t count,
+                                                             StatementContext& context) {
+    struct Piece {
+        KeySpan keys;
+        std::uint64_t bytes;
+        std::size_t parts = 1;
+    };
+    std::vector<Piece> pieces;
+    const auto shards = context.storage().shard_map().shards();
+    for (const Shard& shard : *shards) {
+        const KeySpan keys{std::max(span.start, shard.start),
+                           shard.end.empty() ? span.end : std::min(span.end, shard.end)};
+        if (keys.start < keys.end)
+            pieces.push_back({keys, context.storage().approximate_bytes(keys)});
+    }
+    if (pieces.empty()) pieces.push_back({span, 0});
+    const auto part_size = [](const Piece& piece) {
+        return static_cast<double>(piece.bytes + 1) / static_cast<double>(piece.parts);
+    };
+    for (std::size_t total = pieces.size(); total < count; ++total)
+        ++std::ranges::max_element(pieces, {}, part_size)->parts;
+    std::vector<std::string> boundaries;
+    for (const Piece& piece : pieces) {
+        boundaries.push_back(piece.keys.start);
+        if (piece.parts == 1) continue;
+        // A shard that is moving lies in several groups, and can yield more spans than were requested.
+        const std::vector<KeySpan> spans =
+            TRY(context.transaction().divide(piece.keys, piece.parts));
+        const std::size_t parts = std::min(piece.parts, spans.size());
+        for (std::size_t i = 1; i < parts; ++i)
+            boundaries.push_back(spans[i * spans.size() / parts].start);
+    }
+    return boundaries;
+}
+
 Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
     const std::size_t most = table_->sharding.is_hashed() ? kMaxHashShards : kMaxShards;
     if (command.number < 1 || static_cast<std::size_t>(command.number) > most)
@@ -126,16 +162,15 @@ Status TableAlteration::split_into(const ast::AlterTableCommand& command) {
             .at(command.location);
     if (table_->sharding.is_hashed()) return split_slots(static_cast<std::size_t>(command.number));
     const KeySpan span = KeySpan::of_prefix(index_prefix(table_->storage));
-    std::vector<std::string> boundaries{span.start};
-    if (command.number > 1) {
-        const std::vector<KeySpan> spans =
-            TRY(context_.transaction().divide(span, static_cast<std::size_t>(command.number)));
-        for (std::size_t i = 1; i < spans.size(); ++i) boundaries.push_back(spans[i].start);
-        if (spans.size() < static_cast<std::size_t>(command.number))
-            context_.notice(Severity::kNotice,
-                            fmt::format("table \"{}\" has enough rows for only {} shards",
-                                        table_->name, spans.size()));
-    }
+    const auto count = static_cast<std::size_t>(command.number);
+    const std::vector<std::string> boundaries = TRY(boundaries_for_count(span, count, context_));
+    if (boundaries.size() < count)
+        context_.notice(Severity::kNotice,
+                        fmt::format("table \"{}\" has enough rows for only {} shards", table_->name,
+                                    boundaries.size()));
+    if (boundaries.size() > count)
+        context_.notice(Severity::kNotice, fmt::format("table \"{}\" already has {} shards",
+                                                       table_->name, boundaries.size()));
     return split(boundaries);
 }
 
