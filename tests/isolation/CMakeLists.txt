@@ -23,7 +23,8 @@ endforeach()
 # Neighbouring keys in different commit groups. Each suite runs a quarter of the files, because shard moves slow down
 # while the key ranges of dropped tables accumulate.
 foreach(quarter RANGE 3)
+  math(EXPR turn "${quarter} % 3")
   aerolith_suite(cluster.isolation.groups.${quarter} isolation_runner --server cluster --binary ${server}
-    ${cluster_specs} --sample ${quarter}/4 COST 60
+    ${cluster_specs} --sample ${quarter}/4 COST 60 LABELS turn${turn}
     ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1)
 endforeach()
