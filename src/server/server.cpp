@@ -294,6 +294,7 @@ Status run_server(ServerOptions options) {
     http.reset();
     api_server.reset();
     wire.reset();
+    (void)instance->step_down();  // the node may have won an election meanwhile
     instance.reset();
     write_log(Severity::kLog, "stopped");
     return {};

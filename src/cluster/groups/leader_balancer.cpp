@@ -2,8 +2,19 @@
 
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/shard_map.h"
+#include "runtime/wait.h"
 
 namespace aerolith {
+
+/// Transfers the leadership if `to` has the log up to `commit`.
+static void transfer_if_caught_up(RaftReplica& replica, RaftNode to, RaftIndex commit) {
+    replica.request(
+        [&replica, to, commit](RaftCore& core) {
+            if (core.match_index(to) >= commit) replica.transfer_leadership(to, [](RaftOutcome) {});
+            return core.announce_commit();
+        },
+        [](RaftOutcome) {});
+}
 
 void LeaderBalancer::run() {
     const std::int64_t now = clock_.monotonic_nanos();
@@ -40,8 +51,13 @@ void LeaderBalancer::even_out(std::int64_t now) {
     }
     if (!given) return;
     const RaftNode least = heir(*given, led);
-    if (least != 0 && led[self] > led[least] + 1)
-        given->transfer_leadership(least, [](RaftOutcome) {});
+    if (least == 0 || led[self] <= led[least] + 1) return;
+    // During a transfer, the group accepts no writes until the successor has caught up.
+    constexpr std::chrono::milliseconds kMaxLag{50};
+    const RaftIndex commit = given->status().commit;
+    Event never;
+    (void)wait(never, Deadline::after(kMaxLag), nullptr);
+    if (connected_(least)) transfer_if_caught_up(*given, least, commit);
 }
 
 /// Transfers that fail are retried by the next call.

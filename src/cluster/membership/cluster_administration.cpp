@@ -1,5 +1,6 @@
 #include "cluster/membership/cluster_administration.h"
 
+#include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/jobs.h"
 #include "runtime/timeout_scale.h"
@@ -142,38 +143,41 @@ Status ClusterAdministration::take_out(RaftNode node, CancelToken* cancel) {
         .hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
 }
 
-RaftNode ClusterAdministration::step_down() {
-    struct Handover {
-        std::shared_ptr<RaftReplica> replica;
-        std::shared_ptr<std::atomic<bool>> refused = std::make_shared<std::atomic<bool>>(false);
-        bool is_over() const {
-            const RaftNode leader = replica->leadership().leader;
-            return *refused || (leader != 0 && leader != replica->self());
-        }
-    };
-    const Deadline deadline = Deadline::after(kStepDownLimit * failure_timeout_scale);
-    std::vector<Handover> handovers;
-    for (auto& replica : groups_.all()) {
-        if (replica->leadership().leader != replica->self()) continue;
-        handovers.push_back({std::move(replica)});
-        const Handover& handover = handovers.back();
-        handover.replica->transfer_leadership(membership_.successor(*handover.replica),
-                                              [refused = handover.refused](RaftOutcome outcome) {
-                                                  if (outcome != RaftOutcome::kOk) *refused = true;
-                                              });
+/// Returns whether a majority of the group is running, including another voter that stores its rows.
+static bool can_elect_successor(const RaftReplica& replica) {
+    const RaftConfiguration members = replica.status().configuration;
+    const RaftNode witness = replica.planned_witness();
+    std::size_t running = 0;
+    bool has_candidate = false;
+    for (const RaftMember& member : members) {
+        if (member.role != RaftRole::kVoter || !replica.is_in_contact(member.id)) continue;
+        ++running;
+        if (member.id != replica.self() && member.id != witness) has_candidate = true;
     }
-    Deadline again = Deadline::after(kStepDownAgain);
-    while (!std::ranges::all_of(handovers, &Handover::is_over) && !deadline.passed()) {
-        (void)pause(nullptr);
+    return has_candidate && running > count_voters(members) / 2;
+}
+
+RaftNode ClusterAdministration::step_down() {
+    const bool led = replica_.status().state == RaftState::kLeader;
+    auto pending = groups_.all();
+    // A candidate may be the target of a transfer that began before the shutdown.
+    std::erase_if(pending, [](const auto& replica) {
+        return replica->status().state == RaftState::kFollower;
+    });
+    const Deadline deadline = Deadline::after(kStepDownLimit * failure_timeout_scale);
+    for (Deadline again{0}; !deadline.passed(); (void)pause(nullptr)) {
+        std::erase_if(pending, [](const auto& replica) {
+            const RaftNode leader = replica->leadership().leader;
+            return (leader != 0 && leader != replica->self()) || !can_elect_successor(*replica);
+        });
+        if (pending.empty()) break;
         if (!again.passed()) continue;
         again = Deadline::after(kStepDownAgain);
-        for (const Handover& handover : handovers)
-            if (!handover.is_over())
-                handover.replica->transfer_leadership(membership_.successor(*handover.replica),
-                                                      [](RaftOutcome) {});
+        // Raft refuses a transfer while another is under way, which is then awaited instead.
+        for (const auto& replica : pending)
+            replica->transfer_leadership(membership_.successor(*replica), [](RaftOutcome) {});
     }
     const RaftNode leader = replica_.leadership().leader;
-    const bool led = !handovers.empty() && handovers.front().replica->group() == kSystemGroup;
     return led && leader != replica_.self() ? leader : 0;
 }
 

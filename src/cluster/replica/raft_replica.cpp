@@ -136,14 +136,24 @@ void RaftReplica::transfer_leadership(RaftNode to, std::function<void(RaftOutcom
     request([this, to](RaftCore&) { return begin_handover(to); }, std::move(done));
 }
 
+/// The messages of the update are sent later, when the lease is already released.
 RaftUpdate RaftReplica::begin_handover(RaftNode to) {
-    if (core_->leads()) {
-        published_lease_.revoke();
-        lease_.release();
-        handover_until_ =
-            runtime_.clock.monotonic_nanos() + nanos(2 * options_.raft.election_timeout);
-    }
-    return core_->transfer_leadership(to);
+    RaftUpdate update = core_->transfer_leadership(to);
+    if (update.outcome != RaftOutcome::kOk) return update;
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    published_lease_.revoke();
+    lease_.release();
+    handover_until_ = now + nanos(2 * options_.raft.election_timeout);
+    // The followers vote for the successor only if they have heard of the release.
+    std::unique_lock lock(mutex_);
+    heartbeats_.set_lease_released(true);
+    const HeartbeatRepeater heartbeats = heartbeats_;
+    lock.unlock();
+    const RaftConfiguration members = core_->status().configuration;
+    heartbeats.repeat(now, [&](RaftNode node, std::string frame) {
+        if (is_voter(members, node)) send_(node, std::move(frame));
+    });
+    return update;
 }
 
 RaftStatus RaftReplica::status() const {
@@ -284,13 +294,18 @@ bool RaftReplica::too_early_to_vote(const RaftMessage& message) const {
     if (is_suspended() && !(vote && lacks_group_rows()))
         return vote || std::holds_alternative<TimeoutNow>(message.body);
     if (!vote || timers_.may_vote(runtime_.clock.monotonic_nanos())) return false;
-    return !vote->disrupt_leader || !lease_.leader_released();
+    const bool is_released = core_->leads() ? lease_.released() : lease_.leader_released();
+    return !vote->disrupt_leader || !is_released;
 }
 
-/// Abandons a leadership transfer that has timed out.
+/// Ends a leadership transfer that has succeeded or timed out. The replica may soon lead again, and then needs a lease.
 void RaftReplica::end_handover() {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    if (!lease_.released() || now < handover_until_) return;
+    if (!lease_.released()) return;
+    const RaftStatus status = core_->status();
+    const bool has_stepped_down = status.state == RaftState::kCandidate ||
+                                  (status.state == RaftState::kFollower && status.leader != 0);
+    if (!has_stepped_down && now < handover_until_) return;
     std::lock_guard lock(mutex_);  // keep_alive() must not send a stale flag
     lease_.resume(now);
     heartbeats_.set_lease_released(false);

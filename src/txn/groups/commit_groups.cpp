@@ -206,7 +206,7 @@ ListKeyLocks::Answer CommitGroups::list_locks(bool only_waiting, CancelToken& ca
     return lines;
 }
 
-void CommitGroups::received(RaftNode, std::string_view message) {
+void CommitGroups::received(RaftNode from, std::string_view message) {
     FieldReader reader(message);
     GroupMessage kind{};
     GroupId group = 0;
@@ -215,6 +215,9 @@ void CommitGroups::received(RaftNode, std::string_view message) {
         ResolvedTimestamp resolved;
         reader(resolved);
         if (reader.finish().ok()) rows_.note_resolved(group, resolved);
+    } else if (kind == GroupMessage::kShuttingDown) {
+        const std::lock_guard lock(mutex_);
+        shutting_down_[from] = Deadline::after(3 * host_.system.timeouts().next_leader);
     } else if (const auto own = leader(group); own && kind == GroupMessage::kResolve) {
         ResolveCommit outcome;
         reader(outcome);

@@ -52,6 +52,10 @@ class CommitGroups final : public PeerHandler {
     /// Returns nullptr unless this node leads the group.
     std::shared_ptr<GroupLeader> leader(GroupId group);
 
+    /// Asks the other nodes to transfer no more leaderships to this one.
+    void announce_shutdown();
+    /// Returns whether `node` has announced its shutdown, and has not been disconnected for long.
+    bool is_shutting_down(RaftNode node);
     /// Waits, for a limited time, until the successors of this node's former leaders have inherited their row locks.
     void await_lock_inheritance();
 
@@ -64,7 +68,7 @@ class CommitGroups final : public PeerHandler {
     void received(RaftNode from, std::string_view message) override;
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override;
-    void disconnected(RaftNode) override {}
+    void disconnected(RaftNode node) override;
 
   private:
     std::vector<std::shared_ptr<GroupLeader>> leaders();
@@ -109,6 +113,7 @@ class CommitGroups final : public PeerHandler {
     };
     /// A group can have several: if a leader fails to log its identity, its predecessor is asked again.
     std::multimap<GroupId, FormerLeader> former_leaders_;
+    std::map<RaftNode, Deadline> shutting_down_;  // when each announcement expires
     std::set<std::uint64_t> running_;
     std::uint64_t next_number_;
     std::vector<std::unique_ptr<Service>> services_;  // the first runs stamp_commits()

@@ -27,6 +27,7 @@ enum class GroupMessage : std::uint8_t {
     kStage = 14,
     kFinish = 15,
     kInheritLocks = 16,  ///< from a leader to its predecessor
+    kShuttingDown = 32,  ///< one-way, to all nodes
     kReadCurrent = 18,
     kListCopies = 22,  ///< to any node, which answers with the set of groups whose rows it has
 };

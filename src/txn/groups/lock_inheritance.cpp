@@ -84,6 +84,26 @@ bool GroupLeader::awaits_inheritance() {
     return last.ok() && *last && (*last)->first_index == first_index_ && !locks_.holders().empty();
 }
 
+void CommitGroups::announce_shutdown() {
+    for (const RaftNode node : host_.members())
+        if (node != host_.system.self())
+            host_.network.send(node, PeerService::kGroups,
+                               encode_group_fields(GroupMessage::kShuttingDown, kSystemGroup));
+}
+
+bool CommitGroups::is_shutting_down(RaftNode node) {
+    const std::lock_guard lock(mutex_);
+    const auto found = shutting_down_.find(node);
+    return found != shutting_down_.end() && !found->second.passed();
+}
+
+// The node can still count as connected for a moment.
+void CommitGroups::disconnected(RaftNode node) {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = shutting_down_.find(node); found != shutting_down_.end())
+        found->second = earlier(found->second, Deadline::after(kGroupWaitSlice));
+}
+
 void CommitGroups::await_lock_inheritance() {
     std::vector<std::shared_ptr<GroupLeader>> all = leaders();
     {
@@ -101,16 +121,22 @@ Status CommitGroups::inherit_locks(GroupLeader& next) {
     if (!previous) return {};
     const std::string request =
         encode_group_fields(InheritLocks::kKind, next.group(), InheritLocks{previous->first_index});
-    const Deadline deadline = Deadline::after(host_.system.timeouts().release / 2);
-    const Result<std::string> reply =
-        previous->node == host_.system.self()
-            ? called(previous->node, request, stopping_)
-            : std::move(host_.network
-                            .call_all(PeerService::kGroups, {{previous->node, request}}, deadline,
-                                      &stopping_)
-                            .front());
-    if (!reply.ok()) return {};
-    return next.inherit(TRY(decode_group_fields<InheritLocks::Answer>(*reply)));
+    const RaftNode node = previous->node;
+    // A predecessor that still sends heartbeats is only slow, and gets longer attempts.
+    const LeaderTimeouts& timeouts = host_.system.timeouts();
+    for (auto timeout = timeouts.release / 2; timeout <= 2 * timeouts.release; timeout *= 2) {
+        const Deadline deadline = Deadline::after(timeout);
+        const Result<std::string> reply =
+            node == host_.system.self()
+                ? called(node, request, stopping_)
+                : std::move(
+                      host_.network
+                          .call_all(PeerService::kGroups, {{node, request}}, deadline, &stopping_)
+                          .front());
+        if (reply.ok()) return next.inherit(TRY(decode_group_fields<InheritLocks::Answer>(*reply)));
+        if (!deadline.passed() || !host_.find(kSystemGroup)->is_in_contact(node)) break;
+    }
+    return {};
 }
 
 Result<std::string> CommitGroups::hand_over_locks(GroupId group, std::string_view fields,

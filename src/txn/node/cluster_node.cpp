@@ -32,6 +32,11 @@ static bool is_needed_by_group(RaftNode node, const ReplicaGroups& groups,
     return false;
 }
 
+/// Returns whether `peer` is connected and not shutting down.
+static bool is_available_peer(RaftNode peer, PeerNetwork& network, CommitGroups* groups) {
+    return network.connected(peer) && !(groups && groups->is_shutting_down(peer));
+}
+
 namespace {
 
 constexpr RaftMillis kElectionTimeout = 400;
@@ -294,7 +299,10 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
     balance_ = std::make_unique<LeaderBalancer>(
-        *groups_, [this](RaftNode node) { return connected(node); },
+        *groups_,
+        [this](RaftNode node) {
+            return is_available_peer(node, *network_, transactions_->groups());
+        },
         [this](RaftNode node) { return membership_->may_lead(node); }, runtime.clock);
     network_->refuse(membership_->refusals());
     if (options_.report) elections_ = std::make_unique<ElectionLog>(*groups_, options_.report);
@@ -348,6 +356,10 @@ LogNeeds ClusterNode::log_needs() const {
     if (directory->groups.empty()) return needs;
     needs.group_members = directory->members();
     needs.able = placement_members().take;
+    std::erase_if(needs.able, [this](RaftNode node) {
+        return node != configuration_.node &&
+               !is_available_peer(node, *network_, transactions_->groups());
+    });
     return needs;
 }
 
