@@ -426,7 +426,10 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
 Status SessionImpl::sync(bool failed, Client& client) {
     if (transaction_.state() != TransactionState::kImplicit) return {};
     const ScopedValue hears(process_.client, &client);  // to report reverted settings
-    if (!failed) return transaction_.commit();
+    if (!failed) {
+        Status committed = transaction_.commit();
+        return committed.ok() ? Status() : fail(committed.take_error());
+    }
     transaction_.rollback();
     return {};
 }

@@ -58,6 +58,8 @@ void SessionImpl::report(const Error& error, std::string_view statement) {
 
 Error SessionImpl::fail(Error error) {
     backend_.audit().write_denial(error);
+    if (error.diagnostic().severity == Severity::kError && settings_.boolean("exit_on_error"))
+        error.diagnostic().severity = Severity::kFatal;
     transaction_.abort_statement();
     return error;
 }

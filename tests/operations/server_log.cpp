@@ -72,6 +72,9 @@ void statements(Client& client, LogReader& log) {
     client.ask("RESET ALL");
     log.expect_news(
         "postgres LOG:  00000: duration: N ms  statement: RESET log_statement_sample_rate\n");
+    for (const char* sql : {"SET log_transaction_sample_rate = 1", "SELECT 2", "RESET ALL"})
+        client.ask(sql);
+    expect_part(log.news(), "postgres LOG:  duration: N ms  statement: SELECT 2\n");
     client.ask("SET auto_explain.log_min_duration = 0; SET auto_explain.log_analyze = on");
     client.ask("TABLE t");
     const std::string plan = log.news();
@@ -93,6 +96,15 @@ void parameters(const Server& server, LogReader& log) {
     expect_part(log.news(), "$1 = '1259'\n");
     execute_with(server.conninfo(), "SELECT $1::int", "x");
     expect_part(log.news(), "postgres STATEMENT:  SELECT $1::int\n");
+}
+
+void exit_on_error(const Server& server, LogReader& log) {
+    PGconn* connection = PQconnectdb((server.conninfo() + " options=-cexit_on_error=on").c_str());
+    PQclear(PQexec(connection, "SELECT 1 / 0"));
+    const bool is_closed = PQstatus(connection) == CONNECTION_BAD;
+    PQfinish(connection);
+    expect(is_closed, "the session survived an error with exit_on_error");
+    expect_part(log.news(), "postgres FATAL:  division by zero\n");
 }
 
 void lock_waits(const Server& server, Client& holder, LogReader& log) {
@@ -136,6 +148,7 @@ void server_log(const std::string& binary, const std::string&) {
     errors(client, log);
     statements(client, log);
     parameters(*server, log);
+    exit_on_error(*server, log);
     lock_waits(*server, client, log);
     json_and_rotation(client, folder.path());
 }

@@ -197,8 +197,9 @@ Result<std::vector<Oid>> put_range_functions(const TypeDescriptor& range,
 
 Status create_range_type(const ast::CreateTypeStatement& statement, StatementContext& context) {
     const Oid schema = TRY(creation_schema(relation_name(statement.name), context));
-    TypeDescriptor range = TRY(claim_range_type('r', schema, statement.name.base(), context));
+    // Check the options before the name: with `canonical`, a shell type already has the name.
     RangeOptions options = TRY(read_range_options(statement.options));
+    TypeDescriptor range = TRY(claim_range_type('r', schema, statement.name.base(), context));
     RangeDefinition definition;
     definition.subtype = TRY(range_subtype(*options["subtype"], context));
     const Collation* collation = nullptr;

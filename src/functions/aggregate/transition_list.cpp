@@ -3,10 +3,12 @@
 #include <array>
 #include <cmath>
 
+#include "functions/datetime/fields.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
 #include "types/array/array.h"
+#include "types/datetime/interval.h"
 #include "types/numeric/numeric_math.h"
 
 namespace aerolith {
@@ -15,6 +17,8 @@ namespace {
 /// The count, the sum, and the sum of the squared deviations from the mean.
 using MomentArray = std::array<double, 3>;
 using CountAndSum = std::array<std::int64_t, 2>;
+/// The sum, and the count as a number of microseconds.
+using IntervalSumAndCount = std::array<Interval, 2>;
 
 template <class State>
 Result<State> load_transition_state(std::string_view bytes) {
@@ -31,8 +35,10 @@ Result<State> load_transition_state(std::string_view bytes) {
 
 template <class State>
 Status store_transition_state(const State& state, std::string& out) {
-    ArrayBuilder array(std::is_same_v<State, MomentArray> ? type_oid::kFloat8 : type_oid::kInt8);
-    for (const auto number : state) array.add(Datum::of(number));
+    ArrayBuilder array(std::is_same_v<State, MomentArray>           ? type_oid::kFloat8
+                       : std::is_same_v<State, IntervalSumAndCount> ? type_oid::kInterval
+                                                                    : type_oid::kInt8);
+    for (const auto& number : state) array.add(Datum::of(number));
     array.finish(out);
     return {};
 }
@@ -112,6 +118,30 @@ Result<bool> mean_of_count_and_sum(std::string_view bytes, std::string& out) {
     return true;
 }
 
+template <std::int64_t sign>
+Status accumulate_interval_state(std::string_view bytes, Interval value, std::string& out) {
+    IntervalSumAndCount state = TRY(load_transition_state<IntervalSumAndCount>(bytes));
+    state[0] = TRY(sign > 0 ? add_intervals(state[0], value) : subtract_intervals(state[0], value));
+    state[1].microseconds = wrapping_sum(state[1].microseconds, sign);
+    return store_transition_state(state, out);
+}
+
+Status combine_interval_states(std::string_view left, std::string_view right, std::string& out) {
+    IntervalSumAndCount state = TRY(load_transition_state<IntervalSumAndCount>(left));
+    const IntervalSumAndCount other = TRY(load_transition_state<IntervalSumAndCount>(right));
+    state[0] = TRY(add_intervals(state[0], other[0]));
+    state[1].microseconds = wrapping_sum(state[1].microseconds, other[1].microseconds);
+    return store_transition_state(state, out);
+}
+
+Result<std::optional<Interval>> mean_of_interval_state(std::string_view bytes) {
+    const IntervalSumAndCount state = TRY(load_transition_state<IntervalSumAndCount>(bytes));
+    if (state[1].microseconds == 0) return std::optional<Interval>();
+    const Interval mean =
+        TRY(divide_interval(state[0], static_cast<double>(state[1].microseconds)));
+    return std::optional(mean);
+}
+
 /// The result is NULL only if both arguments are.
 template <class T>
 Status add_to_running_sum(EvalContext&, std::span<const Vector> arguments, std::size_t count,
@@ -187,6 +217,13 @@ constexpr FunctionSpec kTransitionFunctions[] = {
     internal(3571, "int4_avg_accum_inv(bigint[], integer) -> bigint[]",
              vectorise<accumulate_count_and_sum<std::int32_t, -1>>),
     internal(3572, "int2int4_sum(bigint[]) -> bigint", vectorise<sum_of_count_and_sum>),
+    internal(1843, "interval_accum(interval[], interval) -> interval[]",
+             vectorise<accumulate_interval_state<1>>),
+    internal(3549, "interval_accum_inv(interval[], interval) -> interval[]",
+             vectorise<accumulate_interval_state<-1>>),
+    internal(3325, "interval_combine(interval[], interval[]) -> interval[]",
+             vectorise<combine_interval_states>),
+    internal(1844, "interval_avg(interval[]) -> interval", vectorise<mean_of_interval_state>),
     internal(6292, "any_value_transfn(anyelement, anyelement) -> anyelement",
              keep_transition_state),
 };

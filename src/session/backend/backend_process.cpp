@@ -26,7 +26,8 @@ void BackendProcess::set_activity(std::string_view state, std::string_view query
     use.text = query;
     std::lock_guard lock(activity->mutex);
     std::int64_t now = system_clock().wall_micros();
-    activity->state = state;
+    if (std::string_view(activity->state) != "disabled")
+        activity->state = state;  // track_activities
     activity->state_change = now;
     if (!query.empty()) {
         activity->query = clip_text(query, 1024);

@@ -78,10 +78,20 @@ bool has_taken(std::int64_t nanos, std::int64_t min_millis) {
     return std::bernoulli_distribution(rate)(generator);
 }
 
-/// Returns whether a statement reaches log_min_duration_statement, or is in the sample of shorter statements.
-/// REQUIRES: it reaches one of the two thresholds.
+/// The transaction's start time is the seed, so all of its statements get the same result.
+[[gnu::noinline]] bool is_in_sampled_transaction(const SessionSettings& settings) {
+    const double rate = std::strtod(settings.value("log_transaction_sample_rate").c_str(), nullptr);
+    if (rate == 0) return false;
+    std::mt19937_64 generator(static_cast<std::uint64_t>(settings.format().now));
+    return std::bernoulli_distribution(rate)(generator);
+}
+
+/// Returns whether a statement reaches log_min_duration_statement, or is in the sample of transactions or of shorter
+/// statements.
 bool is_slow_or_sampled(std::int64_t nanos, const SessionSettings& settings) {
     if (has_taken(nanos, settings.integer("log_min_duration_statement"))) return true;
+    if (is_in_sampled_transaction(settings)) return true;
+    if (!has_taken(nanos, settings.integer("log_min_duration_sample"))) return false;
     return is_in_log_sample(
         std::strtod(settings.value("log_statement_sample_rate").c_str(), nullptr));
 }

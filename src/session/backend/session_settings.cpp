@@ -146,14 +146,16 @@ void SessionSettings::refresh_hot(const SettingSpec& spec, const std::string& va
     if (spec.name == "pg_stat_statements.track_planning") hot_.counts_planning = value == "on";
     if (spec.name == "log_statement") hot_.logs_statements = value != "none";
     if (spec.name == "log_duration") hot_.logs_durations = value == "on";
-    if (spec.name == "log_min_duration_statement" || spec.name == "log_min_duration_sample") {
-        // Keep the lower of the two thresholds that are enabled.
-        const std::int64_t own = std::stoll(value);
-        const std::int64_t other =
-            integer(spec.name == "log_min_duration_sample" ? "log_min_duration_statement"
-                                                           : "log_min_duration_sample");
+    if (spec.name.starts_with("log_min_duration_") || spec.name == "log_transaction_sample_rate") {
+        const auto number = [&](std::string_view name) {
+            return std::strtod((name == spec.name ? value : this->value(name)).c_str(), nullptr);
+        };
+        // Keep the lower of the two thresholds that are enabled. A sampled transaction has no threshold.
+        const double all = number("log_min_duration_statement");
+        const double some = number("log_min_duration_sample");
+        const double lower = all < 0 || some < 0 ? std::max(all, some) : std::min(all, some);
         hot_.logged_statement_ms =
-            own < 0 || other < 0 ? std::max(own, other) : std::min(own, other);
+            number("log_transaction_sample_rate") > 0 ? 0 : static_cast<std::int64_t>(lower);
     }
     if (spec.name == "auto_explain.log_min_duration") hot_.logged_plan_ms = std::stoll(value);
     if (spec.name == "synchronous_commit") hot_.synchronous_commit = value != "off";
@@ -171,6 +173,14 @@ Status SessionSettings::changed(const SettingSpec& spec, std::string& value) {
         process_.slot->set_lock_timeout(std::chrono::milliseconds(std::stoll(value)));
     if (spec.name == "deadlock_timeout")
         process_.slot->set_deadlock_timeout(std::chrono::milliseconds(std::stoll(value)));
+    if (spec.name == "track_activities") {
+        const std::lock_guard lock(process_.activity->mutex);
+        std::string& state = process_.activity->state;
+        if (value == "off")
+            state = "disabled";
+        else if (state == "disabled")
+            state = process_.use.text.empty() ? "idle" : "active";
+    }
     if (spec.name == "log_lock_waits")
         process_.slot->locks().wait_timer =
             value == "on" ? &process_.activity->lock_waits : nullptr;

@@ -31,10 +31,11 @@ ActivityRecord ActivityRecord::of(std::int32_t process_id, Activity& activity) {
     record.client_address = activity.options.client_address;
     record.client_port = activity.options.client_port;
     record.backend_start = activity.backend_start;
+    record.state = activity.state;
+    if (record.state == "disabled") return record;
     record.transaction_start = activity.transaction_start;
     record.query_start = activity.query_start;
     record.state_change = activity.state_change;
-    record.state = activity.state;
     record.query = hide_secrets(activity.query);
     return record;
 }

@@ -34,7 +34,7 @@ void set_session(RowBuilder& row, const ActivityRecord& session, bool is_shown) 
     set_time(row, "xact_start", begins ? session.query_start : session.transaction_start);
     set_time(row, "query_start", session.query_start);
     set_time(row, "state_change", session.state_change);
-    if (session.state != "active")
+    if (session.state != "active" && session.state != "disabled")
         row.set("wait_event_type", "Client").set("wait_event", "ClientRead");
     row.set("state", session.state)
         .set("query", session.query)
