@@ -25,6 +25,7 @@ std::array<LieCount, kLies> lies[2];  // in crash mode, in byzantine mode
 class CountedStory {
   public:
     explicit CountedStory(std::uint64_t seed) : story_(seed) {}
+    CountedStory(std::uint64_t seed, Lie lie) : story_(seed, ReplicationMode::kCrash, lie, {}) {}
     std::string run() {
         std::string wrong = story_.run();
         LieCount& count = lies[story_.mode() == ReplicationMode::kByzantine]
@@ -57,6 +58,22 @@ std::string_view unproven_lie() {
     return {};
 }
 
+/// Runs more stories of each provable lie without a conviction, because few stories give it an effect. Returns whether
+/// they pass.
+bool run_until_convicted() {
+    for (std::size_t i = 0; i < kLies; ++i) {
+        if (!is_provable(static_cast<Lie>(i)) || lies[1][i].convicted > 0) continue;
+        for (std::uint64_t seed = 1; seed <= kEnoughForProofs && lies[0][i].convicted == 0;
+             ++seed) {
+            const std::string wrong = CountedStory(seed, static_cast<Lie>(i)).run();
+            if (wrong.empty()) continue;
+            fmt::print("{}, seed {}: {}\n", name_of(static_cast<Lie>(i)), seed, wrong);
+            return false;
+        }
+    }
+    return true;
+}
+
 void print_lies(const char* mode, const std::array<LieCount, kLies>& counts) {
     for (std::size_t i = 0; i < kLies; ++i) {
         const LieCount& count = counts[i];
@@ -79,14 +96,14 @@ struct Needed {
 };
 constexpr Needed kNeeded[] = {
     {SigningGuards::kSegments, "segments", Lie::kUnsignedEntries, 1},
-    {SigningGuards::kCertificates, "certificates", Lie::kFalseCommit, 860},
-    {SigningGuards::kSignatures, "signatures", Lie::kForgedAcks, 670},
+    {SigningGuards::kCertificates, "certificates", Lie::kFalseCommit, 1130},
+    {SigningGuards::kSignatures, "signatures", Lie::kForgedAcks, 1120},
     {SigningGuards::kCertified, "certified", Lie::kLongLog, 1},
     {SigningGuards::kEvidence, "evidence", Lie::kEquivocate, 110},
-    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 1670,
+    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 3170,
      ReplicationMode::kByzantine},
-    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 12400, ReplicationMode::kByzantine},
-    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 560,
+    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 16480, ReplicationMode::kByzantine},
+    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 620,
      ReplicationMode::kByzantine},
 };
 
@@ -132,6 +149,7 @@ int main(int argc, char** argv) {
         return run_guards(std::strtoull(argv[2], nullptr, 10));
     const int result = run_seeds<CountedStory>(argc, argv);
     const std::uint64_t count = argc > 2 ? std::strtoull(argv[2], nullptr, 10) : 100;
+    if (count >= kEnoughForProofs && !run_until_convicted()) return 1;
     print_lies("crash", lies[0]);
     print_lies("byzantine", lies[1]);
     const std::string_view unproven = count < kEnoughForProofs ? "" : unproven_lie();
