@@ -25,7 +25,13 @@ Result<State> load_transition_state(std::string_view bytes) {
     const ArrayView array(bytes);
     State state{};
     std::size_t loaded = 0;
-    if (array.dimension_count() == 1 && array.size() == state.size())
+    // PostgreSQL's interval functions report NULL separately, and accept any dimensions.
+    constexpr bool kIsInterval = std::is_same_v<State, IntervalSumAndCount>;
+    for (ArrayView::Cursor at = array.elements(); kIsInterval && at.next();)
+        if (at.is_null())
+            return Error(SqlState::kNullValueNotAllowed,
+                         "null array element not allowed in this context");
+    if ((kIsInterval || array.dimension_count() == 1) && array.size() == state.size())
         for (ArrayView::Cursor at = array.elements(); at.next() && !at.is_null();)
             state[loaded++] = at.datum().as<typename State::value_type>();
     if (loaded == state.size()) return state;
