@@ -188,6 +188,12 @@ def test_the_archive_restores_each_point_in_time(cluster):
         node.sql("ALTER SYSTEM SET aerolith.archive_interval = '100ms'", "ALTER SYSTEM SET aerolith.backup_busy_share = 100",
                  f"ALTER SYSTEM SET aerolith.backup_to = {place}", "SELECT pg_reload_conf()")
     cluster.wait_for("SELECT count(DISTINCT name) FROM aerolith.node_metrics WHERE name IN ('backup_age', 'archive_age')", 2)
+
+    def verifies(options=""):
+        with contextlib.suppress(psycopg2.Error):
+            return writer.sql(f"VERIFY BACKUP IN {place} {options}")
+
+    wait_until(verifies, "the first backup")
     for step in range(4):
         writer.sql(f"""INSERT INTO event (n) SELECT generate_series(1, 50); UPDATE event SET n = n + 1;
                        DELETE FROM event WHERE id % 5 = {step}""", f"ALTER TABLE event SPLIT AT VALUES ({50 * step + 20})")
@@ -195,11 +201,7 @@ def test_the_archive_restores_each_point_in_time(cluster):
         writer.wait_for(f"SELECT now() - interval '2 ms' > '{moment}'")
         states[moment] = writer.sql("SELECT * FROM event ORDER BY id")
 
-    def is_archived():
-        with contextlib.suppress(psycopg2.Error):
-            return writer.sql(f"VERIFY BACKUP IN {place} WITH (until = '{moment}')")
-
-    wait_until(is_archived, "the archive")
+    wait_until(lambda: verifies(f"WITH (until = '{moment}')"), "the archive")
     for number, (moment, rows) in enumerate(states.items()):
         writer.sql(f"RESTORE TABLE event AS event{number} FROM {place} WITH (until = '{moment}')")
         equal(writer.sql(f"SELECT * FROM event{number} ORDER BY id"), rows)
