@@ -235,24 +235,44 @@ void PeerLink::flush() {
     if (connection_ && !frames.empty()) connection_->write(frames);
 }
 
-bool PeerLink::push(std::string frame) {
+void PeerLink::enqueue(std::string frame) {
     DEBUG_ASSERT(is_held(mutex_));
     DEBUG_ASSERT(open_);
     PeerCounters::add(counters_->frames_sent, 1);
-    if (outbox_.empty() && queued_bytes_ == 0) {
-        if (const std::optional<std::size_t> sent = open_->write_directly(frame)) {
-            PeerCounters::add(counters_->bytes_sent, *sent);
-            queued_bytes_ = frame.size() - *sent;
-            return false;
-        }
-    }
     queued_bytes_ += frame.size();
     if (outbox_.empty()) {
         outbox_ = std::move(frame);
     } else {
         outbox_ += frame;
     }
-    return !std::exchange(flush_posted_, true);
+}
+
+bool PeerLink::write_outbox() {
+    DEBUG_ASSERT(is_held(mutex_));
+    if (outbox_.empty() || flush_posted_) return false;
+    if (queued_bytes_ == outbox_.size()) {
+        if (const std::optional<std::size_t> sent = open_->write_directly(outbox_)) {
+            PeerCounters::add(counters_->bytes_sent, *sent);
+            queued_bytes_ -= *sent;
+            outbox_.clear();
+            return false;
+        }
+    }
+    flush_posted_ = true;
+    return true;
+}
+
+bool PeerLink::push(std::string frame) {
+    enqueue(std::move(frame));
+    return write_outbox();
+}
+
+void PeerLink::send_queued() {
+    {
+        std::lock_guard lock(mutex_);
+        if (!write_outbox()) return;
+    }
+    post_flush();
 }
 
 void PeerLink::post_flush() {
@@ -287,9 +307,9 @@ Error PeerLink::not_connected() const {
     return error(SqlState::kConnectionFailure, "node {} is not connected", peer_);
 }
 
-Result<std::shared_ptr<PeerLink::Call>> PeerLink::send_request(PeerService service,
-                                                               std::string request,
-                                                               Deadline deadline) {
+Result<std::shared_ptr<PeerLink::Call>> PeerLink::queue_request(PeerService service,
+                                                                std::string request,
+                                                                Deadline deadline) {
     if (request.size() > kMaxPeerBodyBytes)
         return error(SqlState::kProgramLimitExceeded,
                      "a request of {} bytes to another node is too long", request.size());
@@ -307,17 +327,12 @@ Result<std::shared_ptr<PeerLink::Call>> PeerLink::send_request(PeerService servi
     call->id = next_call_.fetch_add(1);
     body.set_id(call->id);
     std::string frame = encode_frame(envelope);
-    bool is_first = false;
-    {
-        std::lock_guard lock(mutex_);
-        if (!open_) return not_connected();
-        if (!has_room(frame))
-            return error(SqlState::kInsufficientResources, "the send queue to node {} is full",
-                         peer_);
-        calls_.emplace(call->id, call);
-        is_first = push(std::move(frame));
-    }
-    if (is_first) post_flush();
+    std::lock_guard lock(mutex_);
+    if (!open_) return not_connected();
+    if (!has_room(frame))
+        return error(SqlState::kInsufficientResources, "the send queue to node {} is full", peer_);
+    calls_.emplace(call->id, call);
+    enqueue(std::move(frame));
     return call;
 }
 

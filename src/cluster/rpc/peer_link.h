@@ -38,9 +38,10 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
         Event answered;
         Result<std::string> answer = std::string();
     };
-    /// The two halves of PeerNetwork::call(). Thread-safe.
-    Result<std::shared_ptr<Call>> send_request(PeerService service, std::string request,
-                                               Deadline deadline);
+    /// The three steps of PeerNetwork::call(). Thread-safe.
+    Result<std::shared_ptr<Call>> queue_request(PeerService service, std::string request,
+                                                Deadline deadline);
+    void send_queued();
     Result<std::string> await_response(Call& call, Deadline deadline, CancelToken* cancel);
 
   private:
@@ -69,6 +70,9 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     /// Writes a frame directly or queues it. Returns whether the caller must call post_flush() after releasing mutex_.
     /// REQUIRES: mutex_ is held and the peer is connected.
     bool push(std::string frame);
+    /// The two steps of push(). REQUIRES: mutex_ is held.
+    void enqueue(std::string frame);
+    bool write_outbox();
     void post_flush();
     /// REQUIRES: mutex_ is held.
     bool has_room(const std::string& frame) const;

@@ -1,6 +1,7 @@
 #include "cluster/rpc/tls_peer_network.h"
 
 #include "common/assert.h"
+#include "runtime/fiber.h"
 
 namespace aerolith {
 
@@ -150,13 +151,21 @@ static Error unknown_address(RaftNode node) {
                  "could not contact node {}: its address is not known", node);
 }
 
+/// Lets the other ready sessions of this event loop queue their requests, so that one write sends them all.
+static void yield_to_other_callers() {
+    Fiber* fiber = Fiber::current();
+    if (fiber && dynamic_cast<IoExecutor*>(&fiber->executor())) fiber->yield();
+}
+
 Result<std::string> TlsPeerNetwork::call(RaftNode to, PeerService service, std::string request,
                                          Deadline deadline, CancelToken* cancel) {
     const std::shared_ptr<PeerLink> way = link(to);
     if (!way) return unknown_address(to);
     shared_.options.before_send();
-    return way->await_response(*TRY(way->send_request(service, std::move(request), deadline)),
-                               deadline, cancel);
+    const auto call = TRY(way->queue_request(service, std::move(request), deadline));
+    yield_to_other_callers();
+    way->send_queued();
+    return way->await_response(*call, deadline, cancel);
 }
 
 std::vector<Result<std::string>> TlsPeerNetwork::call_all(PeerService service,
@@ -167,9 +176,12 @@ std::vector<Result<std::string>> TlsPeerNetwork::call_all(PeerService service,
     std::vector<std::pair<std::shared_ptr<PeerLink>, Sent>> calls;
     for (Request& request : requests) {
         const std::shared_ptr<PeerLink> way = link(request.to);
-        calls.emplace_back(way, way ? way->send_request(service, std::move(request.body), deadline)
+        calls.emplace_back(way, way ? way->queue_request(service, std::move(request.body), deadline)
                                     : Sent(unknown_address(request.to)));
     }
+    yield_to_other_callers();
+    for (const auto& [way, sent] : calls)
+        if (way) way->send_queued();
     std::vector<Result<std::string>> responses;
     responses.reserve(calls.size());
     for (auto& [way, sent] : calls)
