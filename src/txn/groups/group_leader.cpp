@@ -29,7 +29,7 @@ Status GroupLeader::recover(CancelToken& cancel) {
         holder.is_committing = true;
         holds_.set_committing(commit->share, true);
         locks_.restore(holder, commit->spilled_locks, commit->locks);
-        pending_[commit->id.transaction] = commit;
+        pending_.add(commit);
     }
     return records->status();
 }

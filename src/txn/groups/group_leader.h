@@ -4,6 +4,7 @@
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/state_names.h"
 #include "txn/groups/lock_inheritance.h"
+#include "txn/groups/pending_commits.h"
 #include "txn/groups/prepared_holds.h"
 #include "txn/groups/span_versions.h"
 #include "txn/groups/staged_handover.h"
@@ -169,7 +170,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     std::mutex mutex_;
     KeyLockTable locks_;
     PreparedHolds holds_{locks_};
-    std::map<GlobalTransactionId, PendingCommitPtr> pending_;
+    PendingCommits pending_;
     std::vector<PendingCommitPtr> unstamped_;
     StagedWrites staged_;
     /// A large commit that waits for conflicting ones. Later commits must not starve it.

@@ -17,8 +17,10 @@ PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
         return (commit.share.prepared_id && commit.share.prepared_id == other.share.prepared_id) ||
                other.overwrites(commit);
     };
-    for (const auto& [id, other] : pending_)
-        if (conflicts(*other)) return other;
+    if (commit.share.prepared_id || commit.is_large() || pending_.may_write_any(commit.keys)) {
+        for (const auto& [id, other] : pending_)
+            if (conflicts(*other)) return other;
+    }
     return next_large_ && !commit.is_large() && conflicts(*next_large_) ? next_large_ : nullptr;
 }
 
@@ -86,7 +88,7 @@ bool GroupLeader::admit(const PendingCommitPtr& commit, const HeldKeyLocks& held
     commit->locks = holder.locks;
     commit->spilled_locks = holder.spilled;
     commit->time.timestamp = {std::max(issued_, newest_.timestamp).value + 1};
-    pending_[commit->id.transaction] = commit;
+    pending_.add(commit);
     unstamped_.push_back(commit);
     host_.request_timestamps();
     return true;
@@ -134,7 +136,7 @@ void GroupLeader::refuse(const PendingCommitPtr& commit, GroupVote::Kind reason,
     commit->staged = {};
     commit->keys.clear();
     commit->time.timestamp = {UINT64_MAX};
-    pending_[commit->id.transaction] = commit;
+    pending_.add(commit);
     // The time is at or above the resolved timestamp, which tells the gateway whether a vote may have been forgotten.
     conclude(commit, {reason, {std::max(issued_, newest_.timestamp), {}}, awaits_large_commit}, {});
 }

@@ -12,8 +12,7 @@ std::string GroupLeader::lock_record(std::string_view key) {
 }
 
 bool GroupLeader::has_pending_write(std::string_view key) const {
-    return std::ranges::any_of(pending_,
-                               [&](const auto& each) { return each.second->writes(key); });
+    return pending_.writer_of(key) != nullptr;
 }
 
 // A lost lock is as good as held if no other holder has committed since the grant. An unchanged row does not prove that:

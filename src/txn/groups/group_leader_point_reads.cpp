@@ -11,13 +11,9 @@ Result<ReadCurrentRow::Answer> GroupLeader::serve(const ReadCurrentRow& request,
     ReadGroupRows row{{RowReadKind::kRow, {}, {}, KeySpan::of_key(request.key)}};
     Lock lock(mutex_);
     if (!owns(row.read)) return unanswered;
-    const auto pending_writer = [&] {
-        for (const auto& [id, commit] : pending_)
-            if (commit->writes(request.key)) return commit;
-        return PendingCommitPtr();
-    };
-    const PendingCommitPtr writer = guards(GroupGuard::kPointReadWait) ? pending_writer() : nullptr;
-    while (writer && writer == pending_writer())
+    const PendingCommitPtr writer =
+        guards(GroupGuard::kPointReadWait) ? pending_.writer_of(request.key) : nullptr;
+    while (writer && writer == pending_.writer_of(request.key))
         if (!await(lock, *writer, deadline, cancel) || ended_) return unanswered;
     const OracleTime snapshot{std::max(newest_.timestamp, request.seen), newest_.system};
     lock.unlock();
