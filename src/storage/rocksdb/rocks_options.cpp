@@ -68,7 +68,7 @@ rocksdb::ColumnFamilyOptions rocks_family_options(Family family, const RocksStor
     result.table_factory.reset(rocksdb::NewBlockBasedTableFactory(table));
     result.memtable_factory = btree_memtables();
     result.write_buffer_size = options.memtable_bytes;
-    if (family == Family::kRows) {
+    if (family == Family::kRows || family == Family::kState) {
         // Most keys that are looked up are not in the memtable.
         result.memtable_prefix_bloom_size_ratio = 0.01;
         result.memtable_whole_key_filtering = true;

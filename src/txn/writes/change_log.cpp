@@ -6,6 +6,7 @@
 #include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/slot_holds.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"
 
@@ -75,8 +76,11 @@ Result<ChangeLog*> Transaction::ledger_log() {
 }
 
 Result<bool> Transaction::database_has_slot() {
-    if (manager_.store_.may_have_changed(kSlotIndexPrefix, session_.slots_read_at_)) {
-        const Timestamp now = visible();
+    // With commit groups, the store does not track changes by index, but the system group rarely commits.
+    const CommitGroups* groups = manager_.rows_.groups();
+    const Timestamp now = groups ? groups->host().find(kSystemGroup)->visible() : visible();
+    if (groups ? now != session_.slots_read_at_
+               : manager_.store_.may_have_changed(kSlotIndexPrefix, session_.slots_read_at_)) {
         const std::vector<SlotHold> holds = TRY(read_slot_holds(manager_.store_));
         session_.has_slot_ = std::ranges::any_of(holds, [&](const SlotHold& hold) {
             return hold.after && hold.database == session_.locks_.database;
