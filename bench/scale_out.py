@@ -59,13 +59,12 @@ def cpu_micros(pid):
 class Cluster:
     """The processes of `aerolith demo`. Nodes are numbered from 1."""
 
-    def __init__(self, binary, size, folder, groups):
+    def __init__(self, binary, size, folder):
         self.nodes, self.folder, self.port = range(1, size + 1), folder, random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
         with open(folder / "log", "w") as log:
             self.demo = subprocess.Popen(
                 [binary, "demo", f"--nodes={size}", f"--data-dir={folder}/data", f"--port={self.port}", "--",
-                 *[f"--commit-groups={groups}"] * (groups > 0),
                  "--timeout-scale=5", "--digest-interval=0", "-c", "aerolith.disabled_fast_paths=polling"],
                 stdout=log, stderr=log)
 
@@ -146,11 +145,11 @@ class Cluster:
                      for node in zip(work, *self.idle)))
 
 
-def create_tables(cluster, layout, groups):
-    """Sharded tables are hashed, and have three replicas and one shard per node. Those with a key are colocated.
-    With commit groups, all tables are hashed, because they are too small to be split by size."""
+def create_tables(cluster, layout):
+    """Sharded tables are hashed, and have one shard per node. Those with a key are colocated.
+    Default tables are too small to be split by size."""
     def options(more=""):
-        return f"WITH (sharding = hash, shards = {len(cluster.nodes)}{more})" * (layout == "sharded" or groups > 0)
+        return f"WITH (sharding = hash, shards = {len(cluster.nodes)}{more})" * (layout == "sharded")
 
     leader = cluster.leader()
     cluster.sql(leader, f"CREATE SCHEMA {layout}_tables; SET search_path = {layout}_tables")
@@ -160,9 +159,6 @@ def create_tables(cluster, layout, groups):
                 {options("" if table == "account" else ", colocated_with = account")};
             INSERT INTO {table} (balance) SELECT 0 FROM generate_series(1, {ROWS}); ANALYZE {table}""")
     cluster.sql(leader, f"CREATE TABLE history (account int, teller int, branch int, at timestamptz) {options()}")
-    if layout == "sharded":  # Loading is faster while the leader has all rows.
-        for table in "account", "teller", "branch", "history":
-            cluster.sql(leader, f"ALTER TABLE {table} SET (replicas = 3)")
 
 
 def measure_load(cluster, layout, load, clients, length):
@@ -193,17 +189,16 @@ def measure_statement(cluster, layout, text):
 
 def measure(build, binary, size, options, loads, statements):
     """Adds the figures of one cluster to loads[title][build, size] and statements[title][build, size]."""
-    groups = size // 3 if build == "groups" else 0
     with tempfile.TemporaryDirectory(prefix="aerolith-bench.") as folder, \
-            contextlib.closing(Cluster(binary, size, Path(folder), groups)) as cluster:
+            contextlib.closing(Cluster(binary, size, Path(folder))) as cluster:
         cluster.connect()
-        for layout in ["default"] if options.commit_groups else LAYOUTS:
+        for layout in options.layouts:
             print(f"measuring {build}, {size} nodes, {layout} tables", file=sys.stderr)
-            create_tables(cluster, layout, groups)
-            if (layout == "default" and not groups) or cluster.settle(35 if options.short else 300):
+            create_tables(cluster, layout)
+            if cluster.settle(35 if options.short else 300):
                 cluster.measure_idle()
             else:  # Subtracting work that then ends would look like a speed-up.
-                print(f"note: {build}, {size} nodes: the sharded figures include moves of replicas or leaders")
+                print(f"note: {build}, {size} nodes: the {layout} figures include moves of replicas or leaders")
             for load in LOADS:
                 rounds = [measure_load(cluster, layout, load, options.clients, 1 if options.short else 4)
                           for _ in range(1 if options.short else 5)]
@@ -270,14 +265,11 @@ def main():
     parser.add_argument("baseline", nargs="?", help="an earlier binary to compare with")
     parser.add_argument("--short", action="store_true", help="run one short round instead of five long ones")
     parser.add_argument("--nodes", type=int, nargs="+", default=[3, 9], choices=range(3, 10), help="cluster sizes")
-    parser.add_argument("--commit-groups", action="store_true",
-                        help="also measure with one commit group per three nodes, and omit the sharded tables")
+    parser.add_argument("--layouts", nargs="+", default=LAYOUTS, choices=LAYOUTS, help="kinds of tables")
     parser.add_argument("--clients", type=int, default=16, help="clients per node")
     parser.add_argument("--plot", type=Path, default=Path("build/bench/scale-out.svg"), help="file for the picture")
     options = parser.parse_intermixed_args()
     builds = {name: path for name, path in (("baseline", options.baseline), ("current", options.binary)) if path}
-    if options.commit_groups:
-        builds["groups"] = options.binary
     versions = [f"{name}: {subprocess.check_output([path, 'version'], text=True).splitlines()[0]}"
                 for name, path in builds.items()]
     print(*versions, f"{options.clients} clients per node, {ROWS:,} rows per table", sep="\n")
