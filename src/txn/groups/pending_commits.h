@@ -12,6 +12,7 @@ class PendingCommits {
   public:
     auto begin() const { return commits_.begin(); }
     auto end() const { return commits_.end(); }
+    bool empty() const { return commits_.empty(); }
     auto find(GlobalTransactionId id) const { return commits_.find(id); }
     bool contains(GlobalTransactionId id) const { return commits_.contains(id); }
 
