@@ -50,7 +50,8 @@ Result<SalvagedLog> salvage_directory(const std::string& path, const RecoveryOpt
     MvccStore store(TRY(open_rocks_store(directory.store_path(), {.disk = &encryption.disk()})));
     SalvagedLog salvaged = TRY(salvage_member(
         store, *TRY(open_segment_log(directory.log_path(), {}, encryption.runtime())),
-        RecoveryPointFile(system_disk(), options.survivor).read()));
+        RecoveryPointFile(system_disk(), options.survivor).read(),
+        options.keeps_uncertain.value_or(true)));
     for (const std::string& segment : TRY(system_disk().list(directory.log_path())))
         TRY(system_disk().remove(directory.log_path() + "/" + segment));
     return salvaged;
@@ -90,6 +91,26 @@ Status add_incomplete_ledgers(Recovery& recovery, const Catalog& catalog, MvccSt
     return {};
 }
 
+Status check_accepted_losses(const Recovery& recovery, const RecoveryOptions& options) {
+    if (!recovery.incomplete_tables.empty() && !options.accepts_incomplete_tables)
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot recover all data: some tables had rows stored only on other nodes")
+            .detail(fmt::format("{}", fmt::join(recovery.incomplete_tables, ", ")))
+            .hint(
+                "Recover from another surviving node, restore a backup, or pass "
+                "--accept-incomplete-tables.");
+    if (recovery.log.uncertain_commits == 0 || options.keeps_uncertain.has_value()) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot prove that the last {} transactions are consistent",
+                 recovery.log.uncertain_commits)
+        .detail(
+            "They may have been acknowledged, and may depend on commits of other groups that this "
+            "node has not received.")
+        .hint(
+            "Pass --uncertain-transactions=keep and check the constraints, or "
+            "--uncertain-transactions=discard.");
+}
+
 Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
                               const std::string& path) {
     TRY(copy_node(options.survivor, path));
@@ -105,13 +126,8 @@ Result<Recovery> recover_into(const RecoveryOptions& options, RaftNode node,
     recovery.incomplete_tables = tables_in(recovery.log.missing, catalogs);
     if (!catalogs.empty())
         TRY(add_incomplete_ledgers(recovery, *catalogs.front(), storage->store()));
-    if (recovery.incomplete_tables.empty() || options.accepts_incomplete_tables) return recovery;
-    return Error(SqlState::kObjectNotInPrerequisiteState,
-                 "cannot recover all data: some tables had rows stored only on other nodes")
-        .detail(fmt::format("{}", fmt::join(recovery.incomplete_tables, ", ")))
-        .hint(
-            "Recover from another surviving node, restore a backup, or pass "
-            "--accept-incomplete-tables.");
+    TRY(check_accepted_losses(recovery, options));
+    return recovery;
 }
 
 }  // namespace

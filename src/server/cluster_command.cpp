@@ -148,10 +148,14 @@ Status run_recover(RecoveryOptions options) {
     fmt::print(
         "Anything that the other nodes committed after that is lost. The last recovered\n"
         "transactions may never have been acknowledged to their clients.\n");
-    if (log.has_undone_commits)
+    if (log.uncertain_commits > 0)
+        fmt::print("{} uncertain transactions were {}.\n", log.uncertain_commits,
+                   *options.keeps_uncertain ? "kept" : "rolled back");
+    if (log.broken_commits > 0)
         fmt::print(
-            "Later transactions were rolled back, because this node may have only parts of "
-            "them.\n");
+            "{} later transactions were rolled back, because this node has only a part of the "
+            "first.\n",
+            log.broken_commits);
     if (log.has_lost_row_locks)
         fmt::print(
             "Prepared transactions have lost their row locks. Commit or roll back all of\n"
@@ -253,6 +257,14 @@ void add_recover_command(CLI::App& parent, int& exit_code) {
         "Source of the master key of an encrypted node (default: the recorded one)");
     command->add_flag("--accept-incomplete-tables", options->accepts_incomplete_tables,
                       "Continue even if some tables had rows stored only on other nodes");
+    const auto choose = [options](const std::string& choice) {
+        options->keeps_uncertain = choice == "keep";
+    };
+    command
+        ->add_option_function<std::string>("--uncertain-transactions", choose,
+                                           "Keep or discard the last transactions if they may "
+                                           "depend on commits that the node lacks")
+        ->check(CLI::IsMember({"keep", "discard"}));
     run_command(*command, exit_code, [options] { return run_recover(*options); });
 }
 

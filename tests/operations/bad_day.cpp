@@ -40,6 +40,14 @@ void create_table_elsewhere(Cluster& cluster) {
         "SELECT DISTINCT node FROM aerolith.row_places WHERE relation = 'elsewhere'::regclass",
         "2");
     client.ask("INSERT INTO elsewhere VALUES (1)");
+    constexpr std::uintmax_t kPointWithOneGroupBytes = 68;
+    const std::string point = cluster.data(3) + "/cluster/recovery-point";
+    wait_until(
+        [&] {
+            return std::filesystem::exists(point) &&
+                   std::filesystem::file_size(point) >= kPointWithOneGroupBytes;
+        },
+        [] { return "node 3 has no recovery point"; });
 }
 
 void expect_removed(Cluster& cluster, int node, const std::string& binary) {
@@ -99,19 +107,25 @@ static void lose_majority(const std::string& binary, bool has_placement) {
     if (has_placement) {
         expect_part(output_of("! " + recover), "postgres.public.elsewhere");
         expect(!std::filesystem::exists(target), "a recovery that was refused has left something");
-        expect_part(output_of(recover + " --accept-incomplete-tables"), "INCOMPLETE");
-        return;
+        // Only a background job's commit after the last step can be uncertain.
+        const std::string output =
+            output_of(recover + " --accept-incomplete-tables --uncertain-transactions=discard");
+        expect_part(output, "before use: postgres.public.elsewhere");
+        expect(output.find("INCOMPLETE") == output.rfind("INCOMPLETE"), output);
+    } else {
+        expect_part(output_of(recover), "is now a standalone database");
     }
-    expect_part(output_of(recover), "is now a standalone database");
 
-    // Its directory is as it was, and it answers though it has started alone.
+    // Its directory is as it was. Without commit groups, it answers though it has started alone after a crash.
     cluster.start(3);
-    await_status(binary, cluster.conninfo(3), "only 1 of them is reachable");
-    expect_read_only(cluster.conninfo(3));
-    std::string problem;
-    expect(!Connection::open(cluster.conninfo(3), &problem),
-           "who has not asked for old rows gets in");
-    expect_part(problem, "read_from=local");
+    if (!has_placement) {
+        await_status(binary, cluster.conninfo(3), "only 1 of them is reachable");
+        expect_read_only(cluster.conninfo(3));
+        std::string problem;
+        expect(!Connection::open(cluster.conninfo(3), &problem),
+               "who has not asked for old rows gets in");
+        expect_part(problem, "read_from=local");
+    }
     cluster.start(1);
     cluster.wait_until_it_answers(3);
     Client rejoined(cluster.conninfo(3));
@@ -122,7 +136,7 @@ static void lose_majority(const std::string& binary, bool has_placement) {
     anew.add_node();
     Client client(anew.conninfo(2));
     expect_ledger(client, ledger);
-    client.ask("INSERT INTO entries VALUES (9, 9)");
+    client.ask("DROP TABLE IF EXISTS elsewhere; INSERT INTO entries VALUES (9, 9)");
 }
 
 void bad_day(const std::string& binary, const std::string&) {

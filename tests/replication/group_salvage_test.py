@@ -1,6 +1,7 @@
 """Tests what one node of a cluster with commit groups can repair, read and recover."""
 import contextlib
 import random
+import shutil
 import threading
 
 import psycopg2
@@ -10,6 +11,9 @@ from servers import BINARY, PG_BIN, Cluster, Node, equal, is_failover_error, run
 LOCAL = "-c read_from=local"
 TOTAL = "SELECT count(*), sum(balance) FROM account"
 NOTES = "SELECT id, body FROM note ORDER BY id"
+ACCEPT = "--accept-incomplete-tables"
+KEEP, DISCARD = "--uncertain-transactions=keep", "--uncertain-transactions=discard"
+LATER_NOTES = [(2, "x"), (4, "c")]
 FIRST_NOTES = [(1, "a"), (2, "b"), (3, "c")]
 
 
@@ -100,6 +104,13 @@ def test_a_survivor_reads_whole_transactions(cluster):
     cluster.early_point = await_point(survivor)
     retry(cluster, """DELETE FROM note WHERE id = 1; UPDATE note SET body = 'x' WHERE id = 2;
                       UPDATE note SET id = 4 WHERE id = 3; TRUNCATE emptied; DROP TABLE IF EXISTS dropped""")
+    # In this copy, one group has been idle since the point, which the node cannot tell from a lag.
+    locally(survivor).wait_for(NOTES, LATER_NOTES)
+    survivor.stop()
+    cluster.copy = Node(start=False)
+    shutil.copytree(survivor.data, cluster.copy.data)
+    point_file(cluster.copy).write_bytes(cluster.early_point)
+    survivor.start()
     await_point(survivor)
 
     commits, stopping = [], threading.Event()
@@ -123,7 +134,7 @@ def test_a_survivor_reads_whole_transactions(cluster):
 
 def test_recovery_names_the_missing_tables(cluster):
     assert "postgres.public.elsewhere" in recover(cluster.survivor, status=1)[0]
-    _, incomplete, node = recover(cluster.survivor, "--accept-incomplete-tables")
+    _, incomplete, node = recover(cluster.survivor, ACCEPT, KEEP)
     equal(incomplete, {"elsewhere"})
     node.start()
     equal(node.sql(TOTAL), [(20, 2000)])
@@ -131,9 +142,25 @@ def test_recovery_names_the_missing_tables(cluster):
     node.kill()
 
 
-def test_recovery_rolls_back_to_the_point(cluster):
+def test_later_commits_of_all_groups_prove_the_earlier_ones(cluster):
     point_file(cluster.survivor).write_bytes(cluster.early_point)
-    output, incomplete, node = recover(cluster.survivor, "--accept-incomplete-tables")
+    node = recover(cluster.survivor, ACCEPT, DISCARD)[2]
+    node.start()
+    equal((node.sql(NOTES), node.sql(TOTAL)), (LATER_NOTES, [(20, 2000)]))
+    node.kill()
+
+
+def test_uncertain_transactions_are_kept_on_request(cluster):
+    assert KEEP in recover(cluster.copy, ACCEPT, status=1)[0]
+    output, _, node = recover(cluster.copy, ACCEPT, KEEP)
+    assert "were kept" in output, output
+    node.start()
+    equal((node.sql(NOTES), node.sql("TABLE emptied")), (LATER_NOTES, []))
+    node.kill()
+
+
+def test_uncertain_transactions_are_rolled_back_on_request(cluster):
+    output, incomplete, node = recover(cluster.copy, ACCEPT, DISCARD)
     assert "rolled back" in output and incomplete == {"elsewhere"}, output
     node.start()
     node.sql("VACUUM FULL")
@@ -147,7 +174,7 @@ def test_recovery_rolls_back_to_the_point(cluster):
 
 def test_a_corrupt_point_makes_all_tables_incomplete(cluster):
     point_file(cluster.survivor).write_bytes(bytes([cluster.early_point[0] ^ 1]) + cluster.early_point[1:])
-    equal(recover(cluster.survivor, "--accept-incomplete-tables")[1], {"account", "note", "emptied", "elsewhere"})
+    equal(recover(cluster.survivor, ACCEPT)[1], {"account", "note", "emptied", "elsewhere"})
 
 
 def test_a_node_that_starts_alone_reads_at_its_point(cluster):

@@ -159,7 +159,10 @@ class CommitCoordinator {
                                 static_cast<std::uint8_t>(RowLockMode::kUpdate), WaitPolicy::kBlock,
                                 cancel_));
         TRY(collect_votes());
-        append_write(request_.entry, {WriteEffect::kInsertNew, std::nullopt, key, {}, {}});
+        // Salvage needs the other participants.
+        append_write(
+            request_.entry,
+            {WriteEffect::kInsertNew, std::nullopt, key, encode_group_fields(accepted_), {}});
         record_prepared_groups();
         request_.sync = true;
         if (Status voted = host_.commits.commit(owner_, std::move(request_)); !voted.ok()) {

@@ -93,11 +93,12 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Erases the outgoing rows. REQUIRES: the recipient has adopted them.
     Status forget_outgoing(CancelToken& cancel);
 
-  private:
-    using Lock = std::unique_lock<std::mutex>;
-    // The first bytes of the names of the group's records
+    /// The first bytes of the names of the group's records
     static constexpr char kPrepareRecord[] = "p", kVoteRecord[] = "v", kLockRecord[] = "l",
                           kHoldRecord[] = "h", kLeaderRecord[] = "L";
+
+  private:
+    using Lock = std::unique_lock<std::mutex>;
 
     bool guards(GroupGuard guard) const { return host_.disabled != guard; }
     Status check_lease() const;

@@ -65,7 +65,7 @@ RecoveryPoint RecoveryPointTracker::next_point(CommitGroups& groups,
     const bool has_progress = std::exchange(last_visible_, visible) < visible;
     for (const GroupId group : host.layout.groups()) {
         const auto replica = host.find(group);
-        if (!replica || !groups.rows().is_member(group) || replica->is_suspended()) continue;
+        if (!replica || !groups.rows().is_member(group) || !replica->has_rows()) continue;
         const ResolvedTimestamp applied = groups.rows().applied_through(group);
         int& stalled = stalled_rounds_[group];
         if (visible < timestamp_after(applied.timestamp, kStalledGroupLag)) stalled = 0;

@@ -1,8 +1,8 @@
-#include "cluster/state/salvage.h"
+#include "backup/salvage/salvage.h"
 
+#include "backup/salvage/salvage_groups.h"
 #include "cluster/commands/group_commit.h"
 #include "cluster/replica/raft_storage.h"
-#include "cluster/state/salvage_groups.h"
 #include "cluster/state/state_machine.h"
 
 namespace aerolith {
@@ -52,7 +52,8 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
 }  // namespace
 
 Result<SalvagedLog> salvage_member(MvccStore& store, LogStore& log,
-                                   const std::optional<RecoveryPoint>& point) {
+                                   const std::optional<RecoveryPoint>& point,
+                                   bool keeps_uncertain) {
     if (std::string had; TRY(store.get_state(state_names::kTakeover, had)))
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot salvage this node: it was installing a snapshot and its data is "
@@ -68,7 +69,7 @@ Result<SalvagedLog> salvage_member(MvccStore& store, LogStore& log,
     SalvagedLog salvaged{applied.index, applied.term, applied.commit, {}};
     if (TRY(stored_commit_groups(store)) > 0) {
         TRY(apply_commit_groups(logs, store));
-        TRY(salvage_commit_groups(store, point, salvaged));
+        TRY(salvage_commit_groups(store, logs, point, keeps_uncertain, salvaged));
     }
     TRY(erase_cluster_state(store, salvaged));
     return salvaged;

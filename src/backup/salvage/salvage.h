@@ -11,16 +11,19 @@ struct SalvagedLog {
     RaftIndex index = 0;
     RaftTerm term = 0;
     Timestamp commit;
-    std::vector<KeySpan> missing;     ///< key ranges that this node lacked, fully or in part
-    bool has_undone_commits = false;  ///< the node had parts of commits after `commit`
+    std::vector<KeySpan> missing;  ///< key ranges that this node lacked, fully or in part
+    /// The transactions from the first whose consistency cannot be proved on, whether or not they were kept.
+    std::size_t uncertain_commits = 0;
+    /// The transactions from the first that the node has only in part on. They are always rolled back.
+    std::size_t broken_commits = 0;
     bool has_lost_row_locks = false;  ///< commit groups held those of prepared transactions
 };
 
 /// Durably converts the store of a cluster member into that of a standalone node with an empty log. Applies all entries
 /// in the member's log, since committed ones cannot be told from the rest, and erases the cluster metadata. Fails with
-/// 55000 if the member was installing a snapshot. With commit groups, then rolls back to `point`; see salvage_groups.h.
+/// 55000 if the member was installing a snapshot. With commit groups, continues with salvage_commit_groups().
 /// REQUIRES: `store` and `log` are not otherwise in use.
 Result<SalvagedLog> salvage_member(MvccStore& store, LogStore& log,
-                                   const std::optional<RecoveryPoint>& point);
+                                   const std::optional<RecoveryPoint>& point, bool keeps_uncertain);
 
 }  // namespace aerolith
