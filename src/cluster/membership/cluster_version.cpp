@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 31;
+constexpr std::uint32_t kNewestClusterVersion = 32;
 bool simulates_next_release = false;
 
 }  // namespace
