@@ -1,4 +1,4 @@
-// cluster_resize <binary> <nodes> [clients]: see README.md.
+// cluster_resize <binary> <nodes> [clients] [plain|hashed]: see README.md.
 #include <fmt/format.h>
 #include <signal.h>
 
@@ -63,6 +63,7 @@ class PaymentLoad {
             "SET aerolith.distributed_setup_cost = 0; SET aerolith.min_distributed_scan_size = 0");
         for (std::minstd_rand random(static_cast<unsigned>(client) + 1); !stop.stop_requested();
              ++committed_) {
+            pace_client();
             const auto account = 1 + random() % kAccounts;
             execute("BEGIN");
             execute(fmt::format("UPDATE account SET balance = balance + 1 WHERE id = {}", account));
@@ -93,22 +94,48 @@ void await_even_spread(Cluster& cluster, int nodes) {
     std::printf("the shards are spread evenly over %d nodes\n", nodes);
 }
 
-void grow_and_shrink(const std::string& binary, int nodes, int clients) {
-    Cluster cluster(binary, kPermanentNodes, {kStableLeader, "--commit-groups=1"});
+/// Waits until the tables have three copies, and their commit groups together use `nodes` nodes.
+void await_default_spread(Cluster& cluster, int nodes) {
+    await(cluster, 1,
+          "SELECT count(DISTINCT node) FROM aerolith.replicas WHERE role = 'voter' AND "
+          "consensus_group IN "
+          "(SELECT consensus_group FROM aerolith.shards WHERE relation IN ('account'::regclass, "
+          "'payment'::regclass)) "
+          "HAVING count(*) = 3 * count(DISTINCT consensus_group)",
+          std::to_string(nodes));
+    std::printf("the shards have three copies each, on %d nodes\n", nodes);
+}
+
+/// If `is_plain`, the tables have no options and the cluster starts without commit groups.
+void grow_and_shrink(const std::string& binary, int nodes, int clients, bool is_plain) {
+    Cluster cluster(binary, kPermanentNodes,
+                    {kStableLeader, is_plain ? "--shard-size=512kB" : "--commit-groups=1"});
+    const auto with = [&](const std::string& options) {
+        return is_plain ? "" : " WITH (sharding = hash, replicas = 3, " + options + ")";
+    };
+    const auto await_spread = is_plain ? await_default_spread : await_even_spread;
     (void)scalar(
         cluster, 1,
         fmt::format(
-            "CREATE TABLE account (id int PRIMARY KEY, balance int) WITH (sharding = hash, shards "
-            "= {}, replicas = 3);"
+            "CREATE TABLE account (id int PRIMARY KEY, balance int){};"
             "CREATE TABLE payment (account int REFERENCES account, id serial UNIQUE, note text, "
-            "PRIMARY KEY (account, id)) "
-            "WITH (sharding = hash, hash_columns = 1, colocated_with = account, replicas = 3);"
+            "PRIMARY KEY (account, id)){};"
             "INSERT INTO account SELECT generate_series(1, {}), 0",
-            nodes, kAccounts));
+            with(fmt::format("shards = {}", nodes)),
+            with("hash_columns = 1, colocated_with = account"), kAccounts));
+    // Plain tables need enough data for several shards, however slow the clients are.
+    const int initial_balance = is_plain ? 20 : 0;
+    (void)scalar(
+        cluster, 1,
+        fmt::format(
+            "UPDATE account SET balance = {0};"
+            "INSERT INTO payment (account, note) SELECT id, (SELECT string_agg(md5((id, p, "
+            "n)::text), '') FROM generate_series(1, 30) n) FROM account, generate_series(1, {0}) p",
+            initial_balance));
     PaymentLoad load(cluster, clients);
     load.await_progress();
     while (cluster.size() < nodes) cluster.add_node();
-    await_even_spread(cluster, nodes);
+    await_spread(cluster, nodes);
     load.await_progress();
     expect_everywhere(cluster, kImbalance, "0");
     await(cluster, 1,
@@ -118,20 +145,20 @@ void grow_and_shrink(const std::string& binary, int nodes, int clients) {
 
     for (int node = nodes; node > kPermanentNodes; --node)
         retry(cluster, 1, fmt::format("ALTER NODE {} DRAIN", node));
-    await_even_spread(cluster, kPermanentNodes);
+    await_spread(cluster, kPermanentNodes);
     for (int node = nodes; node > kPermanentNodes; --node) {
         retry(cluster, 1, fmt::format("ALTER NODE {} REMOVE", node));
         cluster.signal(node, SIGKILL);
         load.await_progress();
     }
     load.stop();
-    const std::string committed = std::to_string(load.committed());
+    const std::string committed = std::to_string(initial_balance * kAccounts + load.committed());
     for (int node = 1; node <= kPermanentNodes; ++node)
         for (const char* query :
              {"SELECT sum(balance) FROM account", "SELECT count(md5(note)) FROM payment"})
             expect(scalar(cluster, node, query) == committed,
                    fmt::format("node {}: {} is not {}", node, query, committed));
-    std::printf("%s transactions, no error\n", committed.c_str());
+    std::printf("%ld transactions, no error\n", load.committed());
 }
 
 }  // namespace
@@ -140,6 +167,7 @@ int main(int argc, char** argv) {
     if (argc < 3) return 2;
     return run_test([&] {
         grow_and_shrink(argv[1], std::stoi(argv[2]),
-                        argc > 3 ? std::stoi(argv[3]) : kPermanentNodes);
+                        argc > 3 ? std::stoi(argv[3]) : kPermanentNodes,
+                        argc > 4 && std::string_view(argv[4]) == "plain");
     });
 }

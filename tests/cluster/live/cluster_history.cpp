@@ -1,4 +1,5 @@
-// cluster_history <binary> [seed] [seconds] [words in the names of faults]: see ../README.md.
+// cluster_history <binary> [seed] [seconds] [words in the names of faults] [nodes] [think time in ms]:
+// see ../README.md.
 #include <fmt/format.h>
 
 #include <chrono>
@@ -12,8 +13,10 @@
 #include "cluster/history/checker.h"
 #include "cluster/live/faults.h"
 #include "cluster/live/job_client.h"
+#include "cluster/live/list_archive.h"
 #include "cluster/live/list_client.h"
 #include "cluster/live/list_table.h"
+#include "cluster/live/shard_client.h"
 #include "harness/cluster.h"
 #include "harness/cluster_queries.h"
 #include "harness/node_network.h"
@@ -26,11 +29,22 @@ namespace history = aerolith::history;
 namespace {
 
 constexpr int kClients = 12;
-/// Of them stay at each node.
-constexpr int kSettled = 2;
-/// Runs of so many seconds have jobs too.
+/// So many of them stay at one node each.
+constexpr int kSettled = 6;
+/// Runs of so many seconds also have jobs and a commit archive.
 constexpr int kSecondsWithJobs = 60;
+/// A cluster of this size has several commit groups by default.
+constexpr int kNodesWithGroups = 6;
 constexpr std::size_t kShown = 20;
+
+struct RunOptions {
+    std::string binary;
+    unsigned seed;
+    int seconds;
+    std::string faults_like;
+    int nodes;
+    std::chrono::milliseconds think_time;
+};
 
 void set_up(const Cluster& cluster) {
     auto connection = Connection::open(cluster.conninfo(1));
@@ -48,22 +62,11 @@ void await_recovery(Cluster& cluster, const std::vector<int>& nodes) {
     report_latency("a commit on every node after the last fault", recovery.elapsed(), 10s);
 }
 
-std::map<history::Key, history::List> read_lists(const Cluster& cluster, int node) {
-    std::string problem;
-    auto connection = Connection::open(cluster.conninfo(node), &problem);
-    expect(connection != nullptr, problem);
-    const Answer answer = connection->execute(read_all_lists());
-    expect(answer.ok(), answer.summary());
-    std::map<history::Key, history::List> lists;
-    for (const auto& row : answer.rows) lists[std::stoi(*row[0])] = parse_list(*row[1]);
-    return lists;
-}
-
 void read_end(const Cluster& cluster, const std::vector<int>& nodes, history::History& seen) {
-    seen.final_lists = read_lists(cluster, nodes[0]);
+    seen.final_lists = read_all_lists(cluster.conninfo(nodes[0]));
     seen.complete = true;
     for (int node : nodes)
-        expect(read_lists(cluster, node) == seen.final_lists,
+        expect(read_all_lists(cluster.conninfo(node)) == seen.final_lists,
                fmt::format("nodes {} and {} have different lists", nodes[0], node));
     std::size_t values = 0;
     for (const auto& [key, list] : seen.final_lists) values += list.size();
@@ -110,19 +113,38 @@ void report(Recorder& recorder) {
         std::printf("  %5d x %s\n", times, what.c_str());
 }
 
-bool run(const std::string& binary, unsigned seed, int seconds, const std::string& faults_like) {
+void expect_no_anomaly(const history::History& seen, unsigned seed) {
+    const std::vector<history::Anomaly> anomalies = history::check(seen);
+    std::printf("%zu anomalies\n", anomalies.size());
+    if (anomalies.empty()) return;
+    for (std::size_t i = 0; i < anomalies.size() && i < kShown; ++i)
+        std::printf("  %s: %s\n", std::string(name(anomalies[i].kind)).c_str(),
+                    anomalies[i].what.c_str());
+    throw std::runtime_error("the history is in " + write_down(seen, seed));
+}
+
+void run(const RunOptions& options) {
+    const unsigned seed = options.seed;
+    const int seconds = options.seconds;
+    const bool has_jobs = seconds >= kSecondsWithJobs,
+               has_moves = options.nodes >= kNodesWithGroups;
     std::string why_not;
     std::unique_ptr<NodeNetwork> network = NodeNetwork::create(why_not);
     if (!network) std::printf("links are not cut: %s\n", why_not.c_str());
-    if (seed % 2 != 0) setenv("AEROLITH_COMMIT_GROUPS", "3", 0);
-    Cluster cluster(binary, 3, {}, network.get());
+    if (seed % 2 != 0 && !has_moves) setenv("AEROLITH_COMMIT_GROUPS", "3", 0);
+    ListArchive archive(options.binary);
+    Cluster cluster(options.binary, options.nodes,
+                    has_jobs ? archive.server_options(seconds) : std::vector<std::string>{},
+                    network.get());
     set_up(cluster);
+    if (has_jobs) archive.start(cluster);
     Lists lists;
     Recorder recorder;
     Entrances entrances(cluster);
     Faults faults(seed, cluster, network.get(), entrances, recorder);
-    faults.restrict_to(faults_like);
+    faults.restrict_to(options.faults_like);
     JobClient jobs(seed, entrances);
+    ShardClient shards(seed, entrances, lists);
     std::atomic<bool> stop = false;
     {
         struct Stopper {
@@ -133,11 +155,13 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
         Stopper stopper{stop};
         for (int i = 0; i < kClients; ++i)
             clients.emplace_back([&, i] {
-                const int home = i < kSettled * cluster.size() ? 1 + i % cluster.size() : 0;
+                const int home = i < kSettled ? 1 + i % options.nodes : 0;
                 ListClient(i, home, seed + static_cast<unsigned>(i) + 1, entrances, lists, recorder)
-                    .run(stop);
+                    .run(stop, options.think_time);
             });
-        if (seconds >= kSecondsWithJobs) clients.emplace_back([&] { jobs.run(stop); });
+        if (has_jobs)
+            clients.emplace_back([&] { jobs.run(stop, 100ms + 50 * options.think_time); });
+        if (has_moves) clients.emplace_back([&] { shards.run(stop); });
         faults.run_until(now() + std::chrono::nanoseconds(std::chrono::seconds(seconds)).count());
         await_recovery(cluster, faults.members());
         stop = true;
@@ -146,16 +170,13 @@ bool run(const std::string& binary, unsigned seed, int seconds, const std::strin
     // Every run starts in crash mode, even if a fault later switches to byzantine mode.
     seen.uses_ssi = true;
     report(recorder);
-    if (seconds >= kSecondsWithJobs) jobs.check_end();
     read_end(cluster, faults.members(), seen);
-    const std::vector<history::Anomaly> anomalies = history::check(seen);
-    std::printf("%zu anomalies\n", anomalies.size());
-    if (anomalies.empty()) return true;
-    for (std::size_t i = 0; i < anomalies.size() && i < kShown; ++i)
-        std::printf("  %s: %s\n", std::string(name(anomalies[i].kind)).c_str(),
-                    anomalies[i].what.c_str());
-    std::printf("the history is in %s\n", write_down(seen, seed).c_str());
-    return false;
+    expect_no_anomaly(seen, seed);
+    if (has_moves) shards.check_end();
+    if (!has_jobs) return;
+    jobs.check_end();
+    archive.restore_into(seen, cluster, faults.members().front());
+    expect_no_anomaly(seen, seed);
 }
 
 }  // namespace
@@ -166,7 +187,9 @@ int main(int argc, char** argv) {
     const int seconds = argc > 3 ? std::atoi(argv[3]) : 20;
     std::printf("seed %u\n", seed);
     try {
-        return run(binary, seed, seconds, argc > 4 ? argv[4] : "") ? 0 : 1;
+        run({binary, seed, seconds, argc > 4 ? argv[4] : "", argc > 5 ? std::atoi(argv[5]) : 3,
+             std::chrono::milliseconds(argc > 6 ? std::atoi(argv[6]) : 0)});
+        return 0;
     } catch (const std::exception& failure) {
         std::printf("FAILED: %s\n", failure.what());
         return 1;

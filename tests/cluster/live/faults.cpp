@@ -3,7 +3,7 @@
 #include "cluster/live/list_table.h"
 #include "harness/cluster_queries.h"
 
-#include <fmt/format.h>
+#include <fmt/chrono.h>
 #include <signal.h>
 
 #include <algorithm>
@@ -42,6 +42,23 @@ int Faults::follower() {
     return chosen;
 }
 
+int Faults::group_leader() {
+    const auto connection = Connection::open(cluster_.conninfo(some_member()));
+    if (!connection) return some_member();
+    const Answer leaders = connection->execute(
+        "SELECT DISTINCT leader FROM aerolith.shards WHERE consensus_group > 1 AND leader > 0");
+    if (leaders.rows.empty()) return some_member();
+    const int chosen = std::stoi(*leaders.rows[random_() % leaders.rows.size()][0]);
+    return std::ranges::count(members_, chosen) != 0 ? chosen : some_member();
+}
+
+std::vector<int> Faults::some_members() {
+    std::vector<int> chosen = members_;
+    std::ranges::shuffle(chosen, random_);
+    chosen.resize(1 + random_() % (members_.size() / 2));
+    return chosen;
+}
+
 void Faults::kill(std::vector<int> nodes) {
     for (int node : nodes) cluster_.signal(node, SIGKILL);
     pause(50, 1500);
@@ -70,6 +87,18 @@ void Faults::silence(int from, int to) {
 void Faults::separate(int one, int other) {
     network_->silence(one, other);
     silence(other, one);
+}
+
+void Faults::partition(const std::vector<int>& side) {
+    for (int outside : members_) {
+        if (std::ranges::count(side, outside) != 0) continue;
+        for (int inside : side) {
+            network_->silence(inside, outside);
+            network_->silence(outside, inside);
+        }
+    }
+    pause(500, 6000);
+    network_->heal();
 }
 
 void Faults::hand_over() {
@@ -115,7 +144,11 @@ void Faults::change_mode() {
 }
 
 std::vector<Faults::Kind> Faults::list() {
+    const unsigned if_large = members_.size() > 3 ? 4 : 0;
     std::vector<Kind> kinds{
+        {"group leader killed", if_large, [this] { kill({group_leader()}); }},
+        {"group leader stalled", if_large, [this] { stall(group_leader()); }},
+        {"several nodes killed", if_large, [this] { kill(some_members()); }},
         {"leader killed", 4, [this] { kill({leader()}); }},
         {"follower killed", 2, [this] { kill({follower()}); }},
         {"two nodes killed", 1,
@@ -129,10 +162,13 @@ std::vector<Faults::Kind> Faults::list() {
         {"leadership handed over", 2, [this] { hand_over(); }},
         {"leader stopped and started", 2, [this] { stop_and_start(leader()); }},
         {"node replaced", 1, [this] { replace_member(); }},
-        {"mode of replication changed", has_commit_groups() ? 0u : 1u, [this] { change_mode(); }},
+        {"mode of replication changed", has_commit_groups() || if_large ? 0u : 1u,
+         [this] { change_mode(); }},
     };
     if (!network_) return kinds;
     std::vector<Kind> cuts{
+        {"group leader isolated", if_large, [this] { isolate(group_leader()); }},
+        {"cluster partitioned", if_large, [this] { partition(some_members()); }},
         {"leader isolated", 4, [this] { isolate(leader()); }},
         {"follower isolated", 2, [this] { isolate(follower()); }},
         {"leader not heard by a follower", 2, [this] { silence(leader(), follower()); }},
@@ -166,10 +202,13 @@ void Faults::run_until(history::Instant end) {
     std::vector<unsigned> weights;
     for (const Kind& kind : kinds) weights.push_back(kind.weight);
     while (now() < end) {
-        pause(100, 1500);
+        pause(100, 500 * static_cast<int>(members_.size()));
         const Kind& kind =
             kinds[std::discrete_distribution<std::size_t>(weights.begin(), weights.end())(random_)];
         recorder_.set_fault(kind.name);
+        fmt::print("{:%T} {} commits; {}\n", fmt::gmtime(std::time(nullptr)),
+                   recorder_.acknowledged(), kind.name);
+        std::fflush(stdout);
         kind.happen();
         for (int node : members_) cluster_.expect_running(node);
     }

@@ -33,11 +33,17 @@ class Faults {
     int some_member() { return members_[random_() % members_.size()]; }
     int leader();
     int follower();
+    /// Returns the leader of a random commit group, or any member if none is known.
+    int group_leader();
+    /// Returns a random set of up to half of the members.
+    std::vector<int> some_members();
     void kill(std::vector<int> nodes);
     void stall(int node);
     void isolate(int node);
     void silence(int from, int to);
     void separate(int one, int other);
+    /// Cuts all links between `side` and the other members.
+    void partition(const std::vector<int>& side);
     void hand_over();
     void stop_and_start(int node);
     void replace_member();

@@ -22,8 +22,8 @@ std::string JobClient::next_statement() {
     }
 }
 
-void JobClient::run(const std::atomic<bool>& stop) {
-    for (; !stop; inject_delay(100ms)) {
+void JobClient::run(const std::atomic<bool>& stop, std::chrono::milliseconds think_time) {
+    for (; !stop; inject_delay(think_time)) {
         const auto connection =
             Connection::open(entrances_.pick(random_, 0).second + " connect_timeout=5");
         if (connection &&

@@ -12,7 +12,8 @@ class JobClient {
   public:
     JobClient(unsigned seed, Entrances& entrances) : random_(seed), entrances_(entrances) {}
 
-    void run(const std::atomic<bool>& stop);
+    /// Waits for `think_time` between two jobs.
+    void run(const std::atomic<bool>& stop, std::chrono::milliseconds think_time);
     /// Throws unless all jobs finish without intervention and the newest backup is intact.
     void check_end();
 

@@ -54,8 +54,8 @@ std::pair<int, std::string> Entrances::pick(std::mt19937& random, int preferred)
     return *chosen;
 }
 
-void ListClient::run(const std::atomic<bool>& stop) {
-    while (!stop) {
+void ListClient::run(const std::atomic<bool>& stop, std::chrono::milliseconds think_time) {
+    for (; !stop; inject_delay(think_time)) {
         pace_client();
         if (connection_ && (!connection_->alive() || chance(3))) connection_.reset();
         if (!connection_ && !connect()) {

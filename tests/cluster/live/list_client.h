@@ -36,7 +36,8 @@ class ListClient {
           lists_(lists),
           recorder_(recorder) {}
 
-    void run(const std::atomic<bool>& stop);
+    /// Waits for `think_time` between two transactions.
+    void run(const std::atomic<bool>& stop, std::chrono::milliseconds think_time);
 
   private:
     bool chance(unsigned percent) { return random_() % 100 < percent; }

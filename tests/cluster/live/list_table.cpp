@@ -4,6 +4,8 @@
 
 #include <cstdlib>
 
+#include "harness/cluster_queries.h"
+
 namespace aerolith::testing {
 namespace {
 
@@ -48,8 +50,18 @@ std::string update_list(history::Key key, history::Value value) {
                        key);
 }
 
-std::string read_all_lists() {
-    return "SELECT k, v::text FROM list_array UNION ALL SELECT k, v FROM list_text";
+std::map<history::Key, history::List> read_all_lists(const std::string& conninfo) {
+    std::string problem;
+    const auto connection = Connection::open(conninfo, &problem);
+    expect(connection != nullptr, problem);
+    const Answer answer = connection->execute(
+        "SELECT k, v::text FROM list_array UNION ALL SELECT k, v FROM list_text");
+    expect(answer.ok(), answer.summary());
+    std::map<history::Key, history::List> lists;
+    for (const auto& row : answer.rows)
+        expect(lists.emplace(std::stoi(*row[0]), parse_list(*row[1])).second,
+               "duplicate key " + *row[0]);
+    return lists;
 }
 
 history::List parse_list(const std::string& text) {

@@ -15,7 +15,8 @@ std::string read_list(history::Key key, bool for_update);
 std::string upsert_list(history::Key key, history::Value value);
 /// Returns a statement that appends the value and returns the list, or no row if the list is missing.
 std::string update_list(history::Key key, history::Value value);
-std::string read_all_lists();
+/// Returns all lists of a server. Throws if the query fails.
+std::map<history::Key, history::List> read_all_lists(const std::string& conninfo);
 
 /// Parses the list in a result with one column and at most one row.
 history::List list_in(const Answer& answer);
