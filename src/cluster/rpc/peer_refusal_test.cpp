@@ -226,6 +226,29 @@ TEST_SUITE("peer network refuses") {
         CHECK(eventually([&] { return !one.network.introduced().empty(); }));
     }
 
+    TEST_CASE("a handshake on connections that were closed while the node was busy") {
+        constexpr int kAbandoned = 20;
+        PeerClusterForTest cluster(2);
+        std::atomic<int> failed_handshakes = 0;
+        std::atomic<bool> is_busy = true;
+        PeerNetworkOptions options = cluster.options(1);
+        options.report = [&](Severity, std::string_view message) {
+            if (!message.starts_with("refused a connection")) return;
+            ++failed_handshakes;
+            CHECK(eventually([&] { return !is_busy; }));
+        };
+        PeerForTest one(options, cluster.book());
+        boost::asio::io_context io;
+        Tcp::socket garbage = dial(io, one.network.port());
+        boost::asio::write(garbage, boost::asio::buffer(std::string(2000, 'x')));
+        CHECK(eventually([&] { return failed_handshakes == 1; }));
+        for (int i = 0; i < kAbandoned; ++i) dial(io, one.network.port()).close();
+        is_busy = false;
+        PeerForTest two(cluster, 2);
+        CHECK(eventually([&] { return two.network.connected(1); }));
+        CHECK(failed_handshakes < kAbandoned);
+    }
+
     TEST_CASE("what is no TLS, and who is silent") {
         PeerClusterForTest cluster(2);
         RefusalReports reports;

@@ -1,9 +1,13 @@
 #include "cluster/rpc/tls_peer_network.h"
 
+#include <poll.h>
+
 #include "common/assert.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
+
+constexpr int kPeerBacklog = 256;
 
 TlsPeerNetwork::TlsPeerNetwork(PeerNetworkOptions options)
     : shared_(std::move(options)), acceptor_(shared_.io.io()) {}
@@ -50,7 +54,6 @@ Status TlsPeerNetwork::start() {
 
 Status TlsPeerNetwork::listen() {
     using Tcp = boost::asio::ip::tcp;
-    constexpr int kBacklog = 256;
     const NodeAddress& address = shared_.options.listen;
     boost::system::error_code failure;
     auto endpoints = Tcp::resolver(shared_.io.io())
@@ -61,7 +64,8 @@ Status TlsPeerNetwork::listen() {
         acceptor_.open(endpoint.protocol(), failure);
         acceptor_.set_option(boost::asio::socket_base::reuse_address(true), failure);
         if (!failure) acceptor_.bind(endpoint, failure);
-        if (!failure) acceptor_.listen(kBacklog, failure);
+        if (!failure) acceptor_.listen(kPeerBacklog, failure);
+        if (!failure) acceptor_.non_blocking(true, failure);
     }
     if (failure)
         return error(SqlState::kSystemError, "could not listen for other nodes on {}: {}",
@@ -76,6 +80,12 @@ void TlsPeerNetwork::accept() {
             if (stopping_) return;
             if (!failure) {
                 accepted(std::move(socket));
+                // With one connection per turn of a busy event loop, peers could time out and redial faster than
+                // the backlog shrinks.
+                boost::system::error_code none_left;
+                for (int i = 0; i < kPeerBacklog && !none_left; ++i)
+                    if (auto next = acceptor_.accept(none_left); !none_left)
+                        accepted(std::move(next));
                 return accept();
             }
             // Most likely out of file descriptors. Retry after some connections have closed.
@@ -87,6 +97,8 @@ void TlsPeerNetwork::accept() {
 
 void TlsPeerNetwork::accepted(PeerConnection::Socket socket) {
     if (sessions_.size() - admitted_.size() >= kMaxPendingHandshakes) return;
+    // A handshake is expensive, and useless if the peer has already given up.
+    if (pollfd closed{socket.native_handle(), POLLRDHUP, 0}; ::poll(&closed, 1, 0) > 0) return;
     PeerSession::Observer& observer = *this;
     auto session = std::make_shared<PeerSession>(shared_, observer, std::move(socket));
     sessions_.insert(session);
