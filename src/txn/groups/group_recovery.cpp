@@ -62,14 +62,27 @@ void CommitGroups::recover_transactions() {
     for (const auto& each : leaders())
         for (const GlobalTransactionId id : each->old_transactions())
             by_gateway[id.node].emplace_back(each, id);
-    std::erase_if(silent_gateways_,
-                  [&](const auto& each) { return !by_gateway.contains(each.first); });
+    // Silence also counts while this node leads no group, so a new leader does not start the timeout again.
     const LeaderTimeouts& timeouts = host_.system.timeouts();
+    std::set<RaftNode> silent;
+    for (const RaftNode node : host_.members()) {
+        if (host_.find(kSystemGroup)->is_in_contact(node)) continue;
+        silent.insert(node);
+        silent_gateways_.try_emplace(node, Deadline::after(timeouts.release));
+    }
+    std::erase_if(silent_gateways_, [&](const auto& each) {
+        return !by_gateway.contains(each.first) && !silent.contains(each.first);
+    });
     for (const auto& [node, transactions] : by_gateway) {
         const Deadline given_up =
             silent_gateways_.try_emplace(node, Deadline::after(timeouts.release)).first->second;
+        // A call over a silent connection would block all recovery until it times out. Node 0 fails at once.
+        const bool hangs = silent.contains(node) && host_.network.connected(node) &&
+                           !host_.find(kSystemGroup)->is_in_contact(node);
+        if (hangs && !given_up.passed()) continue;
         const auto replies = client_.call_nodes(
-            {{node, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}}, stopping_);
+            {{hangs ? 0 : node, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}},
+            stopping_);
         const auto running = decode_group_fields<ListRunningTransactions::Answer>(
             replies[0].ok() ? *replies[0] : std::string());
         if (running.ok()) silent_gateways_.erase(node);
