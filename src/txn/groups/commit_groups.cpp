@@ -136,9 +136,12 @@ Status CommitGroups::publish_resolved() {
 
 bool CommitGroups::stamp_commits() {
     std::vector<std::pair<std::shared_ptr<GroupLeader>, PendingCommitPtr>> batch;
-    for (const auto& each : leaders())
-        for (PendingCommitPtr& commit : each->take_unstamped())
-            batch.emplace_back(each, std::move(commit));
+    const auto add_marked = [&] {
+        for (const auto& each : leaders())
+            for (PendingCommitPtr& commit : each->take_unstamped())
+                batch.emplace_back(each, std::move(commit));
+    };
+    add_marked();
     if (batch.empty()) return false;
     for (const auto& [each, commit] : batch)
         for (const std::string_view key : commit->keys) load_.note(key);
@@ -150,6 +153,7 @@ bool CommitGroups::stamp_commits() {
         return reply.as<IssueTimestampsAnswer>();
     };
     Result<IssueTimestampsAnswer> answer = ask();
+    if (host_.disabled == GroupGuard::kFreshTimestamp) add_marked();
     for (const auto& [each, commit] : batch) {
         if (!answer.ok()) {
             each->stamp(commit, {}, {});

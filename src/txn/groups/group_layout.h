@@ -50,6 +50,10 @@ enum class GroupGuard : std::uint8_t {
     kPointReadWait,
     kCatalogRecall,
     kGracePeriod,
+    kFreshTimestamp,
+    kHighWaterMark,
+    kResolvedBelowPending,
+    kRemoteHorizon,
 };
 
 }  // namespace aerolith

@@ -89,7 +89,8 @@ bool GroupLeader::await(Lock& lock, PendingCommit& commit, Deadline deadline, Ca
 ResolvedTimestamp GroupLeader::resolved_at(Timestamp issued) {
     issued_ = std::max(issued_, issued);
     for (const auto& [id, commit] : pending_)
-        issued = std::min(issued, Timestamp{commit->time.timestamp.value - 1});
+        if (guards(GroupGuard::kResolvedBelowPending))
+            issued = std::min(issued, Timestamp{commit->time.timestamp.value - 1});
     return {issued, replica_->applied_index()};
 }
 

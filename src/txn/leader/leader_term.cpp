@@ -3,6 +3,7 @@
 #include "cluster/commands/list.h"
 #include "cluster/state/state_names.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/leader/catalog_lease.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term_reply.h"
@@ -19,7 +20,9 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
                                                       const LeaderComponents& parts) {
     std::string value;
     Timestamp recovered = parts.replica.visible();
-    if (TRY(parts.store.get_state(state_names::kTimestampHighWater, value))) {
+    const CommitGroups* groups = parts.rows ? parts.rows->groups.load() : nullptr;
+    const bool ignores_mark = groups && groups->host().disabled == GroupGuard::kHighWaterMark;
+    if (!ignores_mark && TRY(parts.store.get_state(state_names::kTimestampHighWater, value))) {
         const auto mark = TRY(ByteReader(value).get<std::uint64_t>());
         recovered = std::max(recovered, Timestamp{mark});
     }

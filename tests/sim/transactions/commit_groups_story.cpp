@@ -1,5 +1,6 @@
 #include "sim/transactions/commit_groups_story.h"
 
+#include "cluster/shards/group_directory.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/prepared/prepared_transaction.h"
 
@@ -27,6 +28,8 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
     // Otherwise a part has a few dozen bytes, and most transactions stage their writes.
     if (focus != Focus::kNone || seed % 2 == 0) part_bytes_ = 4096;
     world_.uses_point_statements = focus == Focus::kNone;
+    world_.collects_garbage = focus != Focus::kNone || seed % 13 >= 4;
+    changes_replicas_ = focus == Focus::kNone && seed % 17 % 4 == 1;
     if (focus == Focus::kNone) return;
     network_.faults = {};
     network_.faults.delay_millis = 8;
@@ -53,14 +56,18 @@ void CommitGroupsStory::propose() {
     if (activates_later_ && random_.below(60) == 0) activate();
     if (world_.quiet) return;
     grow();
+    if (focus_ == Focus::kNone) continue_archive();
+    if (changes_replicas_ && random_.below(60) == 0) change_replicas();
     if (!is_split_ || (moves_ && random_.below(4) == 0)) change_shards();
     // A flush lets the node truncate its logs.
     if (ReplicaNode& some = node(1 + random_.below(count())); forces_snapshots_ && some.up())
         some.flush();
-    if (count() > 3 && random_.below(80) == 0) uses_three_nodes_ = !uses_three_nodes_;
+    if (count() > 3 && !changes_replicas_ && random_.below(80) == 0)
+        uses_three_nodes_ = !uses_three_nodes_;
     // The leaders then forget the earlier votes.
     if (random_.below(500) == 0) clock_.set_wall_off(80'000'000);
-    const GroupId group = kSystemGroup + 1 + random_.below(groups_);
+    const GroupId group =
+        kSystemGroup + 1 + random_.below(changes_replicas_ ? 3 * groups_ : groups_);
     const bool fails_over = focus_ == Focus::kLostLocks || focus_ == Focus::kFailovers;
     if (ReplicaNode* from = random_.below(fails_over ? 3 : 10) == 0 ? leader(group) : nullptr)
         from->groups().find(group)->transfer_leadership(1 + random_.below(count()),
@@ -77,6 +84,43 @@ void CommitGroupsStory::activate() {
             gateway.cluster().group_service()->activation().request(groups_, slot->cancel()).ok();
         gateway.close_session(std::move(slot));
     });
+}
+
+void CommitGroupsStory::change_replicas() {
+    auto& gateway = static_cast<TransactionNode&>(node(1 + random_.below(count())));
+    if (!gateway.up() || !gateway.alive() || std::exchange(is_changing_replicas_, true)) return;
+    gateway.run([this, &gateway] {
+        const KeySpan lists = keys_of_index(ListWorld::kTable);
+        PlacementChange order;
+        order.spans = {{lists.start, lists.end}};
+        order.replicas = std::array{0u, 1u, 2u, 2u}[random_.below(4)];
+        order.index = ListWorld::kTable;
+        auto slot = gateway.open_session();
+        if (gateway.alive()) (void)gateway.place(order, slot->cancel());
+        gateway.close_session(std::move(slot));
+        is_changing_replicas_ = false;
+    });
+}
+
+void CommitGroupsStory::continue_archive() {
+    auto* archiver = static_cast<TransactionNode*>(leader());
+    if (!archiver || !archiver->alive() || std::exchange(is_archiving_, true)) return;
+    archiver->run([this, archiver] {
+        if (archiver->alive()) (void)ListSession(*archiver, world_, random_).archive();
+        is_archiving_ = false;
+    });
+}
+
+void CommitGroupsStory::check_restore() {
+    const history::Instant end = world_.now();
+    for (int waits = 0; world_.archive.begun < end; run_for(100)) {
+        if (++waits > 200) return fail("the archive does not advance");
+        grow();
+        continue_archive();
+    }
+    if (!world_.failure.empty()) fail(world_.failure);
+    if (world_.restored_lists() != world_.history.final_lists)
+        fail("the restore differs from the final lists");
 }
 
 void CommitGroupsStory::change_shards() {
@@ -106,7 +150,7 @@ void CommitGroupsStory::change_shards() {
 }
 
 bool CommitGroupsStory::have_shards_arrived() {
-    for (const GroupId group : GroupLayout{groups_}.groups()) {
+    for (const GroupId group : all_groups()) {
         auto* owner = static_cast<TransactionNode*>(leader(group));
         if (!owner) return false;
         SpanSet keys = GroupOwnership::read(owner->store(), group).value().held();
@@ -123,6 +167,7 @@ bool CommitGroupsStory::have_shards_arrived() {
 
 void CommitGroupsStory::check_content() {
     TransactionStory::check_content();
+    if (focus_ == Focus::kNone && !has_failed()) check_restore();
     for (int waits = 0; activates_later_ && !leader(kFirstCommitGroup); run_for(100)) {
         if (++waits > 200) return fail("the commit groups are not activated");
         activate();
@@ -131,8 +176,10 @@ void CommitGroupsStory::check_content() {
     check_copies();
     // A prepared transaction keeps its keys from moving.
     if (has_failed() || !read_prepared_transactions(node(1).store()).value().empty()) return;
-    for (int waits = 0; !have_shards_arrived(); run_for(100))
+    for (int waits = 0; !have_shards_arrived(); run_for(100)) {
         if (++waits > 200) return fail("shards do not reach their groups");
+        grow();
+    }
     for (int waits = 0; !has_transition_ended(node(1).store(), {UINT64_MAX}).value(); run_for(100))
         if (++waits > 200) return fail("the transition to commit groups does not end");
 }

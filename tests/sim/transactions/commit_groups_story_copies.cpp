@@ -23,6 +23,7 @@ static void add_stored_records(StoredEntries& entries, MvccStore& store, GroupId
     SpanSet names;
     names.add(KeySpan::of_prefix(state_names::group_record(group, {})));
     names.remove(KeySpan::of_key(state_names::group_record(group, HandoverClock::kRecord)));
+    names.remove(KeySpan::of_key(state_names::group_record(group, RaftReplica::kWitnessRecord)));
     for (const KeySpan& span : names) add_stored_entries(entries, store, Family::kState, span);
 }
 
@@ -44,7 +45,7 @@ std::string CommitGroupsStory::find_wrong_copy() {
         add_stored_entries(stored, node(id).store(), Family::kRows, data_keys());
         SpanSet foreign;
         foreign.add(data_keys());
-        for (const GroupId group : GroupLayout{groups_}.groups()) {
+        for (const GroupId group : all_groups()) {
             add_stored_records(stored, node(id).store(), group);
             ReplicaNode* owner = leader(group);
             if (!owner) return fmt::format("group {} has no leader", group);
@@ -52,6 +53,7 @@ std::string CommitGroupsStory::find_wrong_copy() {
                 !staged.load(owner->store(), group).ok() || !staged.all().empty())
                 return fmt::format("group {} keeps staged writes", group);
             if (!is_voter(owner->groups().find(group)->status().configuration, id)) continue;
+            if (owner->groups().find(group)->planned_witness() == id) continue;
             add_stored_records(expected, owner->store(), group);
             const SpanSet keys = GroupOwnership::read(owner->store(), group).value().held();
             for (const KeySpan& span : keys)

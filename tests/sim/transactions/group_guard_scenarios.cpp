@@ -36,6 +36,75 @@ class GuardScripts {
         return first_ != second_;
     }
 
+    /// A commit is marked after a snapshot, while an earlier request for timestamps is unanswered.
+    bool commit_joins_earlier_request() {
+        cluster_.hold([](const Message& each) {
+            return Cluster::is(each, kReply, LeaderRequest::kIssueTimestamps);
+        });
+        cluster_.spawn(kGateway, Cluster::update({cluster_.key_in(kGroupA, 1)}));
+        cluster_.await_held();
+        return snapshot_changes_during([&] {
+            const Cluster::Task writer = cluster_.spawn(kGateway, Cluster::update({a_}));
+            cluster_.run_for(50);
+            cluster_.release();
+            if (!cluster_.join(writer)) cluster_.fail("the writer failed");
+        });
+    }
+
+    /// The next oracle's clock is behind the last snapshot of its predecessor.
+    bool timestamps_fall() {
+        cluster_.clock().set_wall_off(1'500'000);
+        return snapshot_changes_during([&] {
+            cluster_.clock().set_wall_off(-1'500'000);
+            cluster_.move_leader(kSystemGroup, kLeaderA);
+            cluster_.must(kLeaderA, Cluster::update({a_}));
+        });
+    }
+
+    /// A group publishes resolved timestamps while a commit is pending, and a member then reads locally.
+    bool commit_is_below_resolved() {
+        cluster_.hold([](const Message& each) {
+            return Cluster::is(each, kReply, LeaderRequest::kIssueTimestamps);
+        });
+        const Cluster::Task writer = cluster_.spawn(kGateway, Cluster::update({a_}));
+        cluster_.await_held();
+        const Cluster::Task reader =
+            cluster_.spawn(kLeaderB, [this, writer](Transaction& transaction) -> Status {
+                const Snapshot snapshot = TRY(transaction.begin_statement());
+                Cluster::pass_simulated_time(60 * kPoll);
+                first_ = TRY(Cluster::get(transaction, snapshot, a_));
+                while (!*writer) Cluster::pass_simulated_time(kPoll);
+                Cluster::pass_simulated_time(20 * kPoll);
+                second_ = TRY(Cluster::get(transaction, snapshot, a_));
+                return {};
+            });
+        cluster_.run_for(400);
+        cluster_.release();
+        if (!cluster_.join(reader)) cluster_.fail("the reader failed");
+        return first_ != second_;
+    }
+
+    /// A group's leader collects garbage while another node holds the end of the commit archive.
+    bool archive_has_gap() {
+        cluster_.run_for(500);
+        cluster_.at(kLeaderA).collect();  // the first horizon after a start ignores other nodes
+        const Cluster::Task archiver =
+            cluster_.spawn(kOracle, [this](Transaction& transaction) -> Status {
+                const Timestamp from = TRY(transaction.begin_statement()).timestamp;
+                pause_task();
+                TransactionManager& manager = cluster_.at(kOracle).transactions();
+                return manager.rows().scan_changes(
+                    from, manager.visible(), [](const VersionLife&) { return Status(); },
+                    transaction.session().cancel());
+            });
+        cluster_.run_until("the snapshot", [&] { return is_paused_; });
+        for (int i = 0; i < 2; ++i) cluster_.must(kGateway, Cluster::update({a_}));
+        cluster_.run_for(500);
+        cluster_.at(kLeaderA).collect();
+        is_paused_ = false;
+        return !cluster_.join(archiver);
+    }
+
     /// Recovery asks a participant for its vote before the gateway's request arrives there.
     bool commit_is_partial() {
         cluster_.hold([](const Message& each) {
@@ -152,6 +221,30 @@ class GuardScripts {
         return first_;
     }
 
+    /// Suspends the calling task until the script clears `is_paused_`.
+    void pause_task() {
+        for (is_paused_ = true; is_paused_ && failure().empty();)
+            Cluster::pass_simulated_time(kPoll);
+    }
+    /// Returns whether one snapshot shows different rows before and after `script`.
+    bool snapshot_changes_during(const std::function<void()>& script) {
+        const Cluster::Task reader =
+            cluster_.spawn(kLeaderB, [this](Transaction& transaction) -> Status {
+                const Snapshot snapshot = TRY(transaction.begin_statement());
+                first_ = TRY(Cluster::get(transaction, snapshot, a_));
+                pause_task();
+                second_ = TRY(Cluster::get(transaction, snapshot, a_));
+                return {};
+            });
+        cluster_.run_until("the first read", [&] { return is_paused_; });
+        script();
+        cluster_.run_for(100);
+        is_paused_ = false;
+        if (!cluster_.join(reader)) cluster_.fail("the reader failed");
+        return first_ != second_;
+    }
+
+    bool is_paused_ = false;
     int first_ = 0, second_ = 0;  // the values that were read
     bool trusts_catalog_ = false;
     std::string delayed_;  // a one-way message
@@ -166,6 +259,11 @@ struct GuardScenario {
 };
 constexpr GuardScenario kGuardScenarios[] = {
     {GroupGuard::kWaitForUnknown, "wait for unknown", &GuardScripts::snapshot_changes},
+    {GroupGuard::kFreshTimestamp, "fresh timestamp", &GuardScripts::commit_joins_earlier_request},
+    {GroupGuard::kHighWaterMark, "high-water mark", &GuardScripts::timestamps_fall},
+    {GroupGuard::kResolvedBelowPending, "resolved below pending",
+     &GuardScripts::commit_is_below_resolved},
+    {GroupGuard::kRemoteHorizon, "remote horizon", &GuardScripts::archive_has_gap},
     {GroupGuard::kLoggedRefusal, "logged refusal", &GuardScripts::commit_is_partial},
     {GroupGuard::kLeaseCheck, "lease check", &GuardScripts::deposed_leader_reads},
     {GroupGuard::kTableLockFence, "table lock fence", &GuardScripts::locked_table_changes},

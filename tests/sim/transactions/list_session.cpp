@@ -41,6 +41,18 @@ std::string ListWorld::key_of(history::Key key, std::uint32_t generation) {
     return bytes;
 }
 
+std::map<history::Key, history::List> ListWorld::restored_lists() const {
+    const auto descriptor = archive.rows.find(descriptor_key());
+    const std::uint32_t generation = descriptor == archive.rows.end()
+                                         ? 0
+                                         : load_little<std::uint32_t>(descriptor->second.data());
+    std::map<history::Key, history::List> lists;
+    for (history::Key key = 0; key < kKeys; ++key)
+        if (const auto row = archive.rows.find(key_of(key, generation)); row != archive.rows.end())
+            lists[key] = decode_list(row->second);
+    return lists;
+}
+
 void ListSession::pause() {
     for (auto left = random_.below(3); left > 0; --left) Fiber::current()->yield();
 }
@@ -51,7 +63,7 @@ void ListSession::run() {
     // A prepared transaction keeps its locks until a session gets around to rolling it back.
     if (world_.uses_all_requests) slot_->set_lock_timeout(std::chrono::milliseconds(1000));
     while (node_.alive() && !world_.quiet) {
-        if (random_.below(20) == 0) node_.collect();
+        if (random_.below(20) == 0 && world_.collects_garbage) node_.collect();
         if (world_.splits && random_.below(30) == 0) change_shards();
         if (world_.uses_all_requests) use_other_requests();
         if (world_.has_commit_groups && random_.below(2) == 0) (void)scan_twice();

@@ -12,6 +12,17 @@ struct ListWorld {
     /// Returns the storage key of a list. `generation` is the number of times that the table has been
     /// rewritten.
     static std::string key_of(history::Key key, std::uint32_t generation = 0);
+    std::string descriptor_key() const;
+
+    /// The result of restoring a backup and the commit archive.
+    struct Archive {
+        Timestamp reach;             ///< zero until a backup is taken
+        history::Instant begun = 0;  ///< before `reach` was requested
+        std::map<std::string, std::string> rows;
+    };
+    Archive archive;
+    std::map<history::Key, history::List> restored_lists() const;
+    bool collects_garbage = true;  ///< if false, the archive must have no gap
 
     history::History history;
     history::Instant now() { return ++ticks; }
@@ -51,6 +62,9 @@ class ListSession {
     void run();
     /// Returns all lists as read on the node. Call it on a fiber.
     Result<std::map<history::Key, history::List>> read_all();
+    /// Extends ListWorld::archive once, and then while the node leads the system group and other sessions run. Adds the
+    /// restored state after each commit to the history, as a snapshot read. Call it on one fiber at a time.
+    Status archive();
 
   private:
     void change_shards();
@@ -71,6 +85,14 @@ class ListSession {
     history::Outcome outcome_of(const Status& commit) const;
     Result<std::map<history::Key, history::List>> read_lists(Transaction& transaction,
                                                              const Snapshot& snapshot);
+
+    // list_session_archive.cpp
+    /// The rows that each commit has written, by key.
+    using ArchivedCommits = std::map<Timestamp, std::map<std::string, std::string>>;
+    Status archive_windows();
+    Result<ArchivedCommits> read_backup(Transaction& transaction, const Snapshot& snapshot);
+    Result<ArchivedCommits> read_window(Timestamp to);
+    void record_restore(history::Instant begun, history::Instant ended);
 
     // list_session_points.cpp
     /// Like begin_statement(), for a point statement. Returns nullopt if the node's leases do not permit one.

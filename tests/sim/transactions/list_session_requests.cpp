@@ -19,22 +19,22 @@ std::string numbered_key(std::uint32_t table, std::int64_t number) {
     return key;
 }
 
-/// Point statements rely on the descriptor being in the catalog.
-std::string descriptor_key(const ListWorld& world) {
-    return numbered_key(world.has_commit_groups ? kCatalogIndexIds[0] : kCatalogTable, 0);
-}
-
 }  // namespace
+
+/// Point statements rely on the descriptor being in the catalog.
+std::string ListWorld::descriptor_key() const {
+    return numbered_key(has_commit_groups ? kCatalogIndexIds[0] : kCatalogTable, 0);
+}
 
 Result<ListSession::TableState> ListSession::table_state(Transaction& transaction,
                                                          const Snapshot& snapshot) {
     RowBuffer row;
-    if (!TRY(transaction.get(snapshot, descriptor_key(world_), row))) return TableState();
+    if (!TRY(transaction.get(snapshot, world_.descriptor_key(), row))) return TableState();
     return TableState{load_little<std::uint32_t>(row.view().data()), row.view().back() != 0};
 }
 
 Status ListSession::set_table_state(Transaction& transaction, TableState state) {
-    return transaction.put(descriptor_key(world_),
+    return transaction.put(world_.descriptor_key(),
                            ByteWriter().put(state.generation).put(state.is_frozen).take(),
                            PutKind::kReplace);
 }
@@ -76,7 +76,7 @@ void ListSession::use_other_requests() {
 Status ListSession::rewrite_table() {
     const auto transaction = node_.transactions().begin(*slot_);
     TRY(transaction->lock_relation(ListWorld::kTable, RelationLockMode::kAccessExclusive));
-    TRY(transaction->lock_row(descriptor_key(world_), RowLockMode::kUpdate));
+    TRY(transaction->lock_row(world_.descriptor_key(), RowLockMode::kUpdate));
     const Snapshot snapshot = TRY(transaction->begin_statement());
     TRY(copy_table(*transaction, snapshot, TRY(table_state(*transaction, snapshot))));
     return node_.alive() ? transaction->commit() : Status();
@@ -84,7 +84,7 @@ Status ListSession::rewrite_table() {
 
 Status ListSession::freeze_table() {
     const auto transaction = node_.transactions().begin(*slot_);
-    TRY(transaction->lock_row(descriptor_key(world_), RowLockMode::kUpdate));
+    TRY(transaction->lock_row(world_.descriptor_key(), RowLockMode::kUpdate));
     const Snapshot snapshot = TRY(transaction->begin_statement());
     TRY(set_table_state(*transaction, {TRY(table_state(*transaction, snapshot)).generation, true}));
     return node_.alive() ? transaction->commit() : Status();
@@ -98,7 +98,7 @@ Status ListSession::rewrite_frozen_table() {
     if (!before.is_frozen) return {};
     TRY(transaction->lock_relation(ListWorld::kTable, RelationLockMode::kShare,
                                    WaitPolicy::kOutwait));
-    TRY(transaction->lock_row(descriptor_key(world_), RowLockMode::kUpdate));
+    TRY(transaction->lock_row(world_.descriptor_key(), RowLockMode::kUpdate));
     const Snapshot snapshot = TRY(transaction->begin_statement());
     if (TRY(table_state(*transaction, snapshot)).generation != before.generation) return {};
     TRY(copy_table(*transaction, snapshot, before));

@@ -26,6 +26,7 @@ class ScriptedCluster final : public ReplicaStory {
     using ReplicaStory::fail, ReplicaStory::failure, ReplicaStory::leader, ReplicaStory::run_for;
     TransactionNode& at(RaftNode id) { return static_cast<TransactionNode&>(node(id)); }
     SimNetwork& network() { return network_; }
+    SimClock& clock() { return clock_; }
     /// Returns a key that `group` owns.
     std::string key_in(GroupId group, std::uint64_t row = 0) {
         return shards_[group] + std::to_string(row);

@@ -4,6 +4,7 @@
 #include "runtime/fiber.h"
 #include "sim/transactions/lock_losing_handler.h"
 #include "sim/transactions/lying_leader.h"
+#include "storage/mvcc/change_tracker.h"
 #include "txn/groups/commit_groups.h"
 
 namespace aerolith::sim {
@@ -50,7 +51,8 @@ void TransactionNode::wire(Runtime& runtime) {
     manager.node = id();
     manager.spill = spill_.get();
     manager.rows = rows_->sources();
-    manager.needed_elsewhere = [this] { return rows_->needed_elsewhere(); };
+    if (disabled_guard != GroupGuard::kRemoteHorizon)
+        manager.needed_elsewhere = [this] { return rows_->needed_elsewhere(); };
     manager_ = std::make_unique<TransactionManager>(store(), cluster_->locks(), cluster_->commits(),
                                                     clock_, manager);
 }
@@ -83,12 +85,18 @@ void TransactionNode::started() {
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);
     cluster_->start();
     rows_->start(scheduler_, *network_, replica(), [this] { return manager_->oldest_snapshot(); });
-    alive_ = true;
-    start_clients_(*this);
+    admit_clients();
 }
 
 void TransactionNode::invite_clients() {
     if (alive_ || running_ > 0 || replica().is_suspended()) return;
+    admit_clients();
+}
+
+void TransactionNode::admit_clients() {
+    // As the BackupScheduler does for the commit archive
+    store().watch().discard_up_to(manager_->visible());
+    store().watch().turn(commit_groups > 0);
     alive_ = true;
     start_clients_(*this);
 }

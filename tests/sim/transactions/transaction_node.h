@@ -87,6 +87,7 @@ class TransactionNode final : public ReplicaNode {
     PlacementMembers placement_members();
     void wire(Runtime& runtime) override;
     void started() override;
+    void admit_clients();
     /// Ends the clients, whose reads would be invalid from now on.
     void end_clients();
     void stopping() override;
