@@ -57,7 +57,9 @@ void LeaderBalancer::even_out(std::int64_t now) {
     const RaftIndex commit = given->status().commit;
     Event never;
     (void)wait(never, Deadline::after(kMaxLag), nullptr);
-    if (connected_(least)) transfer_if_caught_up(*given, least, commit);
+    // A connection stays open for seconds after its node is cut off.
+    if (connected_(least) && given->is_in_contact(least))
+        transfer_if_caught_up(*given, least, commit);
 }
 
 /// Transfers that fail are retried by the next call.

@@ -94,10 +94,15 @@ void ClusterTransactions::start() {
         service_.maintain();
         return false;
     });
+    auto shards = runtime_.scheduler.start_service({"leader", {}, kMaintenanceInterval}, [this] {
+        service_.maintain_shards();
+        return false;
+    });
     {
         std::lock_guard lock(mutex_);
         gateway_maintenance_ = std::move(gateway);
         leader_maintenance_ = std::move(leader);
+        shard_maintenance_ = std::move(shards);
     }
     changed(now);
     if (groups_) groups_->activation().start();
@@ -108,11 +113,12 @@ void ClusterTransactions::stop() {
     client_.stop();
     if (quorum_) quorum_->stop();
     if (groups_) groups_->activation().stop();
-    std::unique_ptr<Service> gateway, leader;
+    std::unique_ptr<Service> gateway, leader, shards;
     {
         std::lock_guard lock(mutex_);
         gateway = std::move(gateway_maintenance_);
         leader = std::move(leader_maintenance_);
+        shards = std::move(shard_maintenance_);
     }
 }
 

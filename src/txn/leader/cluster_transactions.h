@@ -114,6 +114,7 @@ class ClusterTransactions {
     std::unique_ptr<Service> gateway_maintenance_;
     std::unique_ptr<Service> leader_maintenance_;
     GatewayXids xids_{client_, locks_};
+    std::unique_ptr<Service> shard_maintenance_;
 };
 
 }  // namespace aerolith

@@ -68,6 +68,10 @@ void LeaderService::maintain() {
     if (times_.silence.count() > 0) drop_silent_blockers(term);
 }
 
+void LeaderService::maintain_shards() {
+    if (const auto term = current()) term->maintain_shards();
+}
+
 /// This polls the current state instead of reacting to events, because a node's two connections close at different
 /// times and a DropLocks entry may fail to reach the log.
 void LeaderService::drop_absent_nodes(const std::shared_ptr<LeaderTerm>& term) {

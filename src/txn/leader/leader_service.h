@@ -42,6 +42,8 @@ class LeaderService final : public PeerHandler {
     /// Runs periodic work: lets a new leader start serving requests once all nodes have registered their locks or the
     /// wait has timed out, and releases the locks of disconnected nodes.
     void maintain();
+    /// Runs LeaderTerm::maintain_shards(). Call it on its own thread, so that it does not delay maintain().
+    void maintain_shards();
     /// Ends the current term and serves no further requests.
     void stop();
 

@@ -247,6 +247,9 @@ void LeaderTerm::maintain() {
         nodes_to_drop_.push_back(node);
     }
     table_leases_.recall_expired();
+}
+
+void LeaderTerm::maintain_shards() {
     const std::int64_t now = parts_.clock.monotonic_nanos();
     if (now < shards_looked_at_ + kLookAtShards) return;
     shards_looked_at_ = now;

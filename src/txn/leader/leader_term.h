@@ -79,10 +79,11 @@ class LeaderTerm {
     /// Proposes a DropLocks entry for an unreachable node, so that the node cannot register its locks with a later
     /// leader. Once the entry is applied, maintain() releases the locks.
     static void propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
-    /// Runs periodic work: releases the locks of dropped nodes, removes the logged writes (transaction parts) of
-    /// transactions that will never commit, splits and merges shards, and adjusts which nodes store which rows. May
-    /// block.
+    /// Runs periodic work: releases the locks of dropped nodes, and recalls expired leases.
     void maintain();
+    /// Runs periodic work: removes the logged writes (transaction parts) of transactions that will never commit, splits
+    /// and merges shards, and adjusts which nodes store which rows. Can block for seconds on an unreachable node.
+    void maintain_shards();
     /// Ends the term because another node may be the leader. Waiting requests fail.
     void end();
 
@@ -250,7 +251,7 @@ class LeaderTerm {
     std::set<RaftNode> being_dropped_;
     std::vector<RaftNode> nodes_to_drop_;
     std::map<RaftNode, RaftIndex> dropped_at_;  // the index of each node's last DropLocks
-    // Used only by maintain()
+    // Used only by maintain_shards()
     std::int64_t shards_looked_at_ = 0;
     std::int64_t suspicious_until_ = 0;
     std::int64_t look_for_parts_at_ = 0;

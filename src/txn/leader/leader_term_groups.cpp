@@ -202,7 +202,7 @@ void LeaderTerm::maintain_commit_groups(std::int64_t now) {
     constexpr std::int64_t kPauseFactor = 20, kMaxPauseNanos = 5'000'000'000;
     if (now < plan_groups_at_) return;
     (void)resize_commit_groups();
-    if (is_open()) (void)erase_unused_rules();  // it takes locks, and this thread opens the term
+    if (is_open()) (void)erase_unused_rules();  // it takes locks
     (void)balance_commit_groups(now);
     plan_groups_at_ =
         now + std::min(kPauseFactor * (parts_.clock.monotonic_nanos() - now), kMaxPauseNanos);
