@@ -54,11 +54,13 @@ void RaftReplica::handle_quiesce_signal(RaftNode from, const RaftFrame& frame) {
         quiescence_.set_proposal(from, message.term);
         return;
     }
-    // A vote request from the leader means that it has stepped down. A quiesced follower ignores other senders.
-    if (leads || quiescence_.is_woken_by(from)) {
-        if (std::holds_alternative<RequestVote>(message.body)) timers_.clear_leader_contact();
-        stir();
-    }
+    // A quiesced follower ignores senders other than its leader.
+    const bool wakes = leads || quiescence_.is_woken_by(from);
+    // A vote request from the leader means that it has stepped down, although its node keeps sending.
+    if (std::holds_alternative<RequestVote>(message.body) &&
+        (wakes || core_->status().leader == from))
+        timers_.clear_leader_contact();
+    if (wakes) stir();
 }
 
 void RaftReplica::notify_leader_awake() {
