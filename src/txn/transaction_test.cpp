@@ -12,6 +12,7 @@
 #include "runtime/worker_pool.h"
 #include "storage/memory_store.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "txn/locks/lock_table.h"
 #include "txn/node/node_storage.h"
 #include "txn/transaction_manager.h"
 
@@ -314,6 +315,25 @@ TEST_CASE("transfers between fibers keep their sum") {
     }
     for (Event& event : ended) wait_uninterrupted(event);
     CHECK(committed > kClients * kTransfers / 2);
+}
+
+TEST_CASE("snapshots of other nodes hold back the GC horizon, except at a restart") {
+    Node node;
+    auto slot = node.manager().attach_session(1);
+    write(*node.storage, *slot, 1, "old");
+    const Timestamp remote = node.manager().visible();
+    write(*node.storage, *slot, 1, "new");
+    const Timestamp collected = node.manager().advance_horizon(false);
+    REQUIRE(collected > remote);
+
+    LockTable locks;
+    TransactionManagerOptions options;
+    options.needed_elsewhere = [&] { return remote; };
+    TransactionManager restarted(node.storage->store(), locks, node.manager().commits(),
+                                 system_runtime().clock, options);
+    CHECK(restarted.advance_horizon(false) == collected);
+    write(*node.storage, *slot, 1, "newer");
+    CHECK(restarted.advance_horizon(false) == collected);
 }
 
 }  // namespace
