@@ -20,6 +20,7 @@
 #include "server/service_manager.h"
 #include "session/instance.h"
 #include "sysviews/list.h"
+#include "txn/leader/write_load.h"
 #include "wire/auth/hba_listing.h"
 #include "wire/wire_server.h"
 
@@ -116,7 +117,7 @@ InstanceOptions instance_options(const ServerOptions& options) {
     instance.storage.segment_disk_bytes = options.segment_disk_bytes;
     instance.storage.tiny_segments = options.tiny_segments;
     instance.storage.shard_bytes = options.shard_bytes;
-    instance.storage.shard_writes = options.shard_writes;
+    instance.storage.shard_writes = options.shard_writes.value_or(kDefaultShardWrites);
     instance.storage.digest_interval = std::chrono::seconds(options.digest_seconds);
     instance.storage.scrub_interval = std::chrono::seconds(options.scrub_seconds);
     instance.storage.report = write_log;

@@ -40,7 +40,8 @@ struct ServerOptions {
     std::optional<std::size_t> segment_disk_bytes;
     /// The size at which a shard is split. 0 disables splitting by size.
     std::uint64_t shard_bytes = 512u << 20;
-    std::uint64_t shard_writes = 0;  // writes per second at which a shard is split; 0: never
+    std::optional<std::uint64_t>
+        shard_writes;  // writes per second at which a shard is split; 0: never
     // Interval between consistency checks, in which the nodes compare digests of all rows. 0 means only on request.
     int digest_seconds = 300;
     // Interval between scrubs, which check the stored data for corruption. 0 means only on request.

@@ -131,9 +131,10 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
                     "(default: 512MB)")
         ->transform(CLI::AsSizeValue(false));
     command
-        .add_option("--shard-writes", options.shard_writes,
-                    "Rows and index entries written per second above which a shard is split in a "
-                    "cluster; 0 disables splitting by load (default: 0)")
+        .add_option(
+            "--shard-writes", options.shard_writes,
+            "Rows and index entries written per second above which a shard is split in a "
+            "cluster; 0 disables splitting by load (default: 5000 with commit groups, otherwise 0)")
         ->check(CLI::NonNegativeNumber);
     command
         .add_option("--digest-interval", options.digest_seconds,

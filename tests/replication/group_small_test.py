@@ -67,8 +67,25 @@ def test_two_replicas_move_and_survive_the_loss_of_their_leader(cluster):
     cluster.nodes[second - 1].start()
 
 
-def test_other_work_continues_without_the_only_replica(cluster):
+def test_prepared_transactions_end_while_the_group_of_their_locks_is_down(cluster):
     create(cluster, "plain", "replicas = 0")
+    retry(cluster, "BEGIN", "UPDATE single SET n = 1 WHERE id = 1", "PREPARE TRANSACTION 'writes'")
+    retry(cluster, "BEGIN", "UPDATE plain SET n = 7", "SELECT FROM single WHERE id = 2 FOR UPDATE",
+          "PREPARE TRANSACTION 'locks'")
+    retry(cluster, "BEGIN", "SELECT FROM single WHERE id = 3 FOR UPDATE", "PREPARE TRANSACTION 'stays'")
+    cluster.nodes[3].kill()
+    # This statement makes the leader check the groups, which saves a timeout below.
+    create(cluster, "movable", "replicas = 1, placement = 'disk=ssd'")
+    retry(cluster, "ROLLBACK PREPARED 'writes'")
+    retry(cluster, "COMMIT PREPARED 'locks'")
+    equal(retry(cluster, "SELECT DISTINCT n FROM plain"), [(7,)])
+    move = f"ALTER SHARD {shard_of(cluster, 'movable')[0]} MOVE REPLICA FROM NODE {retry(cluster, places('movable'))[0][0]}"
+    cluster.fails("55000", move + " TO NODE 4")
+    cluster.nodes[3].start()
+    cluster.wait_for("SELECT id, n FROM single WHERE id <= 3 ORDER BY id FOR UPDATE SKIP LOCKED", [(1, 0), (2, 0)])
+
+
+def test_other_work_continues_without_the_only_replica(cluster):
     cluster.nodes[3].kill()
     retry(cluster, "BEGIN", "UPDATE plain SET n = 1", "SELECT FROM pair FOR UPDATE", "PREPARE TRANSACTION 'p'")
     retry(cluster.nodes[1], "COMMIT PREPARED 'p'")
@@ -80,6 +97,7 @@ def test_other_work_continues_without_the_only_replica(cluster):
 
 def test_a_lost_node_is_removed_once_its_table_is_truncated(cluster):
     cluster.fails("55000", "ALTER NODE 4 REMOVE")
+    retry(cluster, "ROLLBACK PREPARED 'stays'")
     retry(cluster, "ALTER NODE 3 SET (rack = 'r4')", "TRUNCATE single")
     retry(cluster, "ALTER NODE 4 REMOVE")
     cluster.wait_for("SELECT count(*) FROM aerolith.nodes", 3)

@@ -29,6 +29,10 @@ Status move_replica(GroupPlacement& placement, const KeySpan& keys, RaftNode fro
 
     for (const std::uint64_t group : directory.pool(source->policy)) {
         if (directory.find(group)->members != members) continue;
+        if (directory.is_down(group))
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "cannot move a replica of shard {}: commit group {} is down",
+                         shard.id.value, group);
         ShardAssignment assignment(placement);
         const auto is_moved = [&](std::size_t i) {
             return keys.contains(assignment.slices()[i].keys.start);

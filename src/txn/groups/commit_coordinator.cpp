@@ -2,6 +2,7 @@
 
 #include "cluster/commands/notify.h"
 #include "txn/commit/written_keys.h"
+#include "txn/groups/lost_participants.h"
 #include "txn/groups/write_splitter.h"
 #include "txn/prepared/prepared_transaction.h"
 
@@ -23,8 +24,19 @@ class CommitCoordinator {
     Status run() {
         if (!request_.ends_prepared.empty()) TRY(find_prepared_groups());
         TRY(split());
-        if (open_.empty()) return host_.commits.commit(owner_, std::move(request_));
+        if (open_.empty()) {
+            if (!prepared_in_.empty()) record_prepared_groups();
+            return host_.commits.commit(owner_, std::move(request_));
+        }
+        Status outcome = attempt_until_routed();
+        if (outcome.ok() || !refused_ || host_.disabled == GroupGuard::kConfirmedAbort ||
+            confirm_abort(groups_, refused_->id, refused_->participants, cancel_))
+            return outcome;
+        return cancel_.is_cancelled() ? commit_wait_cancelled() : outcome_unknown();
+    }
 
+  private:
+    Status attempt_until_routed() {
         id_ = {host_.system.visible(), locks_.id()};
         for (Deadline deadline = host_.system.next_leader_deadline();; ++id_.attempt) {
             Status outcome = attempt();
@@ -42,7 +54,6 @@ class CommitCoordinator {
         }
     }
 
-  private:
     Status attempt() {
         std::vector<GroupId> participants;
         if (has_system_share_) participants.push_back(kSystemGroup);
@@ -62,17 +73,9 @@ class CommitCoordinator {
         return {};
     }
 
-    /// Returns the key of the row that lists the groups in which a prepared transaction holds locks.
-    static std::string prepared_groups_key(std::string_view id) {
-        return keys_of_index(kPreparedIndexId).start.append("g").append(id);
-    }
-
     Status find_prepared_groups() {
-        RowBuffer row;
-        const MvccStore::Version version =
-            TRY(host_.store.latest(prepared_groups_key(request_.ends_prepared), row));
-        if (version.found && !version.deleted)
-            prepared_in_ = TRY(decode_group_fields<std::vector<GroupId>>(row.view()));
+        prepared_in_ = TRY(read_prepared_groups(host_.store, request_.ends_prepared));
+        directory_ = TRY(GroupDirectory::read(host_.store));
         return {};
     }
 
@@ -130,7 +133,9 @@ class CommitCoordinator {
 
     void add_locks() {
         for (const GroupId group : locks_.locked_groups()) share_of(group);
-        for (const GroupId group : prepared_in_) share_of(group);
+        // A group that is down releases the locks when it returns; see release_ended_holds().
+        for (const GroupId group : prepared_in_)
+            if (!directory_.is_down(group)) share_of(group);
     }
 
     /// The system group's leader orders the commits of serializable transactions, and of those with a transaction ID.
@@ -222,6 +227,7 @@ class CommitCoordinator {
     /// Requests the open votes once. Fails if the transaction is aborted.
     Status exchange_votes() {
         CancelToken never;
+        refused_.reset();
         // The groups that this node leads work while the remote calls block.
         for (const auto& [group, request] : open_)
             if (const auto own = open_.size() > 1 ? groups_.leader(group) : nullptr)
@@ -246,6 +252,7 @@ class CommitCoordinator {
         // The group may have forgotten that it once accepted.
         if (refusal->time.timestamp >= timestamp_after(id_.began, kCommitLifetime))
             return outcome_unknown();
+        note_refusal();
         has_moved_ = refusal->kind == GroupVote::Kind::kMoved && !failure_;
         resolve(std::nullopt);
         if (failure_) return std::move(*failure_);
@@ -253,6 +260,13 @@ class CommitCoordinator {
                      "could not serialize access because a commit group gave up waiting for the "
                      "commit")
             .hint("The transaction might succeed if retried.");
+    }
+
+    void note_refusal() {
+        if (has_system_share_ || open_.size() + voted_.size() == 1) return;
+        refused_ = RefusedAttempt{id_, {}};
+        for (const auto& [group, request] : open_) refused_->participants.push_back(group);
+        for (const auto& [group, request] : voted_) refused_->participants.push_back(group);
     }
 
     // The caller releases the table locks next, so the requests in flight must expire first.
@@ -295,6 +309,12 @@ class CommitCoordinator {
     std::set<GroupId> keeping_locks_;  // the groups that have voted kMoved
     bool has_moved_ = false;           // the attempt has failed only with kMoved
     std::vector<GroupId> accepted_, without_locks_, prepared_in_;
+    GroupDirectory directory_;  // read only to end a prepared transaction
+    struct RefusedAttempt {
+        CommitId id;
+        std::vector<GroupId> participants;
+    };
+    std::optional<RefusedAttempt> refused_;  // the last attempt, if its abort needs confirm_abort()
     OracleTime time_;
     Timestamp expires_;
     std::optional<Error> failure_;  // the reason for which the open groups are asked to refuse

@@ -54,6 +54,7 @@ enum class GroupGuard : std::uint8_t {
     kHighWaterMark,
     kResolvedBelowPending,
     kRemoteHorizon,
+    kConfirmedAbort,
 };
 
 }  // namespace aerolith

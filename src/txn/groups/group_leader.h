@@ -81,6 +81,13 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Erases the oldest votes if they precede `period`; see CommitId::period_of().
     void forget_votes_before(std::string_view period);
 
+    // --- Prepared transactions that have ended without this group (lost_participants.cpp)
+    /// Returns PreparedHolds::all().
+    std::map<std::string, GlobalTransactionId> prepared_holds();
+    /// Logs the release of the locks, unless `holder` no longer has them or a pending commit names the same ID. Later
+    /// holders see the commits up to `ended`.
+    void release_hold(const std::string& id, GlobalTransactionId holder, OracleTime ended);
+
     // --- Handovers (group_leader_moves.cpp). Only the ShardMover calls these.
     GroupOwnership ownership();
     /// Returns the highest AdoptKeys::map_index. An older shard map would send the adopted keys back.
@@ -90,7 +97,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Result<std::string> release(const KeySpan& span, GroupId recipient, CancelToken& cancel);
     /// Returns the request for the recipient. Fails with 57P03 if there are no outgoing keys.
     Result<AdoptKeys> export_outgoing();
-    /// Erases the outgoing rows. REQUIRES: the recipient has adopted them.
+    /// Erases the outgoing rows. REQUIRES: the recipient has adopted them, or is lost.
     Status forget_outgoing(CancelToken& cancel);
 
     /// The first bytes of the names of the group's records

@@ -191,7 +191,9 @@ Result<PlacedRanges> placed_ranges_of_groups(CommitGroups& groups) {
             return directory.find(piece.group) &&
                    directory.find(piece.group)->policy != ReplicaPolicy();
         };
-        if (policy == ReplicaPolicy() && std::ranges::none_of(pieces, is_placed)) continue;
+        if (policy == ReplicaPolicy() && spec->members.empty() &&
+            std::ranges::none_of(pieces, is_placed))
+            continue;
         std::set<RaftNode> wanted;
         if (spec->policy == policy)
             wanted = spec->members.empty() ? copies[slice.group] : spec->members;

@@ -1,5 +1,6 @@
 
 #include "txn/groups/commit_groups.h"
+#include "txn/groups/lost_participants.h"
 
 namespace aerolith {
 
@@ -105,7 +106,10 @@ Status CommitGroups::forget_outcomes() {
     constexpr std::size_t kMaxRows = 65536;
     const std::string period = CommitId::period_of(
         rows_.resolved().wall_micros() - std::chrono::microseconds(kCommitLifetime).count());
-    for (const auto& each : leaders()) each->forget_votes_before(period);
+    for (const auto& each : leaders()) {
+        each->forget_votes_before(period);
+        TRY(release_ended_holds(host_, *each, stopping_));
+    }
     if (!host_.system.leads(host_.system.current())) return {};
     KeyValueBatch votes;
     const auto cursor = host_.store.scan({system_vote_key({}), system_vote_key(period)},

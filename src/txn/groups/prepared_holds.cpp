@@ -5,6 +5,7 @@ namespace aerolith {
 void PreparedHolds::add(const std::string& id, const Record& record) {
     const GlobalTransactionId holder{kNoGateway, ++last_number_};
     locks_.restore(locks_.holder(holder), record.spilled_locks, record.locks);
+    remove(id);
     holds_[id] = holder;
 }
 

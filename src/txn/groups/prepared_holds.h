@@ -20,7 +20,9 @@ class PreparedHolds {
 
     explicit PreparedHolds(KeyLockTable& locks) : locks_(locks) {}
 
-    /// Takes the locks without checking for conflicts.
+    /// Returns the lock holders by the ID of their prepared transaction.
+    const std::map<std::string, GlobalTransactionId>& all() const { return holds_; }
+    /// Takes the locks without checking for conflicts, and releases those of an earlier transaction with this ID.
     void add(const std::string& id, const Record& record);
     /// Releases the locks, if the group has any.
     void remove(const std::string& id);

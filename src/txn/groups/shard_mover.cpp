@@ -6,11 +6,27 @@
 
 namespace aerolith {
 
+// Each index that stays behind divides the key ranges of two groups, which every handover logs, and costs the move of
+// its neighbours another handover.
+bool ShardMover::moves_although_dropped(const KeySpan& index, const GroupDirectory& directory) {
+    constexpr std::uint64_t kMaxBytes = 256u << 10;
+    const Shard& shard = (*shards_)[shard_at(*shards_, index.start)];
+    const GroupSpec* own = directory.find(leader_->group());
+    return own && shard.group != leader_->group() && index.end <= rows_of(shard).end &&
+           directory.accepts(shard.group, own->policy) && !directory.is_down(shard.group) &&
+           host_.store.engine().approximate_bytes(Family::kRows, index.start, index.end) <=
+               kMaxBytes;
+}
+
 Result<SpanSet> ShardMover::movable_keys() {
     SpanSet keys = leader_->ownership().owned;
     const auto dropped = TRY(read_dropped_indexes(host_.store));
     SpanSet dropped_keys;
-    for (const auto& [index, dropped_at] : dropped) dropped_keys.add(keys_of_index(index));
+    const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
+    for (const auto& [index, dropped_at] : dropped)
+        if (const KeySpan span = keys_of_index(index);
+            keys.first_within(span) && !moves_although_dropped(span, directory))
+            dropped_keys.add(span);
     keys.remove(dropped_keys);
     return keys;
 }
@@ -78,6 +94,11 @@ Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, CancelTok
 Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
     const GroupOwnership state = leader_->ownership();
     if (!state.outgoing) return std::size_t{0};
+    // A group is declared lost only after all keys without a live owner have been dropped.
+    if (TRY(GroupDirectory::read(host_.store)).is_lost(state.recipient)) {
+        TRY(leader_->forget_outgoing(cancel));
+        return std::size_t{0};
+    }
     std::map<GroupId, AdoptKeys> requests;
     AdoptKeys& request = requests[state.recipient];
     request = TRY(leader_->export_outgoing());
@@ -98,6 +119,8 @@ void ShardMover::finish_jobs(const SpanSet& movable) {
             ++job;
             continue;
         }
+        const std::uint64_t done = job->second.record().done;
+        job->second.progress(done, done);  // the total was an estimate
         job->second.finish();
         job = jobs_.erase(job);
     }

@@ -21,7 +21,9 @@ class ShardMover {
     Result<bool> step(CancelToken& cancel);
 
   private:
-    /// Returns the keys that may move now, which excludes dropped indexes.
+    /// Returns whether a dropped index is small, and the shard map assigns it to another group of the same policy.
+    bool moves_although_dropped(const KeySpan& index, const GroupDirectory& directory);
+    /// Returns the keys that may move now, which excludes the other dropped indexes.
     Result<SpanSet> movable_keys();
     /// Returns whether keys may be released to the group now.
     Result<bool> is_ready(GroupId recipient, CancelToken& cancel);

@@ -4,6 +4,11 @@
 #include "txn/groups/group_placement.h"
 
 namespace aerolith {
+
+static std::uint64_t shard_writes_or(const ClusterTransactionsOptions& options,
+                                     std::uint64_t by_default) {
+    return options.shard_writes == kDefaultShardWrites ? by_default : options.shard_writes;
+}
 namespace {
 
 /// Returns a number above any that an earlier process of this node can have used, assuming at most a million commits
@@ -32,18 +37,19 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
     : source_(source),
       runtime_(runtime),
       origins_(source.self()),
-      service_({source, replica, store, runtime.clock, *options.map, options.part_bytes,
-                options.shard_bytes, options.shard_writes, std::move(options.placement_members),
-                options.rows, options.byzantine, options.spill,
-                [&network](RaftNode node, const RecallMessage& recall) {
-                    network.send(node, PeerService::kLeader, encode_request(recall));
-                },
-                options.commit_groups, options.disabled_ssi_guard,
-                options.disabled_guard == GroupGuard::kGracePeriod,
-                options.on_activation && !options.byzantine,
-                [&network](RaftNode node) { return network.connected(node); }},
-               network, options.members, options.times,
-               [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
+      service_(
+          {source, replica, store, runtime.clock, *options.map, options.part_bytes,
+           options.shard_bytes, shard_writes_or(options, 0), std::move(options.placement_members),
+           options.rows, options.byzantine, options.spill,
+           [&network](RaftNode node, const RecallMessage& recall) {
+               network.send(node, PeerService::kLeader, encode_request(recall));
+           },
+           options.commit_groups, options.disabled_ssi_guard,
+           options.disabled_guard == GroupGuard::kGracePeriod,
+           options.on_activation && !options.byzantine,
+           [&network](RaftNode node) { return network.connected(node); }},
+          network, options.members, options.times,
+          [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
       client_(source, network, service_, replica, options.timeouts, runtime.random.next()),
       locks_(client_, snapshots_, origins_, gateway_lock_bytes(options.spill),
              options.calls_before_lease, [this] { wake(); }),
@@ -57,22 +63,22 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                                                         *options.byzantine, store, *quorum_);
     }
     if (options.on_activation && !options.byzantine) {
-        groups_ =
-            std::make_unique<CommitGroups>(CommitGroupsHost{{0, &store},
-                                                            options.disabled_guard,
-                                                            options.find_replica,
-                                                            options.members,
-                                                            store,
-                                                            network,
-                                                            runtime,
-                                                            options.spill,
-                                                            client_,
-                                                            snapshots_,
-                                                            locks_,
-                                                            commits_,
-                                                            *options.map,
-                                                            options.shard_writes},
-                                           options.commit_groups, std::move(options.on_activation));
+        groups_ = std::make_unique<CommitGroups>(
+            CommitGroupsHost{{0, &store},
+                             options.disabled_guard,
+                             options.find_replica,
+                             options.members,
+                             store,
+                             network,
+                             runtime,
+                             options.spill,
+                             client_,
+                             snapshots_,
+                             locks_,
+                             commits_,
+                             *options.map,
+                             shard_writes_or(options, kGroupShardWrites)},
+            options.commit_groups, std::move(options.on_activation));
         follow_activation();
     }
     replica.set_origins(&origins_);

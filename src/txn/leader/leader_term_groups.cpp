@@ -123,7 +123,13 @@ Status LeaderTerm::move_group_replica(const PlacementChange& order) {
     if (order.spans.size() != 1) return FieldReader::corrupt();
     const KeySpan keys{std::string(order.spans[0].start), std::string(order.spans[0].end)};
     return change_groups([&](GroupPlacement& placement) -> Status {
-        return move_replica(placement, keys, order.node, order.to, TRY(nodes_for_groups(parts_)));
+        const CommitGroupsHost& host = parts_.rows->groups.load()->host();
+        const PlacementMembers nodes = TRY(nodes_for_groups(parts_));
+        observe_groups(placement.directory, host, nodes.all);
+        TRY(move_replica(placement, keys, order.node, order.to, nodes));
+        if (order.to == host.system.self() || host.network.connected(order.to)) return {};
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot move these rows to node {}: it is down", order.to);
     });
 }
 
@@ -157,7 +163,8 @@ Status LeaderTerm::erase_unused_rules() {
 }
 
 Status LeaderTerm::balance_commit_groups(std::int64_t now) {
-    if (parts_.shard_bytes == 0 && parts_.shard_writes == 0) return {};
+    const std::uint64_t shard_writes = parts_.rows->groups.load()->host().shard_writes;
+    if (parts_.shard_bytes == 0 && shard_writes == 0) return {};
     const GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));
     const ShardAssignment assignment(seen);
     // After a move, the write rates are wrong until the new owner has sampled a whole window.
@@ -172,9 +179,8 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
             return Status();
         });
     };
-    const GroupBalance balance(seen.shards, assignment, loads,
-                               {parts_.shard_bytes, parts_.shard_writes});
-    if (parts_.shard_writes == 0 || now >= settles_at) {
+    const GroupBalance balance(seen.shards, assignment, loads, {parts_.shard_bytes, shard_writes});
+    if (shard_writes == 0 || now >= settles_at) {
         if (const auto shards = balance.rebalanced()) return replace_map(*shards);
     }
     rates_settle_at_ = settles_at;

@@ -120,6 +120,20 @@ class GuardScripts {
         return select_at(kOracle, a_) != expected || select_at(kOracle, b_) != expected;
     }
 
+    /// One group refuses, and the other does not learn of it. It would commit if the first were then lost.
+    bool error_precedes_abort() {
+        cluster_.hold([this](const Message& each) {
+            if (Cluster::is(each, kReply, GroupMessage::kVote) && each.caller == kLeaderA)
+                return has_refused_ = true;
+            return Cluster::is(each, kOneWay, GroupMessage::kResolve) ||
+                   (Cluster::is(each, kRequest, GroupMessage::kVote) && each.caller == kGateway &&
+                    each.callee == kLeaderB && !has_refused_);
+        });
+        const Cluster::Task writer = cluster_.spawn(kGateway, Cluster::update({a_, b_}));
+        if (cluster_.join(writer)) cluster_.fail("the commit was not refused");
+        return failure().empty() && (*writer)->error().state() != outcome_unknown().state();
+    }
+
     /// A leader is replaced while it takes its followers for busy, because the beginnings of messages keep arriving.
     bool deposed_leader_reads() {
         TransactionNode& deposed = cluster_.at(kLeaderA);
@@ -246,7 +260,7 @@ class GuardScripts {
 
     bool is_paused_ = false;
     int first_ = 0, second_ = 0;  // the values that were read
-    bool trusts_catalog_ = false;
+    bool trusts_catalog_ = false, has_refused_ = false;
     std::string delayed_;  // a one-way message
     Cluster cluster_;
     const std::string a_ = cluster_.key_in(kGroupA), b_ = cluster_.key_in(kGroupB);
@@ -265,6 +279,7 @@ constexpr GuardScenario kGuardScenarios[] = {
      &GuardScripts::commit_is_below_resolved},
     {GroupGuard::kRemoteHorizon, "remote horizon", &GuardScripts::archive_has_gap},
     {GroupGuard::kLoggedRefusal, "logged refusal", &GuardScripts::commit_is_partial},
+    {GroupGuard::kConfirmedAbort, "confirmed abort", &GuardScripts::error_precedes_abort},
     {GroupGuard::kLeaseCheck, "lease check", &GuardScripts::deposed_leader_reads},
     {GroupGuard::kTableLockFence, "table lock fence", &GuardScripts::locked_table_changes},
     {GroupGuard::kPointReadWait, "point read wait", &GuardScripts::point_read_is_stale},
