@@ -7,6 +7,29 @@ CALL emit('catalog_rows.def', $$
     UNION ALL SELECT 'FIXED_TABLE("pg_catalog", "pg_stat_slru")'
     UNION ALL SELECT format('FIXED_ROW("%s%s\t2000-01-01 00:00:00+00")', name, repeat('\t0', 7)) FROM pg_stat_slru $$);
 
+-- {oid, name, access method}: the operator families.
+CALL emit('operator_families.def', $$
+    SELECT format('{%s, "%s", "%s"},', f.oid, opfname, amname)
+    FROM pg_opfamily f JOIN pg_am m ON m.oid = opfmethod ORDER BY f.oid $$);
+
+-- {family, is a function, number, left type, right type}: the members of the operator families.
+CALL emit('family_members.def', $$
+    SELECT format('{%s, false, %s, %s, %s},', amopfamily, amopstrategy, amoplefttype, amoprighttype) FROM pg_amop
+    UNION ALL
+    SELECT format('{%s, true, %s, %s, %s},', amprocfamily, amprocnum, amproclefttype, amprocrighttype) FROM pg_amproc
+    ORDER BY 1 $$);
+
+-- {name, access method, type}: the default operator classes.
+CALL emit('default_classes.def', $$
+    SELECT format('{"%s", "%s", %s},', opcname, amname, opcintype)
+    FROM pg_opclass c JOIN pg_am m ON m.oid = opcmethod WHERE opcdefault ORDER BY c.oid $$);
+
+-- The index support functions that SQL cannot call, as TypeFunction initializers.
+CALL emit('index_support_functions.def', $$
+    SELECT format('{%s, "%s", %s, "%s", Volatility{%L}, %s},', oid, proname, prorettype, proargtypes, provolatile,
+                  proisstrict::text)
+    FROM pg_proc WHERE oid IN (SELECT amproc FROM pg_amproc) AND 'internal'::regtype = ANY (proargtypes) ORDER BY oid $$);
+
 -- KEY(oid, name, table, 'p' for primary or 'u' for unique, column numbers): the keys of the system tables.
 CALL emit('keys.def', $$
     SELECT format('KEY(%s, "%s", %s, %L, "%s")', conindid, conname, conrelid, contype, array_to_string(conkey, ' '))

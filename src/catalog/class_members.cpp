@@ -1,5 +1,6 @@
 #include "catalog/class_members.h"
 #include "catalog/object_parts.h"
+#include "catalog/user_index_methods.h"
 #include "functions/registry.h"
 
 namespace aerolith {
@@ -33,7 +34,8 @@ const OperatorSpec* class_operator(const OperatorClassDescriptor& of, int strate
 
 bool has_built_in_equality(const OperatorClassDescriptor& of, const Catalog& catalog) {
     const OperatorSpec* equals = Registry::instance().find_operator("=", of.type, of.type);
-    const OperatorSpec* member = class_operator(of, of.method == "btree" ? 3 : 1, catalog);
+    const OperatorSpec* member =
+        class_operator(of, base_index_method(of.method, catalog) == "btree" ? 3 : 1, catalog);
     return equals && member && member->function == equals->function;
 }
 

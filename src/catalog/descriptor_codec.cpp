@@ -14,7 +14,7 @@ constexpr bool is_enumerator(BoundValue::Kind kind) {
     return kind <= BoundValue::Kind::kNull;
 }
 constexpr bool is_enumerator(IndexColumn::Form form) {
-    return form <= IndexColumn::Form::kComparisonKey;
+    return form <= IndexColumn::Form::kOpaque;
 }
 constexpr bool is_enumerator(BoundTree::Kind kind) {
     return kind <= BoundTree::Kind::kExpiry;
@@ -379,6 +379,7 @@ class DescriptorMapper {
 
     void map(FamilyMember& d, catalog_proto::FamilyMember& m) {
         VALUE(oid), VALUE(is_function), VALUE(number), VALUE(left), VALUE(right), VALUE(object);
+        VALUE(sort_family);
     }
 
     void map(OperatorName& d, catalog_proto::OperatorName& m) {

@@ -127,7 +127,7 @@ MEMBERS(PublicationDescriptor, static_cast<ObjectHead&>(d), d.all_tables, d.even
 MEMBERS(PublicationTableDescriptor, static_cast<ObjectHead&>(d), d.publication, d.table, d.columns,
         d.filter)
 MEMBERS(PublicationSchemaDescriptor, static_cast<ObjectHead&>(d), d.publication, d.published)
-MEMBERS(FamilyMember, d.oid, d.is_function, d.number, d.left, d.right, d.object)
+MEMBERS(FamilyMember, d.oid, d.is_function, d.number, d.left, d.right, d.object, d.sort_family)
 MEMBERS(OperatorFamilyDescriptor, static_cast<ObjectHead&>(d), d.method, d.members)
 MEMBERS(OperatorClassDescriptor, static_cast<ObjectHead&>(d), d.method, d.family, d.type,
         d.key_type, d.is_default, d.members)

@@ -170,6 +170,9 @@ struct IndexColumn {
         kTerms,     ///< the value's terms: a GiST index that is stored as an inverted index
         /// The value's comparison key under a nondeterministic collation. `sort_collation` is a KeyRule.
         kComparisonKey,
+        /// Only whether the value is NULL, because a user-defined function compares the values. `sort_collation` is the
+        /// collation of that function's arguments.
+        kOpaque,
     };
     Form form = Form::kPlain;
     std::string sort_collation = {}, collation_version = {};

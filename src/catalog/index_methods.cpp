@@ -37,6 +37,11 @@ const IndexMethod* find_index_method(std::string_view name) {
 const IndexMethod& method_of(const IndexDescriptor& index) {
     const IndexMethod* method = find_index_method(index.method);
     ASSERT(method);
+    // Terms cannot be extracted from opaque columns, so such a GIN index has one entry per row.
+    static constexpr IndexMethod kOpaqueGin{.name = "gin", .can_multi_column = true};
+    if (method->kind == IndexKind::kInverted && !index.columns.empty() &&
+        index.columns[0].form == IndexColumn::Form::kOpaque)
+        return kOpaqueGin;
     return *method;
 }
 

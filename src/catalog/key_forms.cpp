@@ -79,6 +79,7 @@ Status check_collation_versions(const IndexDescriptor& index) {
 }
 
 void append_formed_key(const IndexColumn& column, Datum value, std::string& out) {
+    if (column.form == KeyForm::kOpaque) return;
     if (column.form == KeyForm::kSpatial)
         return SpatialKey::of(extent_of(column.type.oid, value)).append_to(out);
     const Oid type = column.type.oid;

@@ -17,9 +17,10 @@ TypePtr creating_type(Oid object, const Catalog& catalog) {
 }
 
 bool member_exists(const FamilyMember& member, const Catalog& catalog) {
-    return std::ranges::all_of(std::array{member.left, member.right, member.object}, [&](Oid oid) {
-        return oid < kFirstUserOid || descriptor_for(oid, catalog) != kInvalidOid;
-    });
+    return std::ranges::all_of(
+        std::array{member.left, member.right, member.object, member.sort_family}, [&](Oid oid) {
+            return oid < kFirstUserOid || descriptor_for(oid, catalog) != kInvalidOid;
+        });
 }
 
 RelationPtr table_of_object(Oid object, const Catalog& catalog) {

@@ -3,7 +3,7 @@
 #include "catalog/descriptors.h"
 #include "catalog/stored_field.h"
 
-// User-defined operator families and classes. Hash partition keys can use them, but indexes cannot.
+// User-defined operator families and classes. See class_members.h for their use.
 namespace aerolith {
 
 /// An operator or support function of a family: a row of pg_amop or pg_amproc.
@@ -12,9 +12,11 @@ struct FamilyMember {
     bool is_function = false;
     std::int16_t number = 0;  // the strategy or support number
     Oid left = kInvalidOid, right = kInvalidOid;
-    Oid object = kInvalidOid;  // the operator or function
+    Oid object = kInvalidOid;       // the operator or function
+    Oid sort_family = kInvalidOid;  // the B-tree family of a FOR ORDER BY operator
 };
 
+/// A descriptor with the OID of a built-in family holds the members that were added to that family.
 struct OperatorFamilyDescriptor : ObjectHead {
     // Identifies this kind of object in storage keys; never change it
     static constexpr char kClass = 'F';
@@ -28,7 +30,8 @@ struct OperatorFamilyDescriptor : ObjectHead {
 
     std::vector<Oid> needs() const { return {}; }
     void visit_oids(auto&& visit) {
-        for (FamilyMember& each : members) visit(each.oid, each.left, each.right, each.object);
+        for (FamilyMember& each : members)
+            visit(each.oid, each.left, each.right, each.object, each.sort_family);
     }
     void map_fields(auto& mapper) { STORED_FIELD(method), STORED_FIELD(members); }
 };

@@ -1,6 +1,7 @@
 #include "catalog/references.h"
 
 #include "catalog/tree_owners.h"
+#include "catalog/user_index_methods.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -50,6 +51,8 @@ References references_of(Oid object, const Catalog& catalog) {
     catalog.with_object(object, [&]<class Descriptor>(const Descriptor& descriptor) {
         found.required.insert(descriptor.schema);
         for (Oid needed : descriptor.needs()) found.others.insert(needed);
+        if constexpr (std::is_same_v<Descriptor, OperatorFamilyDescriptor>)
+            found.required.insert(user_access_method(descriptor.method, catalog));
         if constexpr (std::is_same_v<Descriptor, TypeDescriptor>) {
             if (descriptor.range) found.required.insert(user_collation_oid(descriptor.collation));
             add_referenced_type(descriptor.base.oid, found);

@@ -16,6 +16,10 @@ constexpr TypeFunction kFunctions[] = {
 #undef TYPE_FUNCTION
 };
 
+constexpr TypeFunction kIndexSupportFunctions[] = {
+#include "postgresql/index_support_functions.def"
+};
+
 constexpr TypeIo kTypeIo[] = {
 #define TYPE_IO(type, input, output, receive, send, modifiers_in, modifiers_out, analyze, \
                 subscript)                                                                \
@@ -29,17 +33,25 @@ static_assert(std::ranges::is_sorted(kTypeIo, {}, &TypeIo::type));
 }  // namespace
 
 std::span<const TypeFunction> type_functions() {
-    return kFunctions;
+    static const auto* const all = [] {
+        auto* merged = new std::vector<TypeFunction>;
+        std::ranges::set_union(kFunctions, kIndexSupportFunctions, std::back_inserter(*merged), {},
+                               &TypeFunction::oid, &TypeFunction::oid);
+        return merged;
+    }();
+    return *all;
 }
 
 const TypeFunction* find_type_function(Oid oid) {
-    const auto* found = std::ranges::lower_bound(kFunctions, oid, {}, &TypeFunction::oid);
-    return found != std::end(kFunctions) && found->oid == oid ? found : nullptr;
+    const std::span<const TypeFunction> all = type_functions();
+    const auto found = std::ranges::lower_bound(all, oid, {}, &TypeFunction::oid);
+    return found != all.end() && found->oid == oid ? &*found : nullptr;
 }
 
 const TypeFunction* find_type_function(std::string_view name) {
-    const auto* found = std::ranges::find(kFunctions, name, &TypeFunction::name);
-    return found != std::end(kFunctions) ? found : nullptr;
+    const std::span<const TypeFunction> all = type_functions();
+    const auto found = std::ranges::find(all, name, &TypeFunction::name);
+    return found != all.end() ? &*found : nullptr;
 }
 
 const TypeIo* find_type_io(Oid type) {

@@ -4,6 +4,7 @@
 
 #include "catalog/extension_points.h"
 #include "catalog/native_code.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -66,7 +67,8 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
             return error(SqlState::kDatatypeMismatch,
                          "operator class \"{}\" does not accept data type {}", name,
                          format_type({column.type.oid}));
-        if (candidate == &kArrayOps && !type_info(type.element).encode_key)
+        if (candidate == &kArrayOps && !type_info(type.element).encode_key &&
+            !contains_user_order(type.oid))
             return error(SqlState::kUndefinedFunction,
                          "could not identify a comparison function for type {}",
                          format_type({type.element}));
@@ -76,6 +78,7 @@ Result<const OperatorClass*> operator_class_of(const IndexColumn& column) {
 }
 
 const OperatorClass* find_extension_class(const IndexColumn& column, std::string_view method) {
+    if (column.user_class) return nullptr;
     const TypeInfo& type = type_info(base_type(column.type).oid);
     for (const OperatorClass* candidate : extension_operator_classes())
         if (candidate->method == method &&

@@ -43,7 +43,7 @@ Error derived_constraint(const ConstraintDescriptor& constraint, const RelationP
 }
 
 Status check_may_be_key(const IndexDescriptor& index, const RelationDescriptor& table,
-                        int location) {
+                        const Catalog& catalog, int location) {
     auto refuse = [&](std::string message) {
         return Error(SqlState::kWrongObjectType, std::move(message))
             .detail("Cannot create a primary key or unique constraint using such an index.")
@@ -59,7 +59,10 @@ Status check_may_be_key(const IndexDescriptor& index, const RelationDescriptor& 
         return refuse(fmt::format("index \"{}\" contains expressions", index.name));
     if (index.predicate) return refuse(fmt::format("\"{}\" is a partial index", index.name));
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
-        if (index.columns[i].descending || index.columns[i].nulls_first ||
+        const auto chosen =
+            catalog.objects<OperatorClassDescriptor>().find(index.columns[i].user_class);
+        if ((chosen && !(chosen->is_default && chosen->method == "btree")) ||
+            index.columns[i].descending || index.columns[i].nulls_first ||
             (!index.columns[i].collation.empty() &&
              index.columns[i].collation != table.column(index.columns[i].number).collation))
             return refuse(
@@ -150,7 +153,7 @@ Status TableAlteration::adopt_index(const ast::Constraint& syntax) {
     if (index == changed.indexes.end())
         return error(SqlState::kUndefinedObject, "index \"{}\" does not exist", syntax.index_name)
             .at(syntax.location);
-    TRY(check_may_be_key(*index, *table_, syntax.location));
+    TRY(check_may_be_key(*index, *table_, context_.catalog(), syntax.location));
     const std::string name(syntax.name.empty() ? syntax.index_name : syntax.name);
     if (name != index->name)
         context_.notice(

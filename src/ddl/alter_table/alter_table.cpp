@@ -320,7 +320,7 @@ Status TableAlteration::apply(const ast::AlterTableCommand& command) {
 }
 
 Status TableAlteration::save(const RelationDescriptor& changed) {
-    TRY(check_partitioned(changed));
+    TRY(check_partitioned(changed, context_.catalog()));
     TRY(context_.store().put(changed));
     TRY(context_.catalog_changed());
     table_ = context_.catalog().relation(changed.oid);

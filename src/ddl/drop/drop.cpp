@@ -1,6 +1,7 @@
 #include "parser/ast/drop.h"
 #include "catalog/index_methods.h"
 #include "catalog/object_parts.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/dependency_lock.h"
 #include "ddl/drop/drop_plan.h"
@@ -166,7 +167,9 @@ Status drop_absent(const ObjectLookup& lookup, bool if_exists) {
         reference.name.qualified() ? relation_name(reference.name).schema : reference.on.schema;
     for (const ast::TypeName* type : reference.argument_types)
         if (type && !is_missing(schema)) schema = relation_name(type->name).schema;
-    if (!reference.method.empty() && !find_index_method(reference.method)) if_exists = false;
+    if (!reference.method.empty() &&
+        !find_index_method(base_index_method(reference.method, context.catalog())))
+        if_exists = false;
     if (!is_missing(schema)) return kind.drop_missing(lookup, if_exists);
     return report_missing(SqlState::kInvalidSchemaName, fmt::format("schema \"{}\"", schema),
                           if_exists, context);

@@ -1,4 +1,5 @@
 // The extensions in a DropPlan. An extension and its members are only dropped together.
+#include "catalog/extension_points.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/extensions/extension.h"
@@ -23,6 +24,9 @@ void DropPlan::add_extension(const ExtensionDescriptor& extension, const std::st
             add_object(object_of(member, context_));
     }
     for (Oid dependent : extension.dependents) add_extension_dependent(dependent);
+    for (const OperatorClass* each : extension_operator_classes())
+        if (each->extension == extension.name && catalog.catalog_of(each->family()))
+            add_object(object_of(each->family(), context_));
     std::map<Oid, std::vector<Item>, std::greater<>> by_class;
     for (const auto& [oid, relation] : catalog.relations()) {
         for (const IndexDescriptor& index : relation->indexes) {

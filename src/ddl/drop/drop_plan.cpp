@@ -2,6 +2,7 @@
 
 #include "catalog/inheritance.h"
 #include "catalog/object_parts.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/default_privileges.h"
 #include "ddl/access/mask_invariants.h"
@@ -319,6 +320,9 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
         find_users_of_type(oid, kInvalidOid, on, found);
     else
         find_needing(oid, on, found);
+    for (const auto& [number, family] : catalog.objects<OperatorFamilyDescriptor>())
+        if (user_access_method(family->method, catalog) == oid)
+            found.push_back(object_item(object_of(*family, context_), on));
     // A dropped column takes its default with it, so do not list the default separately.
     std::erase_if(found, [&](const Item& item) {
         return item.removal.empty() && item.column > 0 &&

@@ -79,7 +79,7 @@ Result<std::string> execute_create_index(const ast::Statement& syntax, Statement
         index.valid = context.catalog().children(table->oid).empty();
     TRY(claim_relation_name(changed.schema, index.name, index.oid, context));
     changed.indexes.push_back(index);
-    TRY(check_partitioned(changed));
+    TRY(check_partitioned(changed, context.catalog()));
     TRY(context.store().put(changed));
     TRY(context.catalog_changed());
     const RelationPtr indexed = context.catalog().relation(table->oid);

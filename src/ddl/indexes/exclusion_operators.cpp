@@ -49,7 +49,7 @@ Result<std::string> class_entry(const ast::ObjectName& written, const IndexColum
                 : !check_commutative_name(op->name).ok())
             return not_commutative(name);
         for (const FamilyMember& member : members_of_class(*chosen, catalog))
-            if (!member.is_function && member.object == op->oid)
+            if (!member.is_function && !member.sort_family && member.object == op->oid)
                 return own ? fmt::format("{}{}", kClassStrategy, member.number)
                            : std::string(op->name);
     }

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "catalog/index_methods.h"
+#include "catalog/key_equality.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/indexes/inverted_build.h"
@@ -131,8 +132,12 @@ Status fill_index(const RelationPtr& table, const IndexDescriptor& index, Statem
     std::string last;
     std::pair<std::string, std::string> duplicate;  // the first duplicate in table order
     std::size_t seen = 0;
+    const std::unique_ptr<ExecContext> exec =
+        has_opaque_unique_key(index) ? context.make_exec_context() : nullptr;
+    const auto opaque_keys = exec ? std::make_unique<OpaqueKeyVerifier>(index, *exec) : nullptr;
     const auto take = [&](std::string_view key, std::string_view value) -> Status {
         if (++seen % kVectorSize == 0) TRY(context.eval().check_interrupts());
+        if (opaque_keys && duplicate.first.empty()) duplicate = TRY(opaque_keys->add(key, value));
         if (last != key)
             last = key;
         else if (duplicate.first.empty() || value < duplicate.second)

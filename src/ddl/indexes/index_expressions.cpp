@@ -1,8 +1,12 @@
 #include "catalog/column_type.h"
 #include "catalog/index_methods.h"
+#include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/indexes/generated_names.h"
+#include "ddl/indexes/user_classes.h"
+#include "ddl/objects/operator_family.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
@@ -32,6 +36,15 @@ Status check_immutable(const Expr& expr, std::string_view part) {
     if (has_immutable_value(expr)) return {};
     return error(SqlState::kInvalidObjectDefinition,
                  "functions in index {} must be marked IMMUTABLE", part);
+}
+
+/// Gives a retyped column the default class of its new type, unless the index names another class.
+Status renew_default_class(IndexColumn& column, std::string_view method,
+                           StatementContext& context) {
+    const auto old = context.catalog().objects<OperatorClassDescriptor>().find(column.user_class);
+    if (old ? old->is_default : column.operator_class.empty())
+        column.user_class = TRY(user_class_of_column({}, method, column.type, context));
+    return {};
 }
 
 }  // namespace
@@ -74,9 +87,18 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
     }
     TRY(check_none_virtual(table_, read, "indexes"));
     choose_key_forms(index, excluding);
+    choose_opaque_columns(index, !excluding.empty(), context_.catalog());
+    warn_of_unused_classes(index, context_);
     refresh_collation_versions(index);
     if (kind_of(index) != IndexKind::kOrdered) return {};
     for (IndexColumn& column : index.columns) {
+        if (is_opaque(column) && index.unique && is_collatable_string(column.type.oid))
+            column.sort_collation = TRY(key_rules(column)).order;
+        if (is_opaque(column) && index.unique && !column.user_class &&
+            !TRY(key_rules(column)).equality.empty())
+            return not_supported(
+                "a unique key over a type with both a user-defined order and a nondeterministic "
+                "collation");
         if (column.form != IndexColumn::Form::kPlain) continue;
         const KeyRules rules = TRY(key_rules(column));
         if (!rules.equality.empty() && column.operator_class.ends_with("_pattern_ops"))
@@ -149,6 +171,9 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
             if (!part.number) TRY(check_immutable(*bound.columns[i], "expression"));
             const Oid old_type = part.type.oid;
             part.type = part.number ? table_.column(part.number).type : bound.columns[i]->type;
+            if (rewrites_rows && part.type.oid != old_type)
+                TRY(renew_default_class(part, declared_method(index, context_.catalog()),
+                                        context_));
             // Each BRIN operator class accepts only one type.
             if (index.method == "brin" && part.type.oid != old_type) part.operator_class.clear();
             if (!part.collation.empty() && type_info(part.type.oid).collation == kInvalidOid)

@@ -3,11 +3,13 @@
 
 #include "catalog/index_methods.h"
 #include "catalog/index_names.h"
+#include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "catalog/option_prefixes.h"
 #include "catalog/spatial/extent.h"
 #include "catalog/system_columns.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
 #include "ddl/extensions/extension.h"
 #include "ddl/indexes/exclusion_operators.h"
@@ -20,6 +22,7 @@
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
+#include "functions/type_functions.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -35,6 +38,19 @@ bool is_brin_class_option(std::string_view option, std::string_view name) {
     if (name.ends_with("_minmax_multi_ops")) return option == "values_per_range";
     return name.ends_with("_bloom_ops") &&
            (option == "n_distinct_per_range" || option == "false_positive_rate");
+}
+
+/// Returns the name that determines the options of the column's class. A user-defined BRIN class has the options of the
+/// built-in classes whose options function it uses.
+std::string_view name_for_options(const IndexColumn& column, std::string_view name,
+                                  const Catalog& catalog) {
+    constexpr int kBrinOptionsFunction = 5;
+    const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+    const TypeFunction* options =
+        chosen ? find_type_function(class_member(*chosen, true, kBrinOptionsFunction, catalog))
+               : nullptr;
+    if (options && options->name == "brin_bloom_options") return "brin_bloom_ops";
+    return options && options->name == "brin_minmax_multi_options" ? "brin_minmax_multi_ops" : name;
 }
 
 /// The options of operator classes size the summaries in PostgreSQL's GiST and BRIN indexes. They have no effect, since
@@ -88,9 +104,10 @@ Status check_method(const IndexDescriptor& index, bool unique = false) {
 }
 
 Status check_has_order(Type type) {
-    if (type_info(type.oid).encode_key) return {};
-    if (contains_user_order(type.oid))
-        return user_order_unsupported("a unique or ordered key", type.oid);
+    const TypeInfo& base = type_info(base_type(type).oid);
+    const bool is_container = base.is_array() || base.kind == 'c' || base.category == 'R';
+    if (type_info(type.oid).encode_key || (is_container && contains_user_order(type.oid)))
+        return {};
     return error(SqlState::kUndefinedObject,
                  "data type {} has no default operator class for access method \"btree\"",
                  format_type({type.oid}))
@@ -102,7 +119,7 @@ Status check_has_order(Type type) {
 /// GiST, SP-GiST and bloom are implemented as ordered indexes, for the types that PostgreSQL supports with them.
 Status check_takes_type(const IndexDescriptor& index, Type type, bool has_class,
                         StatementContext& context) {
-    if (!index.unique && is_user_ordered_range(type.oid)) return {};
+    if (is_user_ordered_range(type.oid)) return {};
     if (index.method == "brin" && type_info(base_type(type).oid).name == "box" &&
         spatial_family(type.oid) == SpatialFamily::kShape)
         return {};
@@ -183,10 +200,14 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
                          names[i], primary ? "primary key" : "unique")
                 .at(location);
         }
-        TRY(check_has_order(part->type));
+        const Oid user_class = syntax.has_period
+                                   ? kInvalidOid
+                                   : TRY(user_class_of_column({}, "btree", part->type, context_));
+        if (!user_class) TRY(check_has_order(part->type));
         if (primary) part->not_null = true;
         constraint.columns.push_back(part->number);
-        index.columns.push_back({part->number, nullptr, part->type, false, false});
+        index.columns.push_back(
+            {.number = part->number, .type = part->type, .user_class = user_class});
     }
     for (const ast::Identifier& name : syntax.including)
         index.included.push_back(TRY(column_named(name.name, name.location))->number);
@@ -257,9 +278,10 @@ void TableBuilder::report_implicit_index(std::string_view constraint, std::strin
 /// messages. Others are checked like foreign keys: see executor/foreign_keys/exclusion.h.
 Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     IndexDescriptor index;
-    index.options = TRY(
-        index_storage({syntax.with_options, syntax.tablespace, syntax.access_method}, context_));
-    if (!syntax.access_method.empty()) index.method = syntax.access_method;
+    if (!syntax.access_method.empty())
+        index.method = base_index_method(syntax.access_method, context_.catalog());
+    index.options =
+        TRY(index_storage({syntax.with_options, syntax.tablespace, index.method}, context_));
     index.tablespace =
         TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));
     if (kind_of(index) != IndexKind::kOrdered)
@@ -271,7 +293,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     constraint.deferrable = syntax.deferrable || syntax.initially_deferred;
     constraint.deferred = syntax.initially_deferred;
     for (const ast::ExclusionElement& exclusion : syntax.exclusions) {
-        index.columns.push_back(TRY(index_column(exclusion.element, index)));
+        index.columns.push_back(TRY(index_column(exclusion.element, index, syntax.access_method)));
         keep_class_options(exclusion.element, index);
         constraint.operators.emplace_back(
             TRY(stored_exclusion_operator(exclusion.operator_name, index, context_)));
@@ -288,7 +310,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     if (syntax.where) TRY(add_predicate(index, *syntax.where));
     TRY(choose_forms(index, constraint.operators));
     index.unique =
-        !constraint.deferrable &&
+        !constraint.deferrable && std::ranges::none_of(index.columns, is_opaque) &&
         std::ranges::count(constraint.operators, "=") == std::ssize(index.columns) &&
         std::ranges::count(index.columns, IndexColumn::Form::kSpatial, &IndexColumn::form) == 0;
     if (index.unique) {
@@ -313,6 +335,11 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
     return {};
 }
 
+bool can_key_rows(const IndexDescriptor& index) {
+    return index.primary && index.unique && !has_opaque_unique_key(index) &&
+           std::ranges::none_of(index.columns, has_collated_keys);
+}
+
 void TableBuilder::place_rows() {
     for (IndexDescriptor& index : table_.indexes) {
         if (!can_key_rows(index)) continue;
@@ -323,7 +350,9 @@ void TableBuilder::place_rows() {
 }
 
 Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
-                                               const IndexDescriptor& index) {
+                                               const IndexDescriptor& index,
+                                               std::string_view method) {
+    if (!user_access_method(method, context_.catalog())) method = index.method;
     IndexColumn part;
     if (element.expr) {
         part = TRY(index_expression(element));
@@ -345,10 +374,11 @@ Result<IndexColumn> TableBuilder::index_column(const ast::IndexElement& element,
     const std::string_view name =
         element.operator_class.empty() ? std::string_view() : element.operator_class.base();
     part.user_class =
-        user_class_of_column(element.operator_class, index.method, part.type, context_);
+        TRY(user_class_of_column(element.operator_class, method, part.type, context_));
     if (part.user_class && element.operator_class.qualified())
         TRY(require_schema_usage(QualifiedName(element.operator_class).schema, context_));
-    TRY(check_class_options(element.class_options, index, name));
+    TRY(check_class_options(element.class_options, index,
+                            name_for_options(part, name, context_.catalog())));
     TRY(accept_column(part, index, name));
     return part;
 }
@@ -363,7 +393,8 @@ std::vector<std::string> TableBuilder::exclusion_operators(const IndexDescriptor
 Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
     if (const ConstraintDescriptor* key = table_.constraint_of(index); key && key->kind != 'x') {
         if (key->has_period) TRY(check_period_column(index, table_));
-        for (const IndexColumn& column : index.columns) TRY(check_has_order(column.type));
+        for (const IndexColumn& column : index.columns)
+            if (!column.user_class) TRY(check_has_order(column.type));
     }
     for (const ConstraintDescriptor& constraint : table_.constraints)
         for (std::size_t i = 0; constraint.index == index.oid && i < constraint.operators.size();
@@ -374,7 +405,10 @@ Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
 
 Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
                                    std::string_view name) {
-    if (part.user_class) return accept_user_class(part, index, context_);
+    if (part.user_class)
+        return check_class_accepts(
+            *context_.catalog().objects<OperatorClassDescriptor>().find(part.user_class),
+            part.type);
     if (is_vector_index(index)) return accept_vector_column(part, index, name);
     const OperatorClass* added = find_extension_class(
         {.type = part.type, .operator_class = std::string(name)}, index.method);
@@ -385,7 +419,7 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
     }
     const OperatorClass* gist =
         find_extension_class({.type = part.type, .operator_class = std::string(name)}, "gist");
-    if (method_of(index).kind == IndexKind::kInverted || (!name.empty() && gist && gist->terms)) {
+    if (index.method == "gin" || (!name.empty() && gist && gist->terms)) {
         part.operator_class = name;
         const DatabaseDescriptor& database =
             *context_.catalog().databases().at(context_.database());
@@ -421,7 +455,8 @@ Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& ind
 
 Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement& syntax) {
     IndexDescriptor index;
-    if (!syntax.access_method.empty()) index.method = syntax.access_method;
+    if (!syntax.access_method.empty())
+        index.method = base_index_method(syntax.access_method, context_.catalog());
     if (index.method == "rtree") {
         context_.notice(Severity::kNotice,
                         "substituting access method \"gist\" for obsolete method \"rtree\"");
@@ -435,7 +470,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
         TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));
     index.nulls_not_distinct = syntax.nulls_not_distinct;
     for (const ast::IndexElement& element : syntax.elements) {
-        index.columns.push_back(TRY(index_column(element, index)));
+        index.columns.push_back(TRY(index_column(element, index, syntax.access_method)));
         keep_class_options(element, index);
         add_attribute_name(index, index_part_name(element));
     }

@@ -63,8 +63,6 @@ Status check_default_access_method(std::string_view name, StatementContext& cont
 
 Error unusable_index_method(std::string_view name, const Catalog& catalog) {
     const auto method = catalog.objects<AccessMethodDescriptor>().find(kInvalidOid, name);
-    if (method && !method->is_for_tables)
-        return not_supported("using a user-defined index access method");
     return wrong_access_method(name, method || name == "heap", "INDEX");
 }
 

@@ -11,7 +11,7 @@ Result<Oid> table_access_method(std::string_view name, StatementContext& context
 /// Validates a value of default_table_access_method. Fails with 22023 or 55000.
 Status check_default_access_method(std::string_view name, StatementContext& context);
 
-/// Returns the error for an index access method that is not built in: 42704, 55000 or 0A000.
+/// Returns the error for a name that is not that of an index access method: 42704 or 55000.
 Error unusable_index_method(std::string_view name, const Catalog& catalog);
 
 }  // namespace aerolith

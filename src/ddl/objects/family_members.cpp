@@ -1,7 +1,12 @@
 #include "ddl/objects/family_members.h"
 
+#include <fmt/ranges.h>
+
+#include "catalog/built_in_families.h"
 #include "catalog/object_parts.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/objects/definitions.h"
+#include "ddl/objects/operator_family.h"
 #include "functions/type_functions.h"
 
 namespace aerolith {
@@ -64,7 +69,7 @@ Status resolve_member_operator(const ast::FamilyItem& item, FamilyMember& member
         return error(SqlState::kUndefinedFunction, "operator does not exist: {} {} {}",
                      display_type_name(member.left, context), name.text(),
                      display_type_name(member.right, context));
-    if (found->result != type_oid::kBool)
+    if (item.sort_family.empty() && found->result != type_oid::kBool)
         return invalid_member("index search operators must return boolean");
     member.object = found->oid;
     return {};
@@ -81,6 +86,9 @@ Status resolve_member_function(const ast::FamilyItem& item, FamilyMember& member
     const TypeFunction* listed = name.schema.empty() || name.schema == "pg_catalog"
                                      ? find_type_function(name.name)
                                      : nullptr;
+    if (listed && item.object.arguments_given &&
+        listed->arguments != fmt::to_string(fmt::join(arguments, " ")))
+        listed = nullptr;
     if (!callable.ok() && !listed) return callable.take_error();
     member.object = callable.ok() ? (*callable)->spec->oid : listed->oid;
     if (member.number == 1 && (method == "btree" || method == "hash")) {
@@ -118,13 +126,20 @@ const OperatorClassDescriptor* class_with_place(const FamilyMember& member, Oid 
 Result<FamilyMember> make_family_member(const ast::FamilyItem& item,
                                         const OperatorFamilyDescriptor& family, Oid class_type,
                                         StatementContext& context) {
-    FamilyMember member = TRY(member_place(item, family.method, context));
-    TRY(item.is_function ? resolve_member_function(item, member, family.method, class_type, context)
+    const std::string_view method = base_index_method(family.method, context.catalog());
+    FamilyMember member = TRY(member_place(item, method, context));
+    if (!item.sort_family.empty()) {
+        member.sort_family = TRY(operator_family_named(item.sort_family, "btree", context));
+        if (method != "gist" && method != "spgist")
+            return invalid_member(fmt::format(
+                "access method \"{}\" does not support ordering operators", family.method));
+    }
+    TRY(item.is_function ? resolve_member_function(item, member, method, class_type, context)
                          : resolve_member_operator(item, member, class_type, context));
     const auto is_same = [&](const FamilyMember& other) {
         return has_same_place(member, other) && member_exists(other, context.catalog());
     };
-    if (std::ranges::any_of(family.members, is_same) ||
+    if (std::ranges::any_of(family.members, is_same) || has_built_in_member(family.oid, member) ||
         class_with_place(member, family.oid, context.catalog()))
         return error(SqlState::kDuplicateObject, "{} already exists in operator family \"{}\"",
                      member_text(member, context), family.name);
@@ -134,7 +149,12 @@ Result<FamilyMember> make_family_member(const ast::FamilyItem& item,
 
 Status drop_family_member(const ast::FamilyItem& item, OperatorFamilyDescriptor& family,
                           StatementContext& context) {
-    const FamilyMember place = TRY(member_place(item, family.method, context));
+    const FamilyMember place =
+        TRY(member_place(item, base_index_method(family.method, context.catalog()), context));
+    if (has_built_in_member(family.oid, place))
+        return error(SqlState::kDependentObjectsStillExist,
+                     "cannot drop {} of {} because it is required by the database system",
+                     member_text(place, context), object_of(family, context).text());
     std::erase_if(family.members, [&](const FamilyMember& each) {
         return !member_exists(each, context.catalog());
     });

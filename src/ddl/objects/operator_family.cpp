@@ -1,8 +1,14 @@
 #include "ddl/objects/operator_family.h"
 
+#include "catalog/built_in_families.h"
+#include "catalog/extension_points.h"
 #include "catalog/index_methods.h"
+#include "catalog/operator_classes/operator_class.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/access/authorize.h"
+#include "ddl/extensions/extension.h"
 #include "ddl/handlers.h"
+#include "ddl/indexes/user_classes.h"
 #include "ddl/objects/access_method.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/family_members.h"
@@ -14,7 +20,7 @@ namespace aerolith {
 namespace {
 
 Status check_index_method(std::string_view method, StatementContext& context) {
-    if (find_index_method(method)) return {};
+    if (find_index_method(base_index_method(method, context.catalog()))) return {};
     return unusable_index_method(method, context.catalog());
 }
 
@@ -30,7 +36,7 @@ std::shared_ptr<const Descriptor> find_for_method(const QualifiedName& name,
     }
     for (const Oid schema : schemas)
         for (const auto& each : catalog.objects<Descriptor>().named(schema, name.name))
-            if (each->method == method) return each;
+            if (each->method == method && each->oid >= kFirstUserOid) return each;
     return nullptr;
 }
 
@@ -81,10 +87,36 @@ Status put_class_or_family(auto& object, StatementContext& context) {
                  object.kWords, object.name, object.method);
 }
 
+/// Returns the family of PostgreSQL or of an installed extension that `name` denotes, or kInvalidOid.
+Oid find_built_in_family(const QualifiedName& name, std::string_view method,
+                         StatementContext& context) {
+    if (const Oid oid = built_in_family(name.name, method);
+        oid && (name.schema.empty() || name.schema == "pg_catalog"))
+        return oid;
+    for (const OperatorClass* each : extension_operator_classes()) {
+        if (each->name != name.name || each->method != method) continue;
+        const ExtensionDescriptor* extension = find_extension(each->extension, context);
+        if (extension && (name.schema.empty()
+                              ? std::ranges::count(context.search_path(), extension->schema) > 0
+                              : context.catalog().schema(extension->schema)->name == name.schema))
+            return each->family();
+    }
+    return kInvalidOid;
+}
+
+/// Returns the descriptor that receives new members of a family. A built-in family has none stored before its first.
 Result<OperatorFamilyDescriptor> family_named(const ast::ObjectReference& name,
                                               StatementContext& context) {
-    const Oid oid = TRY(get_object(ast::ObjectType::kOperatorFamily, name, context)).head.oid;
-    return *context.catalog().objects<OperatorFamilyDescriptor>().find(oid);
+    const Oid oid = TRY(operator_family_named(name.name, name.method, context));
+    if (const auto stored = context.catalog().objects<OperatorFamilyDescriptor>().find(oid))
+        return *stored;
+    OperatorFamilyDescriptor family;
+    family.oid = oid;
+    family.schema = kPgCatalogSchema;
+    family.name = name.name.base();
+    family.owner = kBootstrapRole;
+    family.method = name.method;
+    return family;
 }
 
 /// A class without FAMILY joins the family of its own name, which is created if necessary.
@@ -125,12 +157,25 @@ Status check_may_be_default(const OperatorClassDescriptor& made, StatementContex
     return {};
 }
 
+/// Fails with 42710 if the type has a built-in default class for a method other than B-tree and hash.
+Status check_no_built_in_default(const OperatorClassDescriptor& made) {
+    const std::string_view other = built_in_default_class(made.method, made.type);
+    if (other.empty() || made.method == "btree" || made.method == "hash") return {};
+    return error(SqlState::kDuplicateObject,
+                 "could not make operator class \"{}\" be default for type {}", made.name,
+                 type_info(made.type).name)
+        .detail(fmt::format("Operator class \"{}\" already is the default.", other));
+}
+
 /// Returns whether PostgreSQL ties the member to the class. It leaves optional and cross-type members to the family.
-bool is_required_by_class(const FamilyMember& member, const OperatorClassDescriptor& made) {
-    if (made.method == "btree" || made.method == "hash")
-        return member.left == made.type && member.right == made.type &&
-               (!member.is_function || member.number == 1);
-    return member.is_function;
+bool is_required_by_class(const FamilyMember& member, Oid type, std::string_view method) {
+    const int number = member.number;
+    if (method == "btree" || method == "hash")
+        return member.left == type && member.right == type && (!member.is_function || number == 1);
+    if (method == "gist") return member.is_function && number <= 7 && number != 3 && number != 4;
+    if (method == "gin") return member.is_function && (number == 2 || number == 3);
+    if (method == "spgist") return member.is_function && number <= 5;
+    return true;
 }
 
 }  // namespace
@@ -168,15 +213,41 @@ std::string default_class_name(Type type) {
     return fmt::format("{}_ops", base.name);
 }
 
-Oid user_class_of_column(const ast::ObjectName& name, std::string_view method, Type type,
-                         StatementContext& context) {
+Result<Oid> user_class_of_column(const ast::ObjectName& name, std::string_view method, Type type,
+                                 StatementContext& context) {
+    const Catalog& catalog = context.catalog();
     const Oid base = base_type(type).oid;
-    const OperatorClassDescriptor* used = nullptr;
+    if (!name.empty()) {
+        if (const auto named = find_user_class(name, method, context)) return named->oid;
+    } else if (const OperatorClassDescriptor* exact = default_user_class(method, base, catalog)) {
+        return exact->oid;
+    } else if (method != "btree" && method != "hash" &&
+               built_in_default_class(method, base).empty()) {
+        for (const auto& [oid, each] : catalog.objects<OperatorClassDescriptor>())
+            if (each->is_default && each->method == method && class_accepts(*each, {base}))
+                return oid;
+    }
+    if (!user_access_method(method, catalog)) return kInvalidOid;
     if (!name.empty())
-        used = find_for_method<OperatorClassDescriptor>(QualifiedName(name), method, context).get();
-    else if (!type_info(base).compare || method == "gist" || method == "spgist")
-        used = default_user_class(method, base, context.catalog());
-    return used ? used->oid : kInvalidOid;
+        return error(SqlState::kUndefinedObject,
+                     "operator class \"{}\" does not exist for access method \"{}\"",
+                     written_name(name), method);
+    return error(SqlState::kUndefinedObject,
+                 "data type {} has no default operator class for access method \"{}\"",
+                 format_type({type.oid}), method)
+        .hint(
+            "You must specify an operator class for the index or define a default operator class "
+            "for the data type.");
+}
+
+Result<Oid> operator_family_named(const ast::ObjectName& name, std::string_view method,
+                                  StatementContext& context) {
+    if (const Oid built_in = find_built_in_family(QualifiedName(name), method, context))
+        return built_in;
+    ast::ObjectReference reference;
+    reference.name = name;
+    reference.method = method;
+    return TRY(get_object(ast::ObjectType::kOperatorFamily, reference, context)).head.oid;
 }
 
 Result<std::string> execute_create_operator_family(const ast::Statement& syntax,
@@ -195,18 +266,20 @@ Result<std::string> execute_create_operator_class(const ast::Statement& syntax,
     const std::vector<Oid> types = TRY(types_named(names, context));
     made.type = types[0];
     made.key_type = types[1] == made.type ? kInvalidOid : types[1];
-    if (made.key_type && (made.method == "btree" || made.method == "hash"))
+    const std::string_view method = base_index_method(made.method, context.catalog());
+    if (made.key_type && (method == "btree" || method == "hash"))
         return error(SqlState::kInvalidObjectDefinition,
                      "storage type cannot be different from data type for access method \"{}\"",
                      made.method);
     made.is_default = statement.is_default;
+    if (made.is_default) TRY(check_no_built_in_default(made));
     OperatorFamilyDescriptor family = TRY(family_of_new_class(statement, made, context));
     made.family = family.oid;
     const std::size_t older = family.members.size();
     for (const ast::FamilyItem& item : statement.items)
         family.members.push_back(TRY(make_family_member(item, family, made.type, context)));
     for (const FamilyMember& member : std::span(family.members).subspan(older))
-        if (is_required_by_class(member, made)) made.members.push_back(member);
+        if (is_required_by_class(member, made.type, method)) made.members.push_back(member);
     std::erase_if(family.members, [&](const FamilyMember& member) {
         return std::ranges::count(made.members, member.oid, &FamilyMember::oid) > 0;
     });

@@ -143,7 +143,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     TRY(add_constraints(true));
     if (statement.partition_by) TRY(set_partition_key(table, *statement.partition_by, context));
     if (statement.bound) TRY(inherit_partition_objects(table, true, context));
-    TRY(check_partitioned(table));
+    TRY(check_partitioned(table, context.catalog()));
     builder.place_rows();
     TRY(adopt_colocation(table, context));
     TRY(check_hash_columns(table));

@@ -1,4 +1,5 @@
 #include "catalog/column_masks.h"
+#include "catalog/key_equality.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/tables/parents.h"
@@ -186,9 +187,15 @@ Status TableBuilder::check_key_types(const ConstraintDescriptor& constraint,
         // The GiST operator classes of a temporal key have no cross-type operators.
         bool as_is = equals.ok() && !constraint.has_period &&
                      compares_as_is(equals->argument_types[0], base_type(to.type).oid);
-        if (as_is || (equals.ok() && binder.coercer().can_coerce(from.type.oid, to.type.oid,
-                                                                 CastContext::kImplicit)))
-            continue;
+        bool is_comparable =
+            as_is || (equals.ok() && binder.coercer().can_coerce(from.type.oid, to.type.oid,
+                                                                 CastContext::kImplicit));
+        if (const IndexColumn* key = opaque_key_column(constraint, i, referenced);
+            key && key->user_class)
+            is_comparable =
+                class_equality(*key, context_.catalog()) &&
+                binder.coercer().can_coerce(from.type.oid, to.type.oid, CastContext::kImplicit);
+        if (is_comparable) continue;
         return error(SqlState::kDatatypeMismatch,
                      "foreign key constraint \"{}\" cannot be implemented", constraint.name)
             .detail(fmt::format(

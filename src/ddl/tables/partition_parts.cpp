@@ -1,5 +1,6 @@
 #include "ddl/tables/partition_parts.h"
 
+#include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "ddl/objects/foreign_data.h"
@@ -27,7 +28,8 @@ std::string_view declared_collation(const IndexColumn& key, const RelationDescri
     return name.empty() ? "default" : std::string_view(name);
 }
 
-Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor& table) {
+Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor& table,
+                          const Catalog& catalog) {
     const std::string_view word = index.primary ? "PRIMARY KEY" : "UNIQUE";
     for (const IndexColumn& column : table.partition_key->columns) {
         if (column.number == 0)
@@ -39,6 +41,10 @@ Status check_includes_key(const IndexDescriptor& index, const RelationDescriptor
         // Keys that the index considers equal must belong to the same partition.
         if (std::ranges::none_of(index.columns, [&](const IndexColumn& own) {
                 return own.number == column.number &&
+                       have_same_equality(table.excludes(index) ? IndexColumn() : own, column,
+                                          catalog) &&
+                       (!is_opaque(own) ||
+                        declared_collation(own, table) == declared_collation(column, table)) &&
                        (own.form != IndexColumn::Form::kComparisonKey ||
                         own.sort_collation == column.sort_collation);
             }))
@@ -142,7 +148,7 @@ Status take_trigger(const TriggerDescriptor& trigger, const RelationDescriptor& 
 
 }  // namespace
 
-Status check_partitioned(const RelationDescriptor& table) {
+Status check_partitioned(const RelationDescriptor& table, const Catalog& catalog) {
     if (!table.partition_key) return {};
     for (const ConstraintDescriptor& constraint : table.constraints) {
         if (constraint.kind == 'x' && !excludes_within_partitions(constraint, table))
@@ -162,7 +168,7 @@ Status check_partitioned(const RelationDescriptor& table) {
                          table.name);
     }
     for (const IndexDescriptor& index : table.indexes)
-        if (index.unique || index.constraint) TRY(check_includes_key(index, table));
+        if (index.unique || index.constraint) TRY(check_includes_key(index, table, catalog));
     return {};
 }
 

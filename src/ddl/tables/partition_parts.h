@@ -14,7 +14,7 @@ Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& synt
                          StatementContext& context);
 /// Rejects indexes and constraints of a partitioned table that cannot be enforced in each partition separately.
 /// Succeeds for other tables.
-Status check_partitioned(const RelationDescriptor& table);
+Status check_partitioned(const RelationDescriptor& table, const Catalog& catalog);
 /// Returns true if the table's partition key contains `column` or an expression that reads it.
 Result<bool> is_in_partition_key(const RelationDescriptor& table, std::int16_t column,
                                  StatementContext& context);

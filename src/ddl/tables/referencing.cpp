@@ -1,29 +1,9 @@
 #include "ddl/tables/referencing.h"
+#include "catalog/key_equality.h"
 #include "catalog/partitions.h"
 #include "ddl/drop/drop_plan.h"
 
 namespace aerolith {
-namespace {
-
-/// Returns the index that a foreign key relies on: the primary key if it existed first, or else the oldest that fits.
-Oid supporting_index(const ConstraintDescriptor& key, const RelationDescriptor& referenced) {
-    Oid oldest = kInvalidOid;
-    for (const IndexDescriptor& index : referenced.indexes) {
-        const ConstraintDescriptor* own = referenced.constraint_of(index);
-        const bool is_key =
-            key.has_period ? own && own->has_period : index.unique && !referenced.excludes(index);
-        std::vector<std::int16_t> columns;
-        for (const IndexColumn& column : index.columns) columns.push_back(column.number);
-        if (!is_key || (!index.valid && !own) || index.predicate ||
-            !std::ranges::is_permutation(columns, key.referenced_columns))
-            continue;
-        if (index.primary && index.oid < key.oid) return index.oid;
-        if (!oldest || index.oid < oldest) oldest = index.oid;
-    }
-    return oldest;
-}
-
-}  // namespace
 
 ForeignKeyUse foreign_key_use(const RelationPtr& table, std::size_t constraint,
                               const Catalog& catalog) {

@@ -17,10 +17,8 @@ Result<std::string> stored_collation(const ast::ObjectName& name, Type type, Cat
 Result<std::string> key_collation(const ast::ObjectName& name, Type type, CatalogView& session);
 
 /// Returns whether a table can store its rows under the index. A row key must be unique at all times, and its encoding
-/// must not depend on the ICU version.
-inline bool can_key_rows(const IndexDescriptor& index) {
-    return index.primary && index.unique && std::ranges::none_of(index.columns, has_collated_keys);
-}
+/// must not depend on the ICU version or on a user-defined function.
+bool can_key_rows(const IndexDescriptor& index);
 
 /// Adds columns, constraints and indexes to a table's descriptor, for CREATE TABLE, ALTER TABLE and CREATE INDEX.
 /// Reserves the names that it uses. The caller stores the descriptor.
@@ -78,8 +76,8 @@ class TableBuilder {
   private:
     Status add_column_constraints(ColumnDescriptor& column, ast::List<ast::Constraint> constraints);
     Result<ColumnDescriptor*> column_named(std::string_view name, int location);
-    Result<IndexColumn> index_column(const ast::IndexElement& element,
-                                     const IndexDescriptor& index);
+    Result<IndexColumn> index_column(const ast::IndexElement& element, const IndexDescriptor& index,
+                                     std::string_view method);
     const IndexDescriptor* find_same_key(const IndexDescriptor& index,
                                          const ast::Constraint& syntax) const;
     Status remove_same_key(const IndexDescriptor& index, const ast::Constraint& syntax);

@@ -3,12 +3,14 @@
 #include <fmt/ranges.h>
 
 #include "catalog/class_members.h"
+#include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/spatial/extent.h"
 #include "executor/rows/table_format.h"
 #include "functions/text/text_functions.h"
 #include "planner/deparse/catalog_names.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -140,16 +142,11 @@ class Exclusion {
         if (!entry.starts_with(kClassStrategy))
             return fmt::format(" AND other.k{0} {1} {2}{0}", column + 1, operator_at(column, entry),
                                prefix);
-        const CatalogNames names{queries_.catalog(), {}};
-        const OperatorSpec& op =
-            *TRY(strategy_operator(entry, index_.columns[column], names.catalog));
-        // With exactly the operator's types, the name cannot resolve to an operator over a domain.
-        const std::string cast =
-            op.left == index_.columns[column].type.oid ? "" : "::" + names.type({op.left});
-        const auto user_defined = names.catalog.operators().find(op.oid);
-        const Oid schema = user_defined ? user_defined->descriptor.schema : kPgCatalogSchema;
-        return fmt::format(" AND other.k{0}{1} OPERATOR({2}.{3}) {4}{0}{1}", column + 1, cast,
-                           quoted_name(names.catalog.schema(schema)->name), op.name, prefix);
+        const Catalog& catalog = queries_.catalog();
+        const OperatorSpec& op = *TRY(strategy_operator(entry, index_.columns[column], catalog));
+        return fmt::format(" AND other.k{0}{1} {2} {3}{0}{1}", column + 1,
+                           operand_cast(index_.columns[column].type, op, catalog),
+                           exact_operator_sql(op, catalog), prefix);
     }
 
     /// Returns the condition that a column of the row `one` has the written value.
@@ -222,6 +219,7 @@ class Exclusion {
 }  // namespace
 
 void append_claimed_value(const IndexColumn& column, const Value& value, std::string& key) {
+    if (is_opaque(column) || contains_user_order(column.type.oid)) return;
     if (column.form == IndexColumn::Form::kComparisonKey)
         append_formed_key(column, value.datum(), key);
     else if (type_info(value.type().oid).encode_key)
@@ -249,7 +247,14 @@ Status check_exclusion(const ForeignKeyUse& use, const std::vector<Value>& row,
 Result<bool> has_exclusion_conflict(const ForeignKeyUse& use, const std::vector<Value>& row,
                                     bool needs_visible, InternalQueries& queries,
                                     const FormatSettings& settings) {
-    return Exclusion(use, queries, settings).conflicts(row, needs_visible);
+    bool found = false;
+    const auto search = [&]() -> Status {
+        found = TRY(Exclusion(use, queries, settings).conflicts(row, needs_visible));
+        return {};
+    };
+    TRY(queries.with_hidden_keys(*use.table, *use.table->find_index(use.constraint().index),
+                                 search));
+    return found;
 }
 
 Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,
@@ -263,10 +268,20 @@ Result<const OperatorSpec*> strategy_operator(std::string_view entry, const Inde
     ASSERT(chosen);
     const int strategy = std::stoi(std::string(entry.substr(kClassStrategy.size())));
     if (const OperatorSpec* op = class_operator(*chosen, strategy, catalog)) return op;
-    return error(
-        SqlState::kUndefinedFunction,
-        "operator {} of operator class \"{}\", which an exclusion constraint uses, does not exist",
-        strategy, chosen->name);
+    return error(SqlState::kUndefinedFunction,
+                 "operator {} of operator class \"{}\", which a constraint uses, does not exist",
+                 strategy, chosen->name);
+}
+
+std::string exact_operator_sql(const OperatorSpec& op, const Catalog& catalog) {
+    const auto user_defined = catalog.operators().find(op.oid);
+    const Oid schema = user_defined ? user_defined->descriptor.schema : kPgCatalogSchema;
+    return fmt::format("OPERATOR({}.{})", quoted_name(catalog.schema(schema)->name), op.name);
+}
+
+std::string operand_cast(Type type, const OperatorSpec& op, const Catalog& catalog) {
+    if (op.left == type.oid || type_info(op.left).kind == 'p') return "";
+    return "::" + CatalogNames{catalog, {}}.type({op.left});
 }
 
 }  // namespace aerolith

@@ -37,4 +37,10 @@ inline constexpr std::string_view kClassStrategy = "strategy ";
 Result<const OperatorSpec*> strategy_operator(std::string_view entry, const IndexColumn& column,
                                               const Catalog& catalog);
 
+/// Returns "OPERATOR(schema.name)" for generated SQL. Append operand_cast() to both operands.
+std::string exact_operator_sql(const OperatorSpec& op, const Catalog& catalog);
+/// Returns the cast of an operand of `type` to the operator's type, or an empty string. With exactly these types, the
+/// operator's name cannot resolve to an operator over a domain.
+std::string operand_cast(Type type, const OperatorSpec& op, const Catalog& catalog);
+
 }  // namespace aerolith

@@ -1,8 +1,11 @@
 #include "executor/foreign_keys/foreign_key_events.h"
 
+#include "catalog/key_equality.h"
 #include "catalog/partitions.h"
+#include "catalog/value_bytes.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/rows/key_columns.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -34,6 +37,17 @@ bool same_images(const std::vector<Value>& left, const std::vector<Value>& right
     return std::ranges::equal(left, right, same_image);
 }
 
+/// Returns whether the built-in comparison and key encoding of the constraint's columns agree with its equality.
+bool has_built_in_key(const ForeignKeyUse& use) {
+    const ConstraintDescriptor& key = use.constraint();
+    if (!key.operators.empty()) return false;
+    for (std::size_t i = 0; i < key.columns.size(); ++i)
+        if (opaque_key_column(key, i, *use.referenced) ||
+            (key.has_period && contains_user_order(use.table->column(key.columns[i]).type.oid)))
+            return false;
+    return true;
+}
+
 std::size_t count_nulls(const std::vector<Value>& values) {
     return static_cast<std::size_t>(
         std::ranges::count_if(values, [](const Value& value) { return value.is_null(); }));
@@ -57,9 +71,16 @@ Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::
     }
     // Many rows of a statement reference the same key, and one lookup serves them all.
     std::string once = fmt::format("{}:", constraint.oid);
+    const bool is_built_in = has_built_in_key(use);
     for (const Value& value : key) {
         once += value.is_null() ? 'n' : 'v';
-        if (!value.is_null()) type_info(value.type().oid).encode_key(value.datum(), once);
+        if (value.is_null()) continue;
+        if (is_built_in) {
+            type_info(value.type().oid).encode_key(value.datum(), once);
+        } else {
+            const std::string image = value_bytes(value);
+            once += fmt::format("{}:{}", image.size(), image);
+        }
     }
     constexpr std::size_t kBytesPerKey = 128;
     if (context_.statement.queued_keys.size() * (kBytesPerKey + once.size()) >
@@ -86,9 +107,9 @@ Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after
     for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, before, &after);
     for (const ForeignKeyUse& use : node_.references) {
         if (is_disabled() && use.constraint().kind == 'f') continue;
+        const auto same = has_built_in_key(use) ? same_values : same_images;
         for (std::size_t row = 0; row < after.size; ++row) {
             std::vector<Value> key = values_of(use.constraint().columns, node_.row, after, row);
-            const auto same = use.constraint().operators.empty() ? same_values : same_images;
             if (!same(key, values_of(use.constraint().columns, node_.row, before, row)))
                 TRY(add_referencing(use, std::move(key)));
         }

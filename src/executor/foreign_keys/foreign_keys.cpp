@@ -1,8 +1,10 @@
 #include "executor/foreign_keys/foreign_keys.h"
 
+#include "catalog/key_equality.h"
 #include "catalog/object_lookup.h"
 #include "catalog/partitions.h"
 #include "common/scoped_value.h"
+#include "common/statement_boundary.h"
 #include "executor/context.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/foreign_keys/referenced_rows.h"
@@ -26,8 +28,22 @@ std::string table_name(const std::string& schema, const RelationDescriptor& tabl
            quoted_name(table.name);
 }
 
+/// Returns the equality operator of column `i` of a foreign or unique key if a user-defined class supplies it, or null.
+const OperatorSpec* user_key_equality(const ForeignKeyUse& use, std::size_t i,
+                                      const Catalog& catalog) {
+    const IndexColumn* column = opaque_key_column(use.constraint(), i, *use.referenced);
+    if (!column || !column->user_class) return nullptr;
+    if (const OperatorSpec* equals = class_equality(*column, catalog)) return equals;
+    throw StatementFailure{
+        error(SqlState::kUndefinedFunction,
+              "the operator class that constraint \"{}\" uses has no equality operator",
+              use.constraint().name)};
+}
+
 /// Returns the equality of column `i` of a foreign or unique key.
 std::string key_equality(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
+    if (const OperatorSpec* equals = user_key_equality(use, i, catalog))
+        return exact_operator_sql(*equals, catalog);
     const ConstraintDescriptor& constraint = use.constraint();
     const Type own = use.table->column(constraint.columns[i]).type;
     const Type other = constraint.kind == 'f'
@@ -36,10 +52,24 @@ std::string key_equality(const ForeignKeyUse& use, std::size_t i, const Catalog&
     return qualified_operator("=", own, other, catalog);
 }
 
+/// Returns the cast to append to the referenced column `i` of a foreign key.
+std::string referenced_cast(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
+    const OperatorSpec* equals = user_key_equality(use, i, catalog);
+    if (!equals) return "";
+    return operand_cast(use.referenced->column(use.constraint().referenced_columns[i]).type,
+                        *equals, catalog);
+}
+
 /// Returns the cast to append to a referencing value of column `i`, where operator resolution would otherwise choose
 /// another equality than that of the referenced key.
-std::string_view referencing_cast(const ForeignKeyUse& use, std::size_t i) {
+std::string referencing_cast(const ForeignKeyUse& use, std::size_t i, const Catalog& catalog) {
     const ConstraintDescriptor& constraint = use.constraint();
+    if (const OperatorSpec* equals = user_key_equality(use, i, catalog)) {
+        // A parameter has the type of either column.
+        const std::string cast =
+            operand_cast(use.table->column(constraint.columns[i]).type, *equals, catalog);
+        return cast.empty() && constraint.kind == 'f' ? referenced_cast(use, i, catalog) : cast;
+    }
     if (constraint.kind != 'f') return "";
     const Oid from = base_type(use.table->column(constraint.columns[i]).type).oid;
     const Oid to = base_type(use.referenced->column(constraint.referenced_columns[i]).type).oid;
@@ -96,10 +126,10 @@ std::string unmatched_key_query(const ForeignKeyUse& use, std::string_view filte
         column = "c." + quoted_name(use.table->column(constraint.columns[i]).name);
         key += (i ? ", " : "") + column;
         join +=
-            fmt::format("{}p.{} {} {}{}{}", i ? " AND " : "",
+            fmt::format("{}p.{}{} {} {}{}{}", i ? " AND " : "",
                         quoted_name(use.referenced->column(constraint.referenced_columns[i]).name),
-                        key_relation(use, i, catalog), column, referencing_cast(use, i),
-                        key_collate(use, i, false, catalog));
+                        referenced_cast(use, i, catalog), key_relation(use, i, catalog), column,
+                        referencing_cast(use, i, catalog), key_collate(use, i, false, catalog));
         filled += fmt::format("{}{} IS NOT NULL",
                               i ? constraint.match_type == 'f' ? " OR " : " AND " : "", column);
     }
@@ -154,15 +184,17 @@ struct Check {
         const bool is_referencing = &columns == &constraint.columns;
         for (std::size_t i = 0; i < columns.size(); ++i) {
             const std::string column = quoted_name(of.column(columns[i]).name);
-            const std::string_view cast = referencing_cast(use, i);
+            const std::string cast = referencing_cast(use, i, queries.catalog());
             if (i > 0) text += " AND ";
             // IS NULL can use an index, but also holds for a composite value whose fields are all NULL.
             if (event.key[i].is_null())
                 text += fmt::format("{0} IS NULL AND pg_catalog.num_nulls({0}) = 1", column);
             else
-                text += fmt::format("{}{} {} ${}{}{}", column, is_referencing ? cast : "",
-                                    compare(use, i, queries.catalog()), first + i, cast,
-                                    key_collate(use, i, is_referencing, queries.catalog()));
+                text +=
+                    fmt::format("{}{} {} ${}{}{}", column,
+                                is_referencing ? cast : referenced_cast(use, i, queries.catalog()),
+                                compare(use, i, queries.catalog()), first + i, cast,
+                                key_collate(use, i, is_referencing, queries.catalog()));
         }
         return text;
     }
@@ -176,7 +208,9 @@ struct Check {
         if (!constraint.has_period)
             return queries.finds_and_locks(
                 referenced, find_referenced(), event.key,
-                std::ranges::is_permutation(constraint.referenced_columns, referenced.key_columns));
+                std::ranges::is_permutation(constraint.referenced_columns,
+                                            referenced.key_columns) &&
+                    std::ranges::none_of(referenced.indexes, has_opaque_unique_key));
         // FOR KEY SHARE would protect only the columns of unique indexes.
         const std::string sql =
             fmt::format("SELECT 1 FROM (SELECT * FROM {} x WHERE {} FOR SHARE OF x) p{}",
@@ -380,12 +414,15 @@ Status process_deferred_event(const DeferredEvent& queued, InternalQueries& quer
                               const FormatSettings& settings, bool at_commit) {
     if (const TriggerEvent* trigger = as_trigger(queued)) return fire_trigger(*trigger, queries);
     const auto& event = std::get<ConstraintEvent>(queued);
-    if (!event.use.constraint().operators.empty())
-        return check_exclusion(event.use, event.key, queries, settings);
     Check check{event, queries, settings};
     if (event.kind == ConstraintEvent::Kind::kReferencing) return check.referencing(at_commit);
-    if (event.kind == ConstraintEvent::Kind::kUnique) return check.unique();
-    return check.referenced_changed();
+    if (event.kind != ConstraintEvent::Kind::kUnique) return check.referenced_changed();
+    return queries.with_hidden_keys(
+        check.table, *check.table.find_index(check.constraint.index), [&] {
+            return check.constraint.operators.empty()
+                       ? check.unique()
+                       : check_exclusion(event.use, event.key, queries, settings);
+        });
 }
 
 namespace {
@@ -474,6 +511,30 @@ Status process_statement_events(ExecContext& context) {
 
 namespace {
 
+/// Returns a query for one duplicated key among the rows of `from`.
+Result<std::string> duplicated_key_query(const ForeignKeyUse& use, std::string_view from,
+                                         const Catalog& catalog) {
+    const std::string columns = quoted_names_of(*use.table, use.constraint().columns);
+    const IndexDescriptor& index = *use.table->find_index(use.constraint().index);
+    if (std::ranges::none_of(index.columns, is_opaque))
+        return fmt::format("SELECT {0} FROM {1} GROUP BY {0} HAVING count(*) > 1 LIMIT 1", columns,
+                           from);
+    std::string order;
+    for (const IndexColumn& column : index.columns) {
+        order += (order.empty() ? "" : ", ") + quoted_name(use.table->column(column.number).name);
+        if (!column.user_class) continue;
+        const OperatorSpec& less =
+            *TRY(strategy_operator(fmt::format("{}1", kClassStrategy), column, catalog));
+        order += operand_cast(column.type, less, catalog) + " USING " +
+                 exact_operator_sql(less, catalog);
+    }
+    // The count is named after a system column, which no key column can be.
+    return fmt::format(
+        "SELECT {0} FROM (SELECT {0}, count(*) OVER (ORDER BY {2} RANGE CURRENT ROW) AS cmax FROM "
+        "{1}) peers WHERE cmax > 1 LIMIT 1",
+        columns, from, order);
+}
+
 Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
                          const FormatSettings& settings) {
     const ConstraintDescriptor& constraint = use.constraint();
@@ -482,9 +543,8 @@ Status verify_unique_key(const ForeignKeyUse& use, InternalQueries& queries,
                                    ? "true"
                                    : fmt::format("pg_catalog.num_nulls({}) = 0", columns);
     std::vector<Value> twice;
-    const std::string sql =
-        fmt::format("SELECT {0} FROM {1} WHERE {2} GROUP BY {0} HAVING count(*) > 1 LIMIT 1",
-                    columns, table_name(use.table_schema, *use.table), filled);
+    const std::string sql = TRY(duplicated_key_query(
+        use, table_name(use.table_schema, *use.table) + " WHERE " + filled, queries.catalog()));
     if (TRY(queries.inspect({use.table->oid}, sql, {}, &twice)) == 0) return {};
     return error(SqlState::kUniqueViolation, "could not create unique index \"{}\"",
                  constraint.name)

@@ -91,6 +91,11 @@ class InternalQueries {
     virtual Status stamp_writes(const RelationDescriptor& table, const Chunk& rows) = 0;
     /// Returns the flag that keeps notices from the client. Set it with a ScopedValue.
     virtual bool& notices_muted() = 0;
+    /// Calls `work`, which passes the keys of other rows to the functions of the index's user-defined operator classes.
+    /// If the current role may not read those keys, notices are muted and the search path is pg_catalog meanwhile, so
+    /// that the role cannot substitute its own functions.
+    virtual Status with_hidden_keys(const RelationDescriptor& table, const IndexDescriptor& index,
+                                    const std::function<Status()>& work) = 0;
 
     /// The changes, as triggers see them, of the statement whose foreign key actions are running. The actions add their
     /// own changes.

@@ -1,6 +1,7 @@
 #include "executor/rows/integer_entries.h"
 
 #include "catalog/index_cover.h"
+#include "catalog/key_equality.h"
 #include "common/short_bytes.h"
 #include "executor/rows/row_packing.h"
 #include "planner/logical/comparisons.h"
@@ -18,7 +19,7 @@ bool IntegerEntries::encode(const TableFormat& format, const IndexDescriptor& in
     const std::vector<std::int16_t>& live = format.live_columns();
     std::vector<const Vector*> columns;
     for (const IndexColumn& part : index.columns) {
-        if (part.number == 0 || part.descending) return false;
+        if (part.number == 0 || part.descending || is_opaque(part)) return false;
         const Vector& column =
             rows.columns.begin()[std::ranges::find(live, part.number) - live.begin()];
         if (column.has_nulls() || !compare_as_integers(column.type().oid, column.type().oid))

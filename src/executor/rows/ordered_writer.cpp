@@ -1,5 +1,6 @@
 #include "executor/rows/ordered_writer.h"
 
+#include "catalog/key_equality.h"
 #include "executor/rows/error_places.h"
 #include "executor/rows/temporary_writes.h"
 #include "planner/deparse/print_tree.h"
@@ -13,6 +14,8 @@ OrderedWriter::OrderedWriter(const IndexedTable& table, const IndexDescriptor& i
       stale_(table, index) {
     predicate_may_change_ = index.valid && may_change_result(index.predicate);
     key_may_change_ = index.valid && keys_may_change(index);
+    if (has_opaque_unique_key(index))
+        opaque_keys_ = std::make_unique<OpaqueKeyChecker>(table, index);
 }
 
 Error OrderedWriter::duplicate(const IndexedRow& row, const std::vector<Value>& computed) const {
@@ -97,7 +100,15 @@ Result<OrderedWriter::Entry> OrderedWriter::stored_entry(Entry computed, const I
     return Entry{{TRY(stale_.find(row.key))}};
 }
 
+Status OrderedWriter::claim_opaque_key(const Entry& entry, const IndexedRow& row) {
+    const auto other = TRY(opaque_keys_->find_duplicate(entry));
+    if (!other) return opaque_keys_->note_written(entry);
+    TRY(table_.context.transaction.check_duplicate(other->entry_key, other->row_key));
+    return duplicate(row, entry.computed);
+}
+
 Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
+    if (opaque_keys_) TRY(claim_opaque_key(entry, row));
     if (entry.unique && TRY(claims_.is_duplicate_entry(entry.key)))
         return duplicate(row, entry.computed);
     const TemporaryWrites allowed(table_.context.transaction, table_.format.table());
@@ -118,11 +129,14 @@ Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) 
     if (before && !(stays && index_.valid)) old = TRY(stored_entry(std::move(old), *before));
     if (old.key == fresh.key) {
         if (old.value == fresh.value) return {};
+        if (opaque_keys_ &&
+            (key_may_change_ || old.value.empty() || !TRY(opaque_keys_->have_same_key(old, fresh))))
+            TRY(claim_opaque_key(fresh, *after));
         const TemporaryWrites allowed(transaction, table_.format.table());
         return transaction.put(fresh.key, fresh.value, PutKind::kReplace);
     }
     // A concurrent transaction that reuses the freed key must follow this one in the serial order.
-    if (old.unique) transaction.note_key_read(old.key);
+    if (old.unique || (opaque_keys_ && !old.key.empty())) transaction.note_key_read(old.key);
     if (!old.key.empty()) {
         const TemporaryWrites allowed(transaction, table_.format.table());
         TRY(transaction.erase(old.key));
@@ -136,6 +150,7 @@ Result<bool> OrderedWriter::add_missing(const IndexedRow& row, WaitPolicy policy
     if (entry.unique && TRY(table_.context.transaction.lock_row(
                             entry.key, RowLockMode::kUpdate, policy)) == LockOutcome::kNotAvailable)
         return false;
+    if (opaque_keys_ && !TRY(opaque_keys_->lock_group(entry, policy))) return false;
     TRY(add(entry, row));
     return true;
 }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/rows/index_writer.h"
+#include "executor/rows/opaque_key_checker.h"
 #include "executor/rows/stale_entries.h"
 #include "executor/rows/unique_key_checker.h"
 
@@ -18,6 +19,11 @@ class OrderedWriter final : public IndexWriter {
     /// Returns the unique or exclusion violation error for a row whose key already exists.
     Error duplicate(const IndexedRow& row, const std::vector<Value>& computed) const;
 
+    /// Returns the checker of a unique index with opaque columns if that index is `index`, and otherwise null.
+    OpaqueKeyChecker* opaque_keys_of(const IndexDescriptor& index) {
+        return &index == &index_ ? opaque_keys_.get() : nullptr;
+    }
+
   private:
     /// A row's index entry and the values of its key expressions. The key is empty if the index has no entry for the
     /// row.
@@ -29,10 +35,12 @@ class OrderedWriter final : public IndexWriter {
     Result<bool> is_stored(const Entry& entry, std::string_view row_key);
     Result<Entry> stored_entry(Entry computed, const IndexedRow& row);
     Status add(const Entry& entry, const IndexedRow& row);
+    Status claim_opaque_key(const Entry& entry, const IndexedRow& row);
 
     const IndexedTable table_;
     const IndexDescriptor& index_;
     UniqueKeyChecker claims_;
+    std::unique_ptr<OpaqueKeyChecker> opaque_keys_;
     RowBuffer buffer_;
     StaleEntries stale_;
     // Whether may_change_result() holds for the index's key expressions and for its predicate.

@@ -4,6 +4,7 @@
 
 #include "catalog/index_cover.h"
 #include "catalog/index_methods.h"
+#include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
 #include "catalog/system_columns.h"
 #include "catalog/value_bytes.h"
@@ -12,6 +13,7 @@
 #include "executor/rows/ctid.h"
 #include "executor/rows/entry_columns.h"
 #include "executor/rows/entry_value.h"
+#include "executor/rows/opaque_key.h"
 #include "planner/logical/operators.h"
 #include "storage/encoding/crc32c.h"
 #include "storage/encoding/key_reuse.h"
@@ -246,8 +248,12 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
     bool has_null = false;
     append_columns(index, chunk, row, computed, entry.key, has_null);
     entry.unique = index.unique && (!has_null || index.nulls_not_distinct);
+    const bool has_opaque_key = entry.unique && has_opaque_unique_key(index);
+    if (has_opaque_key) entry.unique = false;  // see opaque_key_checker.h
     if (!entry.unique) entry.key.append(suffix);
-    EntryValue::encode(suffix, entry.unique, index.stores_included, entry.value);
+    EntryValue::encode(suffix, entry.unique, index.stores_included || has_opaque_key, entry.value);
+    if (has_opaque_key) [[unlikely]]
+        append_opaque_values(index, live_, chunk, row, computed, entry.value);
     if (!index.stores_included) return;
     for (const std::int16_t number : stored_columns(index)) {
         const Vector& column = chunk.columns.begin()[live_position_.begin()[number]];

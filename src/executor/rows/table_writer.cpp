@@ -1,5 +1,6 @@
 #include "executor/rows/table_writer.h"
 
+#include "catalog/key_equality.h"
 #include "executor/counts/transaction_counts.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/change_capture.h"
@@ -59,6 +60,20 @@ PrefetchedVersions prefetch_proposed(const std::vector<TableWriter::Conflict>& p
         if (with_rows) keys.push_back(row.row_key);
     }
     return transaction.prefetch_latest(keys);
+}
+
+/// Implements TableWriter::find_conflict() for an index with opaque columns, whose writer is among `writers`.
+Result<std::optional<TableWriter::Conflict>> find_opaque_conflict(
+    const IndexDescriptor& index, const TableFormat::Entry& entry,
+    std::span<const std::unique_ptr<IndexWriter>> writers) {
+    for (const auto& writer : writers) {
+        auto* ordered = dynamic_cast<OrderedWriter*>(writer.get());
+        OpaqueKeyChecker* keys = ordered ? ordered->opaque_keys_of(index) : nullptr;
+        if (!keys) continue;
+        if (const auto other = TRY(keys->find_duplicate(entry)))
+            return std::optional(TableWriter::Conflict{&index, other->row_key, other->entry_key});
+    }
+    return std::optional<TableWriter::Conflict>();
 }
 
 }  // namespace
@@ -125,6 +140,9 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
         if (!computed.included) continue;
         TableFormat::Entry entry =
             format_->index_entry(index, rows, row, index_prefix(0), computed.values);
+        if (has_opaque_unique_key(index)) {
+            if (auto found = TRY(find_opaque_conflict(index, entry, indexes_))) return found;
+        }
         if (!entry.unique) continue;
         conflict.entry_key = std::move(entry.key);
         if (const auto known = taken_entries_.find(conflict.entry_key);
@@ -289,6 +307,8 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
     taken_.clear();
     taken_entries_.clear();
     if (!locks_ahead(rows.size)) return;
+    // Locks on later keys could deadlock with a transaction that holds the group of an opaque key.
+    if (std::ranges::any_of(format_->table().indexes, has_opaque_unique_key)) return;
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (indexes.size() != 1 || index.oid != indexes[0] || &index == key_index()) continue;
         // Retry once after a concurrent insert. find_conflict() raises any other error when it reaches the row.

@@ -11,6 +11,7 @@ struct FamilyItem {
     std::int64_t number = 0;
     List<const TypeName*> operand_types;  ///< none, one or two
     ObjectReference object;               ///< the operator or function; unset in DROP
+    ObjectName sort_family;               ///< of FOR ORDER BY
 };
 
 struct CreateOperatorClassStatement : StatementOf<StatementKind::kCreateOperatorClass> {

@@ -24,8 +24,8 @@ ast::FamilyItem family_item(BuildContext& b, Cursor c) {
         item.operand_types = b.list(types);
     }
     if (c.is_rule(sql::RuleFunctionReference)) item.object = function_reference(b, c.enter());
-    if (c.accept(sql::K_FOR) && c.is(sql::K_ORDER))
-        refuse(not_supported("an ordering operator in an operator family", b.place(c.token())));
+    if (c.accept(sql::K_FOR) && c.accept(sql::K_ORDER) && c.accept(sql::K_BY))
+        item.sort_family = object_name(b, c.enter());
     return item;
 }
 

@@ -1,5 +1,6 @@
 #include "planner/logical/comparisons.h"
 
+#include "catalog/key_equality.h"
 #include "planner/logical/operators.h"
 #include "types/array/array.h"
 #include "types/user_defined/user_defined_type.h"
@@ -87,6 +88,17 @@ bool is_movable(const Expr& expr) {
             movable && (!call || (is_repeatable(*call->plan) && free_columns(*call->plan).empty()));
     });
     return movable;
+}
+
+bool includes_unique_key(const RelationDescriptor& table, const std::set<std::int16_t>& numbers) {
+    return std::ranges::any_of(table.indexes, [&](const IndexDescriptor& index) {
+        // A user-defined class may distinguish values that `=` does not.
+        return index.unique && index.valid && !index.predicate &&
+               std::ranges::all_of(index.columns, [&](const IndexColumn& column) {
+                   return column.number != 0 && numbers.contains(column.number) &&
+                          !is_opaque(column);
+               });
+    });
 }
 
 }  // namespace aerolith

@@ -48,7 +48,7 @@ double estimated_length(const Expr& array);
 /// pairs.
 struct RowComparisonStep {
     const Expr* strict;  ///< the comparison of the first pair, a < x, which decides if they differ
-    const Expr* rest;  ///< the comparison of the remaining pairs
+    const Expr* rest;    ///< the comparison of the remaining pairs
 };
 /// Splits a row comparison into its first pair and the rest. Returns nullopt if `condition` is not a row comparison of
 /// two or more pairs.
@@ -62,15 +62,7 @@ inline bool compare_as_integers(Oid left, Oid right) {
 }
 
 /// Returns whether the columns `numbers` include all columns of a valid, non-partial unique index of `table`.
-inline bool includes_unique_key(const RelationDescriptor& table,
-                                const std::set<std::int16_t>& numbers) {
-    return std::ranges::any_of(table.indexes, [&](const IndexDescriptor& index) {
-        return index.unique && index.valid && !index.predicate &&
-               std::ranges::all_of(index.columns, [&](const IndexColumn& column) {
-                   return column.number != 0 && numbers.contains(column.number);
-               });
-    });
-}
+bool includes_unique_key(const RelationDescriptor& table, const std::set<std::int16_t>& numbers);
 
 /// For a subnet test (<<, <<=, >> or >>=), returns the position of the contained operand. Returns nullopt for other
 /// conditions.

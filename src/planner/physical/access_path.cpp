@@ -2,6 +2,7 @@
 
 #include "catalog/index_cover.h"
 #include "catalog/index_methods.h"
+#include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
 #include "catalog/system_columns.h"
 #include "planner/logical/comparisons.h"
@@ -164,6 +165,7 @@ std::vector<KeyColumn> key_of(const RelationDescriptor& table, const IndexDescri
     std::vector<KeyColumn> key;
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         const IndexColumn& column = index.columns[i];
+        if (is_opaque(column)) break;
         key.push_back({column.number, column.type, column.descending, column.nulls_first,
                        column.number ? nullptr : expressions->columns[i].get(),
                        column.number > 0 && table.column(column.number).not_null,
@@ -206,7 +208,8 @@ AccessPath ordered_path(const LogicalScan& scan, const RangeMatcher& matcher,
         path.order.erase(spatial, path.order.end());
         return path;
     }
-    if (index.unique || table.sharding.is_hashed()) return path;
+    if (index.unique || table.sharding.is_hashed() || std::ranges::any_of(index.columns, is_opaque))
+        return path;
     // Entries with the same values are sorted by the key of their row.
     for (const KeyColumn& column : key_of(table))
         if (std::ranges::none_of(index.columns, [&](const IndexColumn& own) {
@@ -241,7 +244,7 @@ void add_skip_paths(const LogicalScan& scan, const ConditionList& conditions,
         const IndexDescriptor* index =
             paths[i].is_table_key ? scan.table->primary_key() : paths[i].index;
         if (!index || !paths[i].consumed.empty() || index->columns.size() < 2 ||
-            !is_decodable_key(index->columns[0].type.oid) ||
+            is_opaque(index->columns[1]) || !is_decodable_key(index->columns[0].type.oid) ||
             index->columns[0].form != IndexColumn::Form::kPlain ||
             (paths[i].is_table_key &&
              (index->storage != scan.table->storage || scan.table->sharding.is_hashed())))
@@ -265,7 +268,7 @@ void add_skip_paths(const LogicalScan& scan, const ConditionList& conditions,
 
 bool is_searchable(const IndexDescriptor& index, const RelationDescriptor& table) {
     return index.valid && !index.too_new && index.storage != table.storage &&
-           check_collation_versions(index).ok();
+           !is_opaque(index.columns[0]) && check_collation_versions(index).ok();
 }
 
 /// A search returns the rows in the order of the table.

@@ -1,5 +1,7 @@
 #include "replication/subscriber/write_stamps.h"
 
+#include "catalog/key_equality.h"
+#include "catalog/value_bytes.h"
 #include "ddl/subscriptions/subscription_store.h"
 #include "executor/rows/table_format.h"
 
@@ -22,6 +24,10 @@ std::string WriteStamps::key_of(std::span<const Value> values) const {
     for (std::size_t i = 0; i < columns.size(); ++i)
         append_index_column(columns[i], columns[i].type.oid, values[i].is_null(), values[i].datum(),
                             key);
+    for (std::size_t i = 0; i < columns.size(); ++i)
+        if (is_opaque(columns[i]) && !values[i].is_null())
+            append_key_value(type_oid::kBytea, Datum::of<std::string_view>(value_bytes(values[i])),
+                             key);
     return key;
 }
 

@@ -340,6 +340,20 @@ Status ConstraintQueries::with_safe_search_path(const std::function<Status()>& w
     return work();
 }
 
+Status ConstraintQueries::with_hidden_keys(const RelationDescriptor& table,
+                                           const IndexDescriptor& index,
+                                           const std::function<Status()>& work) {
+    if (std::ranges::none_of(index.columns, &IndexColumn::user_class)) return work();
+    std::vector<std::int16_t> columns;
+    columns.reserve(index.columns.size());
+    for (const IndexColumn& column : index.columns) columns.push_back(column.number);
+    if (may_show(table.oid, columns)) return work();
+    const ScopedValue muted(notices_muted(), true);
+    const ScopedRoleSwitch restricted(backend_.current_role(), backend_);
+    TRY(restricted.use_safe_search_path());
+    return work();
+}
+
 Status ConstraintQueries::claim(std::string_view key) {
     TRY(backend_.transaction().lock_row(key, RowLockMode::kUpdate));
     return {};

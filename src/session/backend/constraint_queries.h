@@ -37,6 +37,8 @@ class ConstraintQueries final : public InternalQueries {
     bool is_deferred(const ConstraintDescriptor& constraint) override;
     Result<bool> hold(ForeignKeyUse& use) override;
     Status with_safe_search_path(const std::function<Status()>& work) override;
+    Status with_hidden_keys(const RelationDescriptor& table, const IndexDescriptor& index,
+                            const std::function<Status()>& work) override;
     Status claim(std::string_view key) override;
     bool may_show(Oid relation, std::span<const std::int16_t> columns) override;
     EventQueue take_events() override;

@@ -7,6 +7,7 @@
 #include "catalog/option_prefixes.h"
 #include "catalog/partitions.h"
 #include "catalog/tree_owners.h"
+#include "catalog/user_index_methods.h"
 #include "catalog/view_rule.h"
 #include "ddl/catalog/catalog_view.h"
 #include "ddl/extensions/extension.h"
@@ -25,6 +26,7 @@
 #include "session/event_triggers/addresses.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
@@ -73,7 +75,11 @@ std::string index_column_options(CatalogView& session, const IndexColumn& column
     std::string text = column.collation.empty()
                            ? ""
                            : " COLLATE " + shown_names(session).collation(column.collation);
-    if (column.user_class || !column.operator_class.empty()) {
+    const auto chosen =
+        session.catalog().objects<OperatorClassDescriptor>().find(column.user_class);
+    const bool is_implied =
+        chosen && chosen->is_default && chosen->type == base_type(column.type).oid;
+    if (chosen ? !is_implied || !class_options.empty() : !column.operator_class.empty()) {
         text += " " + operator_class_text(session, column, !class_options.empty());
         if (!class_options.empty()) text += " (" + option_list(class_options) + ")";
     }
@@ -89,6 +95,12 @@ std::string index_column_options(CatalogView& session, const IndexDescriptor& in
     if (const OperatorClass* added =
             options.empty() ? nullptr : find_extension_class(column, index.method))
         column.operator_class = added->name;
+    // Otherwise a restore would choose the user-defined default class of a composite type.
+    const TypeInfo& type = type_info(base_type(column.type).oid);
+    for (const auto& [oid, each] : session.catalog().objects<OperatorClassDescriptor>())
+        if (type.kind == 'c' && !column.user_class && each->is_default && each->type == type.oid &&
+            each->method == index.method)
+            column.operator_class = "record_ops";
     return index_column_options(session, column, options);
 }
 
@@ -420,7 +432,8 @@ Result<std::string> index_definition(CatalogView& session, const RelationDescrip
     const bool unique = constraint ? constraint->kind != 'x' : index.unique;
     std::string text = unique ? "CREATE UNIQUE INDEX " : "CREATE INDEX ";
     text += quoted(session, index.name) + (table.partition_key ? " ON ONLY " : " ON ") +
-            names.relation(table.oid) + " USING " + index.method + " (";
+            names.relation(table.oid) + " USING " +
+            quoted_name(declared_method(index, session.catalog())) + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
                 index_column_options(session, index, i);
@@ -493,7 +506,8 @@ Result<std::string> exclusion_operator_text(CatalogView& session, const std::str
 Result<std::string> exclusion_definition(CatalogView& session, const RelationDescriptor& table,
                                          const IndexDescriptor& index, bool pretty) {
     const std::vector<std::string>& operators = table.constraint_of(index)->operators;
-    std::string text = "EXCLUDE USING " + index.method + " (";
+    std::string text =
+        "EXCLUDE USING " + quoted_name(declared_method(index, session.catalog())) + " (";
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
         text += (i ? ", " : "") + TRY(index_column_text(session, table, index.columns[i], pretty)) +
                 index_column_options(session, index, i) + " WITH ";

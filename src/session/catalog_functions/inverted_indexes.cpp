@@ -35,9 +35,11 @@ Result<Value> clean_pending_list(StatementContext& session, const std::vector<Va
     if (!place.index)
         return error(SqlState::kWrongObjectType, "\"{}\" is not an index",
                      session.eval().relation_name(oid));
-    if (kind_of(*place.index) != IndexKind::kInverted || place.table->partition_key)
+    const bool is_inverted = kind_of(*place.index) == IndexKind::kInverted;
+    if ((!is_inverted && place.index->method != "gin") || place.table->partition_key)
         return error(SqlState::kWrongObjectType, "\"{}\" is not a GIN index", place.index->name);
     TRY(require_owner(place, session));
+    if (!is_inverted) return Value::int8(0);
     const std::size_t bytes = TRY(posting_bytes(*place.index, PostingKind::kTail, session)) +
                               TRY(posting_bytes(*place.index, PostingKind::kPending, session));
     if (bytes > 0) TRY(compact_inverted(place.table->oid, oid, WaitPolicy::kBlock, session));

@@ -1,6 +1,8 @@
 #include "session/subscriptions/apply_target.h"
 
 #include "catalog/inheritance.h"
+#include "catalog/key_equality.h"
+#include "executor/foreign_keys/exclusion.h"
 #include "executor/triggers/row_triggers.h"
 #include "extensions/support/definitions.h"
 #include "planner/deparse/catalog_names.h"
@@ -74,6 +76,18 @@ Status ApplyTarget::inspect_table() {
             if (at < columns_.size() && remote_.columns[at].is_key) key_.push_back(at);
         }
         if (key_.size() < index->columns.size()) key_.clear();
+        for (std::size_t i = 0; i < key_.size(); ++i) {
+            const IndexColumn& column = index->columns[i];
+            if (!is_opaque(column) || !column.user_class) continue;
+            const Catalog& catalog = session_.catalog();
+            const OperatorSpec* equals = class_equality(column, catalog);
+            if (!equals || !operand_cast(column.type, *equals, catalog).empty())
+                return not_supported(
+                    "a replica identity whose operator class has no equality for exactly the "
+                    "column's type");
+            equalities_[key_[i]] =
+                fmt::format("t.{} {} ", names_[key_[i]], exact_operator_sql(*equals, catalog));
+        }
     }
     std::vector<RelationPtr> family;
     if (table_->partition_key) family = descendants_of(table_->oid, session_.catalog());

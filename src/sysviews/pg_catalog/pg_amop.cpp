@@ -1,7 +1,9 @@
 #include "sysviews/pg_catalog/pg_amop.h"
 
 #include "catalog/object_parts.h"
+#include "catalog/user_index_methods.h"
 #include "sysviews/fixed_rows.h"
+#include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/sources.h"
 
 namespace aerolith {
@@ -38,8 +40,11 @@ Status produce_pg_amop(SystemViewContext& context, const VirtualTable::Emit& emi
         row.set("oid", member.oid).set("amopfamily", family).set("amoplefttype", member.left);
         row.set("amoprighttype", member.right)
             .set("amopstrategy", member.number)
-            .set("amoppurpose", 's');
-        TRY(row.set("amopopr", member.object).set("amopmethod", access_method(method)).emit());
+            .set("amoppurpose", member.sort_family ? 'o' : 's')
+            .set("amopsortfamily", member.sort_family);
+        TRY(row.set("amopopr", member.object)
+                .set("amopmethod", listed_method(method, context.session.catalog()))
+                .emit());
     }
     return {};
 }
@@ -58,11 +63,19 @@ Status produce_pg_amproc(SystemViewContext& context, const VirtualTable::Emit& e
 }
 
 Status add_family_members(DependencyRows& rows) {
+    for (const auto& [oid, family] : rows.catalog.objects<OperatorFamilyDescriptor>())
+        if (const Oid method = user_access_method(family->method, rows.catalog))
+            TRY(rows.add({kClassOfOperatorFamilies, oid},
+                         {AccessMethodDescriptor::kCatalog, method}));
     for (const auto& [member, family, operator_class, method] : listed_members(rows.catalog)) {
         const DependencyRows::End self{
             member.is_function ? kClassOfFamilyFunctions : kClassOfFamilyOperators, member.oid};
-        TRY(operator_class ? rows.add(self, {kClassOfOperatorClasses, operator_class}, 'i')
-                           : rows.add(self, {kClassOfOperatorFamilies, family}, 'a'));
+        if (operator_class)
+            TRY(rows.add(self, {kClassOfOperatorClasses, operator_class}, 'i'));
+        else if (family >= kFirstUserOid)
+            TRY(rows.add(self, {kClassOfOperatorFamilies, family}, 'a'));
+        if (member.sort_family >= kFirstUserOid)
+            TRY(rows.add(self, {kClassOfOperatorFamilies, member.sort_family}, 'a'));
         if (const Oid listed_in = rows.catalog.catalog_of(member.object))
             TRY(rows.add(self, {listed_in, member.object}, operator_class ? 'n' : 'a'));
     }

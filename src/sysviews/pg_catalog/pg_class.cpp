@@ -6,6 +6,7 @@
 #include "catalog/tablespaces.h"
 #include "catalog/toast_tables.h"
 #include "catalog/tree_owners.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/tables/stored_expressions.h"
 #include "functions/text/text_functions.h"
 #include "session/system_view_context.h"
@@ -13,6 +14,7 @@
 #include "sysviews/facts.h"
 #include "sysviews/filtered_sources.h"
 #include "sysviews/fixed_rows.h"
+#include "sysviews/pg_catalog/pg_opclass.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
 
@@ -102,12 +104,13 @@ Status emit_relation(RowBuilder& row, CatalogView& session, const RelationDescri
     return row.emit();
 }
 
-Status emit_index(RowBuilder& row, const RelationDescriptor& table, const IndexDescriptor& index) {
+Status emit_index(RowBuilder& row, const RelationDescriptor& table, const IndexDescriptor& index,
+                  const Catalog& catalog) {
     common_part(row, index.oid, index.name, table.schema, table.owner,
                 table.partition_key ? 'I' : 'i');
     row.set("relfilenode", table.partition_key ? kInvalidOid : file_node(index, table))
         .set("relispartition", index.parent != kInvalidOid);
-    row.set("relam", access_method(index.method))
+    row.set("relam", listed_method(declared_method(index, catalog), catalog))
         .set("relnatts", index.columns.size() + index.included.size())
         .set("relpages", 1)
         .set("reltuples", 0.0F);
@@ -168,7 +171,7 @@ Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter,
             row.set("relhassubclass", std::ranges::any_of(catalog.children(oid), [&](Oid child) {
                         return partition_of_index(*catalog.relation(child), index.oid);
                     }));
-            TRY(emit_index(row, *relation, index));
+            TRY(emit_index(row, *relation, index, catalog));
         }
     }
     for (const RelationPtr& toast : toast_tables(filter, catalog))
@@ -188,7 +191,8 @@ Status produce_pg_class(SystemViewContext& context, const ObjectFilter& filter,
             TRY(emit_system_class(row, context.session, fact, keyed != nullptr));
         if (!keyed) continue;
         for (const IndexDescriptor& index : keyed->indexes)
-            if (filter.accepts(index.oid, index.name)) TRY(emit_index(row, *keyed, index));
+            if (filter.accepts(index.oid, index.name))
+                TRY(emit_index(row, *keyed, index, context.session.catalog()));
     }
     return {};
 }

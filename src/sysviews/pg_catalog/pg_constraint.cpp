@@ -1,4 +1,5 @@
 #include "catalog/inheritance.h"
+#include "catalog/key_equality.h"
 #include "catalog/tree_owners.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "planner/bind/binder.h"
@@ -59,6 +60,13 @@ void set_key_operators(RowBuilder& row, const ConstraintDescriptor& key,
                        CatalogView& session) {
     std::vector<std::string> across, of_referenced, of_own;
     for (std::size_t i = 0; i < key.columns.size(); ++i) {
+        const IndexColumn* opaque = opaque_key_column(key, i, referenced);
+        if (const OperatorSpec* equals =
+                opaque ? class_equality(*opaque, session.catalog()) : nullptr) {
+            for (auto* list : {&across, &of_referenced, &of_own})
+                list->push_back(std::to_string(equals->oid));
+            continue;
+        }
         const Type own = table.column(key.columns[i]).type,
                    other = referenced.column(key.referenced_columns[i]).type;
         across.push_back(operator_between("=", other, own, session));

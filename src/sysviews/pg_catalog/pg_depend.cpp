@@ -174,6 +174,8 @@ Status produce_pg_depend(SystemViewContext& context, const VirtualTable::Emit& e
             TRY(rows.add({kClassOfDefaultAcls, entry.oid}, {kClassOfSchemas, entry.schema}, 'a'));
     Status emitted;
     catalog.for_each_object([&]<class Descriptor>(const Descriptor& object) {
+        if (std::is_same_v<Descriptor, OperatorFamilyDescriptor> && object.oid < kFirstUserOid)
+            return;
         if constexpr (AttachedDescriptor<Descriptor>)
             if (emitted.ok()) emitted = add_attachment(rows, object);
         if constexpr (SubordinateDescriptor<Descriptor>)

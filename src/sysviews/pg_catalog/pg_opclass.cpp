@@ -1,5 +1,6 @@
 #include "sysviews/pg_catalog/pg_opclass.h"
 #include "catalog/extension_points.h"
+#include "catalog/user_index_methods.h"
 #include "ddl/extensions/extension.h"
 #include "session/system_view_context.h"
 #include "sysviews/fixed_rows.h"
@@ -21,6 +22,11 @@ bool is_of_extension(Oid operator_class) {
            0;
 }
 
+Oid listed_method(std::string_view name, const Catalog& catalog) {
+    const Oid user_defined = user_access_method(name, catalog);
+    return user_defined ? user_defined : access_method(name);
+}
+
 Oid listed_class(const IndexColumn& column, std::string_view method) {
     if (column.user_class) return column.user_class;
     if (const OperatorClass* added = find_extension_class(column, method)) return added->oid;
@@ -38,7 +44,7 @@ Status produce_pg_opclass(SystemViewContext& context, const VirtualTable::Emit& 
     RowBuilder row("pg_catalog", "pg_opclass", emit);
     for (const auto& [oid, each] : context.session.catalog().objects<OperatorClassDescriptor>()) {
         row.set("oid", oid)
-            .set("opcmethod", access_method(each->method))
+            .set("opcmethod", listed_method(each->method, context.session.catalog()))
             .set("opcname", each->name);
         row.set("opcnamespace", each->schema)
             .set("opcowner", each->owner)
@@ -67,8 +73,9 @@ Status produce_pg_opfamily(SystemViewContext& context, const VirtualTable::Emit&
     TRY(fixed_rows_of("pg_catalog", "pg_opfamily")(context, emit));
     RowBuilder row("pg_catalog", "pg_opfamily", emit);
     for (const auto& [oid, each] : context.session.catalog().objects<OperatorFamilyDescriptor>()) {
+        if (oid < kFirstUserOid) continue;
         row.set("oid", oid)
-            .set("opfmethod", access_method(each->method))
+            .set("opfmethod", listed_method(each->method, context.session.catalog()))
             .set("opfname", each->name);
         TRY(row.set("opfnamespace", each->schema).set("opfowner", each->owner).emit());
     }

@@ -29,6 +29,28 @@ Result<bool> has_named_collations(BindContext& context, const ast::OnConflict& s
     return true;
 }
 
+/// Returns whether the index has the operator classes that the conflict target names. Built-in classes are
+/// interchangeable.
+bool has_named_classes(const ast::OnConflict& syntax, const IndexDescriptor& index,
+                       const RelationDescriptor& table, const Catalog& catalog) {
+    const auto& classes = catalog.objects<OperatorClassDescriptor>();
+    return std::ranges::all_of(syntax.arbiter, [&](const ast::IndexElement& element) {
+        if (element.operator_class.empty()) return true;
+        const ast::ObjectName& name = element.operator_class;
+        std::set<Oid> named;
+        for (const auto& [oid, each] : classes)
+            if (each->name == name.base() && each->method == "btree" &&
+                (!name.qualified() ||
+                 catalog.schema(each->schema)->name == name.parts[name.parts.size() - 2]))
+                named.insert(oid);
+        const int number = element.expr ? 0 : table.find_column(element.column)->number;
+        return std::ranges::any_of(index.columns, [&](const IndexColumn& column) {
+            return column.number == number &&
+                   (column.user_class ? named.contains(column.user_class) : named.empty());
+        });
+    });
+}
+
 /// Selects the unique indexes on exactly the listed columns and expressions. A partial index qualifies only if the
 /// conflict target implies its predicate.
 Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, LogicalInsert& insert) {
@@ -57,6 +79,7 @@ Status infer_arbiters(BindContext& context, const ast::OnConflict& syntax, Logic
     };
     for (const IndexDescriptor& index : table.indexes) {
         if (!index.unique || !index.valid || table.excludes(index)) continue;
+        if (!has_named_classes(syntax, index, table, context.environment.catalog)) continue;
         IndexExpressions bound = TRY(bind_index(context, table, index, insert.row));
         std::set<std::int16_t> has;
         bool fits = TRY(has_named_collations(context, syntax, index, table));
