@@ -198,7 +198,7 @@ Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, Ro
         return known->has_value();
     }
     if (const auto* locked = locked_rows_ ? locked_rows_->find(key, snapshot.timestamp) : nullptr;
-        locked && locked->found && locked->commit <= snapshot.timestamp) {
+        locked && !basis_ && locked->found && locked->commit <= snapshot.timestamp) {
         if (!locked->deleted) out.assign(locked->row);
         return !locked->deleted;
     }
@@ -285,7 +285,10 @@ PrefetchedVersions Transaction::prefetch_latest(std::span<const std::string_view
 
 Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out,
                                           const PrefetchedVersions& prefetched) {
-    return own_or_committed(key, out, prefetched.find(key));
+    const PrefetchedVersions::Version* known = prefetched.find(key);
+    // A prefetched row can be older than the version that its lock has noted.
+    if (basis_ && known && known->found && !known->deleted) return latest(key, out);
+    return own_or_committed(key, out, known);
 }
 
 Result<LatestVersion> Transaction::own_or_committed(std::string_view key, RowBuffer& out,

@@ -126,7 +126,7 @@ Status Transaction::propose_writes(const CommitOptions& options) {
 
 Status Transaction::submit_commit(const CommitOptions& options, CommitGroups* groups) {
     if (groups) TRY(groups->activation().protect_commit(session_.locks_, session_.cancel_));
-    if (groups && changes_catalog()) TRY(recall_catalog_leases());
+    if (groups && !basis_ && changes_catalog()) TRY(recall_catalog_leases());
     CommitRequest request;
     const bool is_large = write_set_ && write_set_->content_bytes(WriteSet::Part::kRows) >
                                             manager_.commits_.large_commit_bytes();

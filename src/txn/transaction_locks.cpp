@@ -60,28 +60,33 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
                                           WaitPolicy policy) {
     TRY(before_row_locks());
     if (locked_rows_ && mode > RowLockMode::kKeyShare) locked_rows_->on_stronger_lock(key);
-    if (!needs_system_lock(key)) return group_locks().acquire({std::string(key), mode, {}}, policy);
+    const auto noted = [&](LockOutcome outcome) -> Result<LockOutcome> {
+        if (basis_ && mode >= RowLockMode::kShare && outcome != LockOutcome::kNotAvailable)
+            TRY(note_locked_row(key));
+        return outcome;
+    };
+    if (!needs_system_lock(key))
+        return noted(TRY(group_locks().acquire({std::string(key), mode, {}}, policy)));
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
                                     static_cast<std::uint8_t>(mode), policy, session_.cancel_));
-    if (basis_ && mode >= RowLockMode::kShare && outcome != LockOutcome::kNotAvailable)
-        TRY(note_locked_row(key));
     if (!manager_.rows_.is_in_group(key) || outcome == LockOutcome::kNotAvailable ||
         group_locks().holds(key, mode))
-        return outcome;
+        return noted(outcome);
     TRY(await_earlier_holders());
     const LockOutcome in_group = TRY(group_locks().acquire({std::string(key), mode, {}}, policy));
-    return in_group == LockOutcome::kAcquired ? outcome : in_group;
+    return noted(in_group == LockOutcome::kAcquired ? outcome : in_group);
 }
 
 // The caller looks at the row after this, so it sees the noted version or a later one. With a later
 // one the commit fails.
 Status Transaction::note_locked_row(std::string_view key) {
-    if (TRY(basis_->has_row(key)) || !manager_.rows_.is_on_all_nodes(KeySpan::of_key(key)))
-        return {};
+    if (TRY(basis_->has_row(key))) return {};
     RowBuffer row;
+    const auto* cached = locked_rows_ ? locked_rows_->find(key, LockedRowCache::kForever) : nullptr;
     const MvccStore::Version newest =
-        TRY(manager_.rows_.latest(key, Timestamp{UINT64_MAX}, row, session_.cancel_));
+        cached ? MvccStore::Version{cached->found, cached->deleted, cached->commit}
+               : TRY(manager_.rows_.latest(key, Timestamp{UINT64_MAX}, row, session_.cancel_));
     // changed_since() overlooks a version that is stored and not yet visible.
     TRY(manager_.commits_.close(newest.commit, session_.cancel_));
     basis_->note_row(key, newest.deleted ? Timestamp() : newest.commit);
@@ -102,7 +107,7 @@ bool Transaction::has_commit_groups() const {
 
 Status Transaction::lock_if_unchanged(const Snapshot& snapshot, std::string_view key,
                                       RowLockMode mode) {
-    if (needs_system_lock(key)) return {};
+    if (basis_ || needs_system_lock(key)) return {};
     TRY(before_row_locks());
     std::optional<std::string> row =
         TRY(group_locks().acquire_and_read({std::string(key), mode, {}}, snapshot.timestamp));

@@ -9,7 +9,8 @@
 namespace aerolith {
 
 Result<bool> Transaction::lock_relations_locally(std::span<const RelationToLock> relations) {
-    if (!has_commit_groups() || isolation() != IsolationLevel::kReadCommitted) return false;
+    if (!has_commit_groups() || basis_ || isolation() != IsolationLevel::kReadCommitted)
+        return false;
     std::vector<LockManager::Wanted> locks;
     locks.reserve(relations.size());
     for (const auto& [relation, mode] : relations)

@@ -65,12 +65,11 @@ def recover(survivor, *options, status=0):
     return output, {line.split(".")[-1] for line in output.splitlines() if "INCOMPLETE" in line}, node
 
 
-def test_byzantine_mode_is_refused(cluster):
+def test_a_split_table_uses_both_groups(cluster):
     retry(cluster, "CREATE TABLE IF NOT EXISTS account (id int PRIMARY KEY, balance int, mark int)")
     retry(cluster, "ALTER TABLE account SPLIT AT VALUES (10)")
     retry(cluster, "INSERT INTO account SELECT generate_series(0, 19), 100 ON CONFLICT DO NOTHING")
     cluster.wait_for("SELECT count(DISTINCT consensus_group) FROM aerolith.shards WHERE relation = 'account'::regclass", 2)
-    assert "commit groups" in cluster.fails("0A000", "ALTER CLUSTER SET replication TO byzantine")
 
 
 def test_a_corrupt_store_is_replaced(cluster):

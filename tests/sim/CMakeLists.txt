@@ -27,6 +27,8 @@ aerolith_suite(sim.transactions.ssi.guards transaction_sim --ssi-guards 200 COST
 aerolith_suite(sim.transactions.groups transaction_sim --groups 1 20 1 COST 20)
 aerolith_suite(sim.transactions.groups.guards transaction_sim --group-guards 50 COST 10)
 aerolith_suite(sim.transactions.groups.scenarios transaction_sim --group-scenarios 10 COST 5)
+aerolith_suite(sim.transactions.groups.liar transaction_sim --group-liar 1 11 1 COST 15)
+aerolith_suite(sim.transactions.groups.liar.guards transaction_sim --group-liar-guards 50 COST 20)
 aerolith_suite(sim.lies lies_sim 1 600 COST 40)
 aerolith_suite(sim.lies.guards lies_sim --guards 20000 COST 40)
 aerolith_suite(sim.digests digests_sim 1 400 COST 70)

@@ -2,7 +2,9 @@
 
 #include "backup/salvage/salvage_groups.h"
 #include "cluster/commands/group_commit.h"
+#include "cluster/membership/replication_mode_change.h"
 #include "cluster/replica/raft_storage.h"
+#include "cluster/state/group_entry_checker.h"
 #include "cluster/state/state_machine.h"
 
 namespace aerolith {
@@ -26,12 +28,18 @@ std::vector<LogRecord> entries_after(const AppliedState& applied, std::uint64_t 
 
 /// REQUIRES: the log of the system group, which creates the others, is applied.
 Status apply_commit_groups(const std::map<std::uint64_t, RecoveredLog>& logs, MvccStore& store) {
+    const auto mode = TRY(read_mode_change(store));
     for (const auto& [group, log] : logs) {
         if (group == kSystemGroup || !TRY(stores_group_rows(store, group))) continue;
         StateMachine machine(group, store);
         TRY(machine.load());
-        for (const LogRecord& entry : entries_after(machine.applied(), group, log.persisted))
+        for (LogRecord entry : entries_after(machine.applied(), group, log.persisted)) {
+            const GroupEntryVerdict verdict =
+                TRY(check_group_entry(store, entry, mode ? mode->changes : 0));
+            if (!verdict.is_final()) break;
+            entry.data = verdict.entry;
             TRY(machine.apply({&entry, 1}));
+        }
     }
     return {};
 }

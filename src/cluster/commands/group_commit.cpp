@@ -77,8 +77,4 @@ Result<std::uint32_t> stored_commit_groups(MvccStore& store) {
     return ByteReader(value).get<std::uint32_t>();
 }
 
-Error unsupported_with_commit_groups(std::string_view feature) {
-    return error(SqlState::kFeatureNotSupported, "{} is not supported with commit groups", feature);
-}
-
 }  // namespace aerolith

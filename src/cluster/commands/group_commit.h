@@ -13,7 +13,7 @@ struct LoggedWrites {
     static std::string hash(std::string_view writes);
 };
 
-/// One step of a commit in the log of a commit group: a vote, rows, or both. The leader makes all decisions.
+/// One step of a commit in the log of a commit group: a vote, rows, or both. See also check_group_entry().
 /// Body: the fields in order.
 struct GroupCommit {
     static constexpr CommandKind kId = CommandKind::kGroupCommit;
@@ -39,7 +39,5 @@ struct GroupCommit {
 std::uint64_t required_applied_index(std::string_view entry);
 /// Returns the number of commit groups that the cluster has created; usually 0.
 Result<std::uint32_t> stored_commit_groups(MvccStore& store);
-/// Returns the error (0A000) for a feature that does not work with commit groups yet.
-Error unsupported_with_commit_groups(std::string_view feature);
 
 }  // namespace aerolith

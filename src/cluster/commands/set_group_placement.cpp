@@ -2,7 +2,7 @@
 
 #include "cluster/commands/field_codec.h"
 #include "cluster/commands/set_shard_map.h"
-#include "cluster/membership/replication_mode_change.h"
+#include "cluster/state/group_decisions.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
@@ -15,10 +15,19 @@ Result<SetGroupPlacement> SetGroupPlacement::decode(ByteReader& reader) {
     return decode_command_fields<SetGroupPlacement>(reader);
 }
 
+/// A salvaged or restored store can have decisions that name the log indexes of earlier groups.
+static Status erase_inherited_decisions(ApplyContext& context) {
+    if (TRY(context.read_state(state_names::kCommitGroups))) return {};
+    const KeySpan span = KeySpan::of_prefix(kDecisionIndexPrefix);
+    const auto rows = context.batch().store().engine().iterate(Family::kRows, span.start, span.end);
+    rows->seek(span.start);
+    if (rows->valid()) context.batch().drop_span(span);
+    return rows->status();
+}
+
 Status SetGroupPlacement::apply(ApplyContext& context) const {
     if (directory) {
-        const auto change = TRY(read_mode_change(context.batch().store()));
-        if (change && change->in_force && change->mode == ReplicationMode::kByzantine) return {};
+        TRY(erase_inherited_decisions(context));
         context.put_state(state_names::kCommitGroups, directory->encode());
     }
     for (const auto& [index, rule] : rules) {

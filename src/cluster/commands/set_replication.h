@@ -18,10 +18,6 @@ struct SetReplication {
         return SetReplication{TRY(decode_mode_change(reader))};
     }
     Status apply(ApplyContext& context) const {
-        // An activation can overtake the leader's check.
-        if (order.mode == ReplicationMode::kByzantine &&
-            TRY(context.read_state(state_names::kCommitGroups)))
-            return {};
         ByteWriter value;
         encode_mode_change(value, order);
         context.put_state(state_names::kReplication, value.bytes());

@@ -1,5 +1,4 @@
 // Changing the replication mode; see replication_mode_change.h.
-#include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/membership/cluster_membership.h"
 
@@ -21,15 +20,6 @@ Status await_standby_promotions(const RaftReplica& system) {
             return Error(SqlState::kCannotConnectNow, "not all standbys have become voters yet");
         (void)wait(never, Deadline::after(kLookForOrder), nullptr);
     }
-}
-
-/// Fails with 0A000 for byzantine mode if the cluster has commit groups.
-Status check_mode_without_groups(ReplicationMode mode, MvccStore& store) {
-    if (mode != ReplicationMode::kByzantine || TRY(stored_commit_groups(store)) == 0) return {};
-    return Error(SqlState::kFeatureNotSupported,
-                 "byzantine mode is not supported in a cluster with commit groups")
-        .detail("The members of a commit group do not verify the decisions of its leader.")
-        .hint("Create a new cluster with --replication byzantine, and load the data into it.");
 }
 
 }  // namespace
@@ -57,7 +47,6 @@ Status ClusterMembership::replicate(ReplicationMode mode) {
 /// Every node must store the change durably before it takes effect: a node that missed it would reject the messages of
 /// the others.
 Status ClusterMembership::change_replication(ReplicationMode mode) {
-    TRY(check_mode_without_groups(mode, store_));
     ReplicationModeChange order{mode, configuration_.replication.changes + 1, true};
     if (TRY(read_mode_change(store_)) == order) return {};  // a repeated request
     order.in_force = false;
@@ -74,10 +63,8 @@ Status ClusterMembership::change_replication(ReplicationMode mode) {
                               Deadline::after(kWriteDown)));
     }
     if (mode == ReplicationMode::kByzantine) TRY(await_standby_promotions(replica_));
-    TRY(check_mode_without_groups(mode, store_));  // they may have been created meanwhile
     order.in_force = true;
-    TRY(replica_.propose_and_wait(encode_entry(SetReplication{order})));
-    return check_mode_without_groups(mode, store_);
+    return replica_.propose_and_wait(encode_entry(SetReplication{order}));
 }
 
 Status ClusterMembership::check_all_connected() const {

@@ -9,8 +9,12 @@ namespace {
 
 class GroupPlanner {
   public:
-    GroupPlanner(GroupDirectory& directory, const PlacementMembers& nodes)
-        : directory_(directory), groups_(directory.groups), nodes_(nodes) {}
+    GroupPlanner(GroupDirectory& directory, const PlacementMembers& nodes,
+                 std::size_t default_copies)
+        : directory_(directory),
+          groups_(directory.groups),
+          nodes_(nodes),
+          default_copies_(default_copies) {}
 
     void drain_surplus(const std::set<ReplicaPolicy>& policies) {
         for (GroupSpec& group : groups_)
@@ -56,7 +60,6 @@ class GroupPlanner {
 
   private:
     using State = GroupSpec::State;
-    static constexpr std::size_t kDefaultCopies = 3;
 
     bool has_eligible_members(const GroupSpec& group) const {
         return std::ranges::includes(eligible(group.policy), group.members);
@@ -136,7 +139,7 @@ class GroupPlanner {
 
     std::size_t copies(const ReplicaPolicy& policy) const {
         if (policy.replicas > 0) return policy.replicas;
-        if (policy.labels.empty() && !uses_all_nodes(policy)) return kDefaultCopies;
+        if (policy.labels.empty() && !uses_all_nodes(policy)) return default_copies_;
         return std::max<std::size_t>(matching(policy).size(), 1);
     }
 
@@ -180,8 +183,8 @@ class GroupPlanner {
         ReplicaPolicy policy = group.policy;
         // Recovery needs idle groups too, and they must not keep a node from leaving.
         if (group.state == State::kIdle) {
-            policy.replicas = kDefaultCopies;
-            if (policy.labels.empty() || eligible(policy).size() < kDefaultCopies) policy = {};
+            policy.replicas = static_cast<std::uint32_t>(default_copies_);
+            if (policy.labels.empty() || eligible(policy).size() < default_copies_) policy = {};
         }
         if (uses_all_nodes(policy)) return group.members.clear();
         std::set<RaftNode> candidates = eligible(policy);
@@ -218,6 +221,7 @@ class GroupPlanner {
     const GroupDirectory& directory_;
     std::vector<GroupSpec>& groups_;
     const PlacementMembers& nodes_;
+    const std::size_t default_copies_;
 };
 
 }  // namespace
@@ -235,9 +239,9 @@ std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNo
 }
 
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
-                           const PlacementMembers& nodes) {
+                           const PlacementMembers& nodes, std::size_t default_copies) {
     policies.emplace();
-    GroupPlanner planner(directory, nodes);
+    GroupPlanner planner(directory, nodes, default_copies);
     planner.drain_surplus(policies);
     for (const ReplicaPolicy& policy : policies) planner.grow_pool(policy);
     planner.choose_members();

@@ -7,15 +7,18 @@ namespace aerolith {
 
 /// The most commit groups of a cluster. Table options can create groups only up to half of this number.
 inline constexpr std::size_t kMaxCommitGroups = 128;
+/// The fewest members with which a group survives one crashed node, and one Byzantine node.
+inline constexpr std::size_t kDefaultCopies = 3, kByzantineCopies = 4;
 
 /// Returns `directory` with the groups and members that suit the nodes, changing as little as possible.
 ///
 /// The default policy and each of `policies` get enough active groups to use all of their nodes; other groups drain.
-/// The default is a copy on every node up to five nodes, and three copies from six on. The members of a group are in
+/// The default is a copy on every node up to five nodes, and `default_copies` from six on. The members of a group are in
 /// different regions, and then zones, and all nodes have about the same number of groups. A policy gets no new group
 /// if no eligible node has its labels, or if there are too many groups. A group that is down keeps its members.
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
-                           const PlacementMembers& nodes);
+                           const PlacementMembers& nodes,
+                           std::size_t default_copies = kDefaultCopies);
 
 /// Returns the nodes of `among` that have the labels of the policy.
 std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNode> among,

@@ -364,7 +364,7 @@ void RaftReplica::take_released() {
 
 /// An entry must wait until it is on disk, or a crash could leave effects that contradict the log. It also waits for
 /// its certificate and for the transaction parts that it names.
-std::size_t RaftReplica::appliable() const {
+std::size_t RaftReplica::certified_entries() const {
     if (is_suspended() || is_applying_) return 0;
     const RaftIndex last = std::min(storage_.first_unwritten() - 1, gate_.certified());
     std::size_t ready = 0;
@@ -374,6 +374,10 @@ std::size_t RaftReplica::appliable() const {
         ++ready;
     }
     return ready;
+}
+
+std::size_t RaftReplica::appliable() const {
+    return must_check_entries() ? 0 : certified_entries();
 }
 
 void RaftReplica::apply_committed() {

@@ -151,6 +151,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftStatus status() const;
     CertificateStatus certificate() const;
     ReplicationMode replication() const { return options_.signing.replication.mode; }
+    /// Returns how often the cluster had changed its replication mode when this process started.
+    std::uint64_t mode_changes() const { return options_.signing.replication.changes; }
     /// Builds a Receipt, a signed proof that an applied entry is in the log, and passes it to `then` on the replica's
     /// thread. Fails with 55000 if the entry has left the in-memory log or the group is unsigned, and with 57P03 if too
     /// few acknowledgements are known yet.
@@ -311,6 +313,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     bool lacks_state() const { return is_suspended() || recovery_.needs_state(); }
     /// Returns how many of the committed entries may be applied now.
     std::size_t appliable() const;
+    /// Like appliable(), but also counts the entries that need apply_checked_entries().
+    std::size_t certified_entries() const;
+    bool must_check_entries() const;
+    void apply_checked_entries();
     void compact();
     /// Truncates the oldest entries until `kept_bytes` remain, but only those whose effects are durable in the store.
     void discard(std::size_t kept_bytes);

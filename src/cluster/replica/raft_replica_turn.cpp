@@ -73,6 +73,7 @@ void RaftReplica::written() {
 /// leader's apply.
 void RaftReplica::end_turn() {
     if (failed_) return;
+    apply_checked_entries();
     // Nested turns during a large apply may commit more entries.
     while (!core_->leads() && appliable() > 0) apply_committed();
     // An apply that was running when the snapshot was announced may have reached it.
@@ -97,7 +98,8 @@ std::int64_t RaftReplica::next_turn() const {
     if (gate_.signs() && !is_spare()) due = std::min(due, evidence_.next_gossip());
     due = std::min(due, announcer_.due());
     due = std::min(due, thrifty_.due());
-    if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty())
+    if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty() ||
+        (must_check_entries() && certified_entries() > 0))
         due = std::min(due, now + kAgainNanos);
     return due <= now ? now + kAgainNanos : due;
 }

@@ -1,6 +1,8 @@
 #include "cluster/state/commit_checker.h"
 
+#include "cluster/commands/group_commit.h"
 #include "cluster/commands/list.h"
+#include "cluster/shards/group_ownership.h"
 #include "cluster/state/origin_registry.h"
 
 namespace aerolith {
@@ -28,6 +30,11 @@ bool conflicts(const TableLockCondition& lock, const CommitChecker::LastHolders&
         if ((lock.conflicts >> mode & 1u) != 0 && last[mode - 1] > lock.since) return true;
     }
     return false;
+}
+
+/// Returns the keys that belong to commit groups. A faulty leader can log a commit that has missed their activation.
+Result<std::optional<KeySpan>> keys_outside_system_group(MvccStore& store) {
+    return TRY(stored_commit_groups(store)) > 0 ? std::optional(data_keys()) : std::nullopt;
 }
 
 }  // namespace
@@ -137,6 +144,8 @@ Result<bool> CommitChecker::is_in_order(Timestamp commit) {
 // A live row that is no newer than the snapshot was in the snapshot. If all rows are, and they are
 // as many, the range is unchanged.
 Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot) {
+    const std::optional<KeySpan> foreign = TRY(keys_outside_system_group(store_));
+    if (foreign && read.start < foreign->end && read.end > foreign->start) return false;
     std::uint64_t count = 0;
     const auto rows = store_.engine().iterate(Family::kRows, read.start, read.end);
     for (rows->seek(read.start); rows->valid(); rows->next()) {
@@ -148,8 +157,10 @@ Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot)
 }
 
 Result<bool> CommitChecker::versions_hold(std::string_view writes) {
+    const std::optional<KeySpan> foreign = TRY(keys_outside_system_group(store_));
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
+        if (foreign && foreign->contains(write.key)) return false;
         if (!write.replaces) continue;
         Timestamp newest;
         if (const auto found = versions_.find(write.key); found != versions_.end()) {

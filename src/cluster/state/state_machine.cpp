@@ -15,11 +15,11 @@ namespace aerolith {
 
 namespace {
 
-/// Later entries depend on whether commit groups are active, or can be activated.
+/// Later entries depend on whether commit groups are active.
 bool decides_activation(std::string_view entry) {
     if (entry.size() < sizeof(CommandKind)) return false;
     const auto kind = load_little<CommandKind>(entry.data());
-    return kind == CommandKind::kSetGroupPlacement || kind == CommandKind::kSetReplication;
+    return kind == CommandKind::kSetGroupPlacement;
 }
 
 /// These entries must end their batch, because the store is inspected as of exactly their index.

@@ -2,6 +2,7 @@
 
 #include <charconv>
 
+#include "cluster/placement/group_plan.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/sharding/sharding.h"
 #include "ddl/tables/expiry_options.h"
@@ -42,9 +43,23 @@ Status read_places(ast::List<ast::Option> options, RelationDescriptor& table) {
     return {};
 }
 
+void warn_of_few_copies(const RelationDescriptor& table, std::size_t copies,
+                        StatementContext& context) {
+    ClusterNode* cluster = context.storage().cluster();
+    if (copies == 0 || copies >= kByzantineCopies || !cluster ||
+        cluster->replica().replication() != ReplicationMode::kByzantine)
+        return;
+    context.notice(
+        Severity::kWarning,
+        fmt::format(
+            "table \"{}\" cannot tolerate a Byzantine node: at least four replicas are required",
+            table.name));
+}
+
 }  // namespace
 
 Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
+    warn_of_few_copies(table, table.replicas, context);
     if (table.placement.empty()) return {};
     const NodeLabels wanted = TRY(parse_labels(table.placement));
     const std::size_t needed = std::max<std::size_t>(table.replicas, 1);
@@ -53,6 +68,7 @@ Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
         for (const auto& [node, labels] : TRY(cluster->membership().labels()))
             found += has_labels(labels, wanted);
     }
+    if (table.replicas == 0) warn_of_few_copies(table, found, context);
     if (found >= needed) return {};
     return error(SqlState::kObjectNotInPrerequisiteState, "too few nodes have the labels \"{}\"",
                  table.placement)

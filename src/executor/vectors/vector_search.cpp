@@ -28,6 +28,9 @@ Result<MaybeNear> search_this_node(const SearchVectors& request, VectorCache& ca
 /// All nodes ask the holders in the same order, so that only one holder needs the index in memory.
 Result<MaybeNear> search_other_nodes(const SearchVectors& request,
                                      const std::set<RaftNode>& holders, ExecContext& context) {
+    // A single node cannot be trusted in byzantine mode.
+    if (context.node.cluster->replica().replication() == ReplicationMode::kByzantine)
+        return MaybeNear();
     // The first search reads the index. The network itself detects a node that has failed.
     constexpr std::chrono::minutes kTimeout{10};
     FieldWriter writer;

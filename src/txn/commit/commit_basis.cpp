@@ -129,7 +129,7 @@ Result<CommitConditions> CommitBasis::conditions(const ReadSpans* reads, Timesta
     std::uint64_t left = kMaxCheckedRows;
     for (KeySpan span : reads->spans()) {
         if (span.end.empty()) span.end.assign(8, '\xff');
-        if (span.start >= span.end || !rows.is_on_all_nodes(span)) continue;
+        if (span.start >= span.end) continue;
         const std::uint64_t count = TRY(count_rows(rows, span, snapshot, left, cancel));
         if (count > left) break;
         left -= count;

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/notify.h"
 #include "txn/commit/written_keys.h"
+#include "txn/groups/byzantine/checked_attempt.h"
 #include "txn/groups/lost_participants.h"
 #include "txn/groups/write_splitter.h"
 #include "txn/prepared/prepared_transaction.h"
@@ -23,10 +24,11 @@ class CommitCoordinator {
 
     Status run() {
         if (!request_.ends_prepared.empty()) TRY(find_prepared_groups());
+        if (host_.byzantine) reads_ = take_group_reads(*request_.conditions);
         TRY(split());
         if (open_.empty()) {
             if (!prepared_in_.empty()) record_prepared_groups();
-            return host_.commits.commit(owner_, std::move(request_));
+            return host_.system_commits().commit(owner_, std::move(request_));
         }
         Status outcome = attempt_until_routed();
         if (outcome.ok() || !refused_ || host_.disabled == GroupGuard::kConfirmedAbort ||
@@ -38,6 +40,10 @@ class CommitCoordinator {
   private:
     Status attempt_until_routed() {
         id_ = {host_.system.visible(), locks_.id()};
+        // Without the oracle, the visible timestamp of an idle cluster is old.
+        if (host_.byzantine)
+            id_.began = std::max(
+                id_.began, Timestamp::start_of_millisecond(host_.runtime.clock.wall_micros()));
         for (Deadline deadline = host_.system.next_leader_deadline();; ++id_.attempt) {
             Status outcome = attempt();
             if (!std::exchange(has_moved_, false)) {
@@ -65,12 +71,23 @@ class CommitCoordinator {
             if (request.share->ends_prepared) request.share->prepared_id = request_.ends_prepared;
             if (request_.prepares) request.share->prepared_id = request_.prepares->key();
         }
+        if (host_.byzantine) return attempt_checked();
         if (has_system_share_) return commit_with_system_group();
         TRY(collect_votes());
         if (participants.size() > 1 || !writes_.parts().empty()) resolve(time_);
         host_.commits.count_commit();
         (void)host_.system.reach(time_, cancel_);  // the next snapshot waits again
         return {};
+    }
+
+    Status attempt_checked() {
+        CheckedAttempt checked(groups_, locks_, owner_, writes_, id_, request_);
+        has_moved_ = !TRY(checked.prepare(open_));
+        awaits_large_commit_ = checked.awaits_large_commit();
+        if (has_moved_) return no_leader_error();
+        for (const auto& [group, request] : open_) accepted_.push_back(group);
+        record_prepared_groups();
+        return checked.commit();
     }
 
     Status find_prepared_groups() {
@@ -101,11 +118,12 @@ class CommitCoordinator {
 
     /// Moves the shares of the commit groups to `open_`, and leaves that of the system group in `request_`.
     Status split() {
-        if ((request_.read_spans || !request_.ends_prepared.empty()) &&
+        if ((host_.byzantine || request_.read_spans || !request_.ends_prepared.empty()) &&
             host_.disabled != GroupGuard::kReportedWrites)
             TRY(collect_written_keys());
         TRY(writes_.extract(request_));
-        has_system_share_ = is_tracked_by_system_group() || request_.large_writes ||
+        has_system_share_ = host_.byzantine || is_tracked_by_system_group() ||
+                            request_.large_writes ||
                             request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
         add_writes();
         add_locks();
@@ -136,6 +154,12 @@ class CommitCoordinator {
         // A group that is down releases the locks when it returns; see release_ended_holds().
         for (const GroupId group : prepared_in_)
             if (!directory_.is_down(group)) share_of(group);
+        for (const KeySpan& span : reads_) {
+            for (const GroupRoutes::Piece& piece : groups_.routes().pieces(span)) {
+                share_of(piece.group);
+                open_[piece.group].reads.add(piece.span);
+            }
+        }
     }
 
     /// The system group's leader orders the commits of serializable transactions, and of those with a transaction ID.
@@ -302,6 +326,7 @@ class CommitCoordinator {
     CancelToken& cancel_;
     WriteSplitter writes_{groups_, locks_.id(), cancel_};
     CommitId id_;
+    SpanSet reads_;  // which the commit groups check in byzantine mode
     bool awaits_large_commit_ = false;
     bool has_system_share_ = false;
     std::map<GroupId, RequestGroupVote> open_;  // the groups that have not voted

@@ -17,7 +17,8 @@ CommitGroups::CommitGroups(CommitGroupsHost host, std::uint32_t requested,
                            GroupActivation::Publish publish)
     : host_(std::move(host)),
       client_(host_.find, host_.network, *this, host_.system),
-      rows_(host_.layout, host_.find, host_.store, client_, routes_, host_.system),
+      rows_(host_.layout, host_.find, host_.store, client_, routes_, host_.system,
+            host_.byzantine ? &member_reads_ : nullptr),
       next_number_(host_.runtime.random.next()),
       activation_(*this, requested, std::move(publish)) {}
 
@@ -74,13 +75,18 @@ std::vector<std::shared_ptr<GroupLeader>> CommitGroups::leaders() {
     return all;
 }
 
-Result<OracleTime> CommitGroups::now() {
-    const SnapshotBatcher::Answer answer = TRY(host_.locks.renew_catalog_lease(stopping_));
+Result<OracleTime> CommitGroupsHost::now(CancelToken& cancel) const {
+    if (byzantine) {
+        const Timestamp newest = TRY(snapshot(cancel));
+        return OracleTime{newest, newest};
+    }
+    const SnapshotBatcher::Answer answer = TRY(locks.renew_catalog_lease(cancel));
     return OracleTime{answer.timestamp, answer.system};
 }
 
 Status CommitGroups::follow_leadership(GroupId group) {
     if (const auto previous = leader(group)) {
+        previous->follow_mode();
         if (previous->is_current()) return {};
         previous->end();
         const std::lock_guard lock(mutex_);
@@ -101,7 +107,7 @@ Status CommitGroups::follow_leadership(GroupId group) {
         leadership.term);
     TRY(next->recover(stopping_));
     const std::uint64_t replacements = host_.store.replacements();
-    const OracleTime time = TRY(now());
+    const OracleTime time = TRY(host_.now(stopping_));
     // After a restart or a snapshot, the store can have commits that are newer than any that this node has seen.
     if (std::exchange(tracked_store_, replacements) != replacements)
         host_.store.watch().note_missed(time.timestamp);
@@ -120,7 +126,12 @@ Status CommitGroups::follow_leadership(GroupId group) {
 }
 
 Status CommitGroups::publish_resolved() {
-    const OracleTime time = TRY(now());
+    if (host_.byzantine) {  // each member computes its own
+        for (const GroupId group : host_.layout.groups())
+            rows_.catch_up(group, host_.system.visible(), stopping_);
+        return {};
+    }
+    const OracleTime time = TRY(host_.now(stopping_));
     for (const auto& each : leaders()) {
         const Result<ResolvedTimestamp> resolved = each->advance(time);
         if (!resolved.ok()) continue;
@@ -218,7 +229,7 @@ void CommitGroups::received(RaftNode from, std::string_view message) {
     if (kind == GroupMessage::kResolved) {
         ResolvedTimestamp resolved;
         reader(resolved);
-        if (reader.finish().ok()) rows_.note_resolved(group, resolved);
+        if (reader.finish().ok() && !host_.byzantine) rows_.note_resolved(group, resolved);
     } else if (kind == GroupMessage::kShuttingDown) {
         const std::lock_guard lock(mutex_);
         shutting_down_[from] = Deadline::after(3 * host_.system.timeouts().next_leader);
@@ -233,6 +244,10 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
     ByteReader reader(request);
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());
+    if (host_.byzantine) {
+        if (auto reply = serve_in_byzantine_mode(kind, group, reader.rest(), cancel))
+            return std::move(*reply);
+    }
     if (kind == GroupMessage::kIsReady) return encode_group_fields(activation_.is_ready());
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
     if (kind == GroupMessage::kListCopies)

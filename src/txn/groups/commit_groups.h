@@ -1,5 +1,6 @@
 #pragma once
 
+#include "txn/groups/byzantine/member_reads.h"
 #include "txn/groups/group_activation.h"
 #include "txn/groups/group_leader.h"
 #include "txn/groups/group_rows.h"
@@ -26,6 +27,16 @@ struct CommitGroupsHost {
     GatewayCommits& commits;
     const ShardMap& map;
     std::uint64_t shard_writes = 0;  ///< see ClusterTransactionsOptions
+    CommitManager* byzantine =
+        nullptr;  ///< replaces `commits` in byzantine mode, and is otherwise nullptr
+
+    CommitManager& system_commits() const { return byzantine ? *byzantine : commits; }
+    /// Returns a timestamp that includes every acknowledged commit, and is visible on this node.
+    Result<Timestamp> snapshot(CancelToken& cancel) const {
+        return system_commits().snapshot(cancel);
+    }
+    /// Like snapshot(), for use on other nodes too. Renews the catalog lease.
+    Result<OracleTime> now(CancelToken& cancel) const;
 };
 
 /// A node's part in the commit groups (docs/internals/cross-group-commit.md): the groups that it leads, and the state
@@ -43,6 +54,7 @@ class CommitGroups final : public PeerHandler {
     GroupClient& client() { return client_; }
     GroupRows& rows() { return rows_; }
     GroupRoutes& routes() { return routes_; }
+    MemberQuorum& quorum() { return quorum_; }
     CatalogLease& catalog_lease() { return catalog_lease_; }
     /// Counts the statements of this node that got their snapshot from a commit group instead of the oracle.
     std::atomic<std::uint64_t>& point_statements() { return point_statements_; }
@@ -72,7 +84,6 @@ class CommitGroups final : public PeerHandler {
 
   private:
     std::vector<std::shared_ptr<GroupLeader>> leaders();
-    Result<OracleTime> now();
     Status follow_leadership(GroupId group);
     Status publish_resolved();
     /// Gets timestamps for the marked commits of all groups with one request. Returns whether there were any.
@@ -82,6 +93,10 @@ class CommitGroups final : public PeerHandler {
     /// Answers MeasureKeys (group_placement.cpp).
     Result<std::string> measure_keys(GroupLeader& leader, std::string_view body);
 
+    /// Returns nullopt for a request that is the same in all modes (byzantine/checked_requests.cpp).
+    std::optional<Result<std::string>> serve_in_byzantine_mode(GroupMessage kind, GroupId group,
+                                                               std::string_view body,
+                                                               CancelToken& cancel);
     // --- lock_inheritance.cpp
     Status inherit_locks(GroupLeader& next);
     /// Serves an encoded InheritLocks from the current or former leader that it names. Fails if there is none.
@@ -97,6 +112,8 @@ class CommitGroups final : public PeerHandler {
     const CommitGroupsHost host_;
     GroupClient client_;
     GroupRoutes routes_{host_.layout, client_, host_.system};
+    MemberQuorum quorum_{*this};
+    MemberReads member_reads_{*this};
     GroupRows rows_;
     CatalogLease catalog_lease_;
     std::atomic<std::uint64_t> point_statements_{0};

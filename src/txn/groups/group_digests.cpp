@@ -23,7 +23,12 @@ DigestGroups groups_for_digests(CommitGroups& groups) {
     DigestGroups access;
     access.are_active = [&groups] { return groups.host().locks.groups() != nullptr; };
     access.now = [&groups](CancelToken& cancel) -> Result<Timestamp> {
-        return TRY(groups.host().snapshots.take(cancel)).timestamp;
+        const CommitGroupsHost& host = groups.host();
+        if (!host.byzantine) return TRY(host.snapshots.take(cancel)).timestamp;
+        // Without the oracle, only a commit provides a new timestamp.
+        SystemLockOwner owner(host.locks);
+        TRY(commit_in_system_group(host, owner, WriteTransactionBuilder({}), cancel));
+        return host.system.visible();
     };
     access.catch_up = std::bind_front(await_own_groups, std::ref(groups));
     access.local_version = [&groups](const KeySpan& span, Timestamp at) {

@@ -25,7 +25,7 @@ std::set<GroupId> groups_with_local_rows(const CommitGroupsHost& host) {
     return groups;
 }
 
-static Result<SpanSet> read_purged_keys(MvccStore& store) {
+Result<SpanSet> read_purged_keys(MvccStore& store) {
     const std::string_view prefix = state_names::kErasedIndexPrefix;
     SpanSet keys;
     const auto names = store.iterate_state(prefix);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/shards/shard_assignment.h"
+#include "cluster/shards/span_set.h"
 
 namespace aerolith {
 
@@ -13,6 +14,9 @@ struct CommitGroupsHost;
 
 /// Returns the groups of which this node has a complete copy.
 std::set<std::uint64_t> groups_with_local_rows(const CommitGroupsHost& host);
+
+/// Returns the keys of the indexes whose rows have been purged.
+Result<SpanSet> read_purged_keys(MvccStore& store);
 
 /// Returns ascending spans that cover all changes of `keys` after `since`. If a group is down, they omit the indexes that
 /// were dropped by then, and each index that was dropped later is a span of its own.

@@ -55,6 +55,8 @@ enum class GroupGuard : std::uint8_t {
     kResolvedBelowPending,
     kRemoteHorizon,
     kConfirmedAbort,
+    kMatchingReplies,
+    kHandoverCheck,
 };
 
 }  // namespace aerolith

@@ -31,7 +31,8 @@ Status GroupLeader::recover(CancelToken& cancel) {
         locks_.restore(holder, commit->spilled_locks, commit->locks);
         pending_.add(commit);
     }
-    return records->status();
+    TRY(records->status());
+    return recover_checks();
 }
 
 Status GroupLeader::recover_holds() {
@@ -68,7 +69,7 @@ void GroupLeader::propose_entry(std::string entry, std::function<void()> applied
         return;
     }
     replica_->propose(
-        std::move(entry), {.term = term_, .quiet = true},
+        std::move(entry), {.term = term_, .quiet = !is_checked_},
         [self = shared_from_this(), applied = std::move(applied)](const Status& outcome) {
             // A failure can be reported on the proposing thread, which holds the mutex.
             if (!outcome.ok()) return self->ended_.store(true);

@@ -64,6 +64,14 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Returns whether another node leads the group, and has yet to inherit row locks from this leader.
     bool awaits_inheritance();
 
+    // --- Byzantine mode (byzantine/group_leader_checked.cpp)
+    /// Returns whether the members check the group's entries. resolve() then does nothing.
+    bool is_checked() const { return is_checked_; }
+    /// Starts or ends the checks to match the replication mode, once no commit is pending. New commits wait for that.
+    void follow_mode();
+    /// Logs the outcome that the system group's commit `at` has decided for a prepared() commit. Does not block.
+    void log_decision(const PendingCommitPtr& commit, bool commits, Timestamp at);
+
     // --- Background work
     /// Returns the commits that need a timestamp, which must be requested after this call.
     std::vector<PendingCommitPtr> take_unstamped();
@@ -125,6 +133,10 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Waits, without the mutex, for progress of `commit`. Returns false after the deadline or a cancellation.
     static bool await(Lock& lock, PendingCommit& commit, Deadline deadline, CancelToken& cancel);
     Status recover_holds();
+    Status recover_checks();
+    static GroupCommit::Record checked_share_record(const PendingCommit& commit);
+    /// Logs the `Prepare` record, or the whole commit if it has one participant.
+    void log_acceptance(const PendingCommitPtr& commit, OracleTime time);
     ResolvedTimestamp resolved_at(Timestamp issued);
     bool has_pending_write(std::string_view key) const;
     Result<bool> may_relock(const KeyLock& lock);
@@ -192,6 +204,9 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     std::optional<KeySpan> draining_;  // keys that no further transactions may use
     std::uint64_t releases_ = 0, adoptions_ = 0;
     RaftIndex map_index_ = 0;
+    std::atomic<bool> is_checked_{false};
+    enum class ModeChange : std::uint8_t { kNone, kDue, kProposed };
+    ModeChange mode_change_ = ModeChange::kNone;
 };
 
 }  // namespace aerolith

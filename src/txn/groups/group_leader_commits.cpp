@@ -31,6 +31,7 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
     commit->id = request.id;
     commit->share = request.share.value_or(CommitShare());
     commit->epoch = request.epoch;
+    commit->reads = request.reads;
     commit->expires = std::min(request.expires, timestamp_after(request.id.began, kCommitLifetime));
     TRY(commit->index_keys());
     const Deadline patience = Deadline::after(kGroupWaitSlice / 2);
@@ -45,7 +46,7 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             if (own->second->phase == PendingCommit::Phase::kPrepared) {
                 if (request.id == own->second->id)
                     return GroupVote{Kind::kAccepted, own->second->time};
-                log_outcome(own->second, {Kind::kMoved, newest_});
+                if (!is_checked_) log_outcome(own->second, {Kind::kMoved, newest_});
             }
             if (!await(lock, *own->second, deadline, cancel)) return undecided;
         } else if (auto stored = TRY(read_record<GroupVote>(kVoteRecord + request.id.name()))) {
@@ -60,7 +61,7 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
         } else if (!owns(*commit)) {
             refuse(std::exchange(commit, nullptr), Kind::kMoved);
-        } else if (awaits_move(*commit)) {
+        } else if (awaits_move(*commit) || mode_change_ != ModeChange::kNone) {
             return undecided;
         } else if (const PendingCommitPtr other = find_conflict(*commit)) {
             const bool yields = gives_way(*commit, *other);
@@ -89,6 +90,10 @@ bool GroupLeader::admit(const PendingCommitPtr& commit, const HeldKeyLocks& held
     commit->spilled_locks = holder.spilled;
     commit->time.timestamp = {std::max(issued_, newest_.timestamp).value + 1};
     pending_.add(commit);
+    if (is_checked_) {
+        log_acceptance(commit, commit->time);
+        return true;
+    }
     unstamped_.push_back(commit);
     host_.request_timestamps();
     return true;
@@ -112,6 +117,10 @@ void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
         pending_.erase(commit->id.transaction);
         return commit->wake();
     }
+    log_acceptance(commit, time);
+}
+
+void GroupLeader::log_acceptance(const PendingCommitPtr& commit, OracleTime time) {
     commit->time = time;
     std::set<std::string> lock_records;
     for (const KeyLock& each : commit->locks)
@@ -125,6 +134,7 @@ void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
 
     commit->phase = PendingCommit::Phase::kLogging;
     entry.records.push_back({kPrepareRecord + commit->id.name(), encode_group_fields(*commit)});
+    if (is_checked_) entry.records.push_back(checked_share_record(*commit));
     propose(entry, [commit] {
         commit->phase = PendingCommit::Phase::kPrepared;
         commit->wake();
@@ -186,7 +196,8 @@ PendingCommitPtr GroupLeader::prepared(GlobalTransactionId id) {
 void GroupLeader::resolve(const ResolveCommit& outcome) {
     const PendingCommitPtr commit = prepared(outcome.id.transaction);
     const Lock lock(mutex_);
-    if (!commit || commit->id != outcome.id || commit->phase != PendingCommit::Phase::kPrepared)
+    if (is_checked_ || !commit || commit->id != outcome.id ||
+        commit->phase != PendingCommit::Phase::kPrepared)
         return;
     using Kind = GroupVote::Kind;
     if (outcome.commit) return apply_parts(commit, *outcome.commit, 0);

@@ -8,6 +8,8 @@ namespace aerolith {
 constexpr std::size_t kHandoverBytes = 512u << 10;
 /// A row and its history are applied in one batch, in memory.
 constexpr std::size_t kMaxHandoverBytes = 256u << 20;
+/// In byzantine mode, several nodes hash them within one request.
+constexpr std::size_t kMaxCheckedHandoverBytes = 32u << 20;
 
 bool GroupLeader::owns(const RowReadRequest& read) const {
     return reads_within(read, ownership_.owned) || !guards(GroupGuard::kOwnerCheck);
@@ -15,6 +17,8 @@ bool GroupLeader::owns(const RowReadRequest& read) const {
 
 bool GroupLeader::owns(const PendingCommit& commit) const {
     const SpanSet& owned = ownership_.owned;
+    for (const KeySpan& span : commit.reads)
+        if (!owned.covers(span)) return false;
     return !guards(GroupGuard::kOwnerCheck) ||
            std::ranges::all_of(commit.keys,
                                [&](std::string_view key) { return owned.contains(key); });
@@ -70,6 +74,9 @@ GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
     }
     for (const auto& [id, commit] : pending_)
         for (const std::string_view key : commit->keys) add_key(key, true);
+    // The bounds of a read can lie between a row and its history.
+    for (const auto& [id, commit] : pending_)
+        if (commit->reads.first_within(within)) add(within, true);
     return used;
 }
 
@@ -136,7 +143,8 @@ Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
     }
     // Commits have added versions meanwhile.
     const MeasuredSpan part = TRY(measure_leading_rows(host_.store, keys, 2 * kHandoverBytes));
-    if (part.bytes > kMaxHandoverBytes) return part.span.end;
+    if (part.bytes > (is_checked_ ? kMaxCheckedHandoverBytes : kMaxHandoverBytes))
+        return part.span.end;
     ownership_.owned.remove(part.span);
     ++releases_;
     ChangeOwnership entry{ownership_};

@@ -6,16 +6,19 @@ namespace aerolith {
 
 Result<StageWrites::Answer> GroupLeader::serve(const StageWrites& request, CancelToken& cancel) {
     using Answer = StageWrites::Answer;
-    const std::shared_ptr<StagedPart> described =
-        TRY(StagedPart::describe(request, ownership().owned));
+    const GroupOwnership seen = ownership();
+    const std::shared_ptr<StagedPart> described = TRY(StagedPart::describe(request, seen.owned));
     Lock lock(mutex_);
-    if (!is_current()) return no_leader_error();
+    if (!is_current() || mode_change_ != ModeChange::kNone) return no_leader_error();
     // A delayed duplicate must not bring back a part that has been applied.
     if (const auto own = pending_.find(request.transaction);
         own != pending_.end() && std::ranges::count(own->second->share.parts, request.number) > 0)
         return Answer::kLogged;
     std::shared_ptr<StagedPart> part = staged_.find(request.transaction, request.number);
     if (!part) {
+        // The members compute the part's spans too, and must start from the same keys.
+        if (is_checked_ && (is_changing_ownership_ || ownership_.clock.counts != seen.clock.counts))
+            return no_leader_error();
         const auto is_owned = [&](const KeySpan& span) { return ownership_.owned.covers(span); };
         if (!described || !std::ranges::all_of(described->spans, is_owned)) return Answer::kMoved;
         part = described;

@@ -29,6 +29,7 @@ bool GroupLocks::holds(std::string_view key, RowLockMode mode) const {
 }
 
 Timestamp GroupLocks::locked_version(std::string_view key) const {
+    if (groups_.host().byzantine) return {};  // it is only the leader's claim
     for (auto [each, end] = by_key_.equal_range(key); each != end; ++each)
         if (each->second->lock.mode >= RowLockMode::kShare) return each->second->version;
     return {};

@@ -21,6 +21,15 @@ enum class GroupMessage : std::uint8_t {
     kListOwned = 8,
     kAdopt = 9,  ///< from a leader to another
     kMeasure = 10,
+    // Byzantine mode; see byzantine/checked_messages.h
+    kPrepareShare = 33,
+    kCheckShare = 34,
+    kReadAtMember = 35,
+    kConfirmRelease = 36,
+    kConfirmAdoption = 37,
+    kConfirmResolved = 38,
+    kReadHorizon = 39,
+
     kIsReady =
         19,  ///< from the system group's leader to all nodes; see GroupActivation::is_ready()
     kStageHandover = 28,  ///< from a leader to another
@@ -197,6 +206,8 @@ struct RequestGroupVote {
     LockEpoch epoch;
     Timestamp expires;  ///< the highest timestamp that this request may get
     void fields(auto& archive) { archive(id, share, held, epoch, expires); }
+
+    SpanSet reads{};  ///< see CheckedShare; only a PrepareShare transmits them
 };
 
 struct ResolveCommit {

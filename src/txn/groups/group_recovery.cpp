@@ -1,4 +1,5 @@
 
+#include "txn/groups/byzantine/decisions.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/lost_participants.h"
 
@@ -9,7 +10,9 @@ Status commit_in_system_group(const CommitGroupsHost& host, LockOwner& owner,
     CommitRequest request;
     request.entry = writes.take();
     request.cancel = &cancel;
-    return host.commits.commit(owner, std::move(request));
+    CommitConditions none;
+    if (host.byzantine) request.conditions = &none;
+    return host.system_commits().commit(owner, std::move(request));
 }
 
 // The gateway has locked the vote's key before it sent any share, and cannot commit without that lock. Another commit
@@ -24,7 +27,7 @@ static Result<GroupVote> system_vote(const CommitGroupsHost& host, const CommitI
                            static_cast<std::uint8_t>(RowLockMode::kUpdate), WaitPolicy::kBlock,
                            cancel));
     TRY(commit_in_system_group(host, owner, WriteTransactionBuilder({}), cancel));
-    TRY(host.snapshots.take(cancel));
+    TRY(host.snapshot(cancel));
     RowBuffer row;
     const MvccStore::Version version = TRY(host.store.latest(key, row));
     if (host.store.replacements() != replacements) return GroupVote();
@@ -89,12 +92,15 @@ void CommitGroups::recover_transactions() {
         if (running.ok()) silent_gateways_.erase(node);
         for (const auto& [each, id] : transactions) {
             const bool runs = running.ok() && running->contains(id.number);
+            const bool has_ended = !runs && (running.ok() || given_up.passed());
             if (const PendingCommitPtr commit = each->prepared(id)) {
                 const bool is_overdue =
                     host_.system.visible() > timestamp_after(commit->id.began, timeouts.answer);
-                if ((!runs || is_overdue) && host_.disabled != GroupGuard::kRecovery)
+                if (each->is_checked())
+                    (void)settle_checked_commit(*this, *each, commit->id, has_ended, stopping_);
+                else if ((!runs || is_overdue) && host_.disabled != GroupGuard::kRecovery)
                     (void)recover_commit(*each, *commit);
-            } else if (!runs && (running.ok() || given_up.passed())) {
+            } else if (has_ended) {
                 each->drop_locks(id);
             }
         }
@@ -104,8 +110,15 @@ void CommitGroups::recover_transactions() {
 // A commit whose lifetime ended below the resolved timestamp is pending nowhere, and no group will accept it again.
 Status CommitGroups::forget_outcomes() {
     constexpr std::size_t kMaxRows = 65536;
+    Timestamp resolved = rows_.resolved();
+    // In byzantine mode, outcomes depend on the decisions and not on the votes.
+    if (host_.byzantine) {
+        for (const auto& each : leaders())
+            (void)delete_old_decisions(*this, each->group(), stopping_);
+        if (confirm_all_groups_checked(*this, stopping_).ok()) resolved = host_.system.visible();
+    }
     const std::string period = CommitId::period_of(
-        rows_.resolved().wall_micros() - std::chrono::microseconds(kCommitLifetime).count());
+        resolved.wall_micros() - std::chrono::microseconds(kCommitLifetime).count());
     for (const auto& each : leaders()) {
         each->forget_votes_before(period);
         TRY(release_ended_holds(host_, *each, stopping_));

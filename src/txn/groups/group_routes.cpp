@@ -34,6 +34,10 @@ bool GroupRoutes::matches(const std::vector<Shard>& shards) const {
 }
 
 void GroupRoutes::assign(const KeySpan& span, GroupId group) {
+    // A Byzantine leader can claim any keys.
+    if (const KeySpan all = data_keys();
+        span.start < all.start || span.end > all.end || span.start >= span.end)
+        return;
     const auto first = starts_.lower_bound(span.start), last = starts_.upper_bound(span.end);
     const GroupId before = std::prev(first)->second, after = std::prev(last)->second;
     starts_.erase(first, last);

@@ -1,5 +1,6 @@
 #include "txn/groups/group_rows.h"
 
+#include "txn/groups/byzantine/member_reads.h"
 #include "txn/groups/span_versions.h"
 #include "txn/rows/execute_row_read.h"
 
@@ -115,6 +116,7 @@ std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowRe
 
 void GroupRows::catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel) {
     if (!is_member(group) || can_read_here(group, snapshot)) return;
+    if (byzantine_) return (void)byzantine_->catch_up(group, snapshot, cancel);
     const ReadGroupRows request{{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
     const auto answer =
         std::move(client_.call_all<ReadGroupRows>({{group, request}}, cancel).at(group));
@@ -130,6 +132,12 @@ void GroupRows::catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel)
 Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
     std::map<GroupId, ReadGroupRows> requests, CancelToken& cancel) {
     std::map<GroupId, RowReadResponse> results;
+    if (byzantine_) {
+        for (const auto& [group, request] : requests)
+            if (auto rows = TRY(byzantine_->read(group, request.read, cancel)))
+                results[group] = std::move(*rows);
+        return results;
+    }
     for (auto& [group, request] : requests) {
         if (request.read.kind == RowReadKind::kChanges)
             continue;  // only a leader's ChangeTracker is reliable

@@ -5,6 +5,8 @@
 
 namespace aerolith {
 
+class MemberReads;
+
 /// Receives a key and its entry in the reply, or nullptr if it has none. Returns whether to continue.
 using RemoteKeyVisitor = std::function<bool(const std::string& key, const RowReadEntry* entry)>;
 
@@ -24,13 +26,14 @@ Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownersh
 class GroupRows {
   public:
     GroupRows(GroupLayout layout, FindReplica find, MvccStore& store, GroupClient& client,
-              GroupRoutes& routes, LeaderClient& system)
+              GroupRoutes& routes, LeaderClient& system, MemberReads* byzantine)
         : layout_(layout),
           find_(std::move(find)),
           store_(store),
           client_(client),
           routes_(routes),
-          system_(system) {}
+          system_(system),
+          byzantine_(byzantine) {}
 
     /// Answers a request for one key, or of the kinds kScan, kUntouched, kDivide and kSize. A scan with
     /// RowReadResponse::more continues after its last row. The estimates kDivide and kSize come from the
@@ -85,6 +88,8 @@ class GroupRows {
     GroupClient& client_;
     GroupRoutes& routes_;
     LeaderClient& system_;
+    MemberReads* const
+        byzantine_;  // replaces the leaders in byzantine mode, and is otherwise nullptr
     std::mutex mutex_;
     std::map<GroupId, Progress> progress_;
 };

@@ -42,10 +42,9 @@ Status release_ended_holds(const CommitGroupsHost& host, GroupLeader& leader, Ca
     };
     for (const auto& [id, holder] : leader.prepared_holds()) {
         if (!TRY(has_ended(id))) continue;
-        TRY(host.snapshots.take(cancel));  // this node may not have applied PREPARE TRANSACTION yet
+        TRY(host.snapshot(cancel));  // this node may not have applied PREPARE TRANSACTION yet
         if (!TRY(has_ended(id)) || host.find(kSystemGroup)->is_suspended()) continue;
-        const SnapshotBatcher::Answer now = TRY(host.locks.renew_catalog_lease(cancel));
-        leader.release_hold(id, holder, {now.timestamp, now.system});
+        leader.release_hold(id, holder, TRY(host.now(cancel)));
     }
     return {};
 }

@@ -22,6 +22,7 @@ struct PendingCommit {
     Phase phase = Phase::kMarked;
     std::vector<std::string_view> keys;  ///< sorted views into share.writes
     SpanSet staged;  ///< covers the keys of share.parts; all of its keys count as written
+    SpanSet reads;   ///< see CheckedShare
     LockEpoch epoch;
     Timestamp expires;
     std::vector<std::shared_ptr<Event>>

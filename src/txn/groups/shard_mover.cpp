@@ -1,6 +1,7 @@
 #include "txn/groups/shard_mover.h"
 
 #include "txn/cleanup/dropped_indexes.h"
+#include "txn/groups/byzantine/handover_check.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/group_placement.h"
 
@@ -102,11 +103,15 @@ Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
     std::map<GroupId, AdoptKeys> requests;
     AdoptKeys& request = requests[state.recipient];
     request = TRY(leader_->export_outgoing());
+    CommitGroups& groups = *host_.locks.groups();
+    if (host_.byzantine) TRY(make_handover_verifiable(groups, request, cancel));
     const std::size_t versions = request.rows.versions.size();
     TRY(stage_large_handover(request, state.recipient, client_, cancel));
     request.map_index = host_.find(kSystemGroup)->applied_index();
     const Result<bool> adopted = std::move(client_.call_all(requests, cancel).at(state.recipient));
     if (!adopted.ok() || !*adopted) return GroupClient::unavailable(state.recipient);
+    const ConfirmAdoption adoption{request.from, request.clock.of(request.from)};
+    if (host_.byzantine) TRY(groups.quorum().ask(state.recipient, adoption, cancel));
     TRY(leader_->forget_outgoing(cancel));
     return versions;
 }

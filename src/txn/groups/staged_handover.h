@@ -16,6 +16,9 @@ struct StageHandover {
     void fields(auto& archive) { archive(from, handover, bytes); }
 };
 
+/// Returns the SpanVersions::chunk_prefix of the handovers from a group.
+std::string handover_chunk_prefix(GroupId from);
+
 /// If the row versions of `request` are too large for one log entry, has the recipient log them in chunks, and makes
 /// `request` refer to these. Fails with 57P03 if the recipient is unavailable.
 Status stage_large_handover(AdoptKeys& request, GroupId recipient, GroupClient& client,

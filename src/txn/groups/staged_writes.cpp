@@ -1,28 +1,17 @@
 #include "txn/groups/staged_writes.h"
 
 #include "cluster/commands/write_transaction.h"
+#include "cluster/state/checked_share.h"
 #include "storage/cache/index_summary.h"
 
 namespace aerolith {
 
 Result<std::shared_ptr<StagedPart>> StagedPart::describe(const StageWrites& request,
                                                          const SpanSet& owned) {
-    std::map<std::uint32_t, std::pair<std::string_view, std::string_view>> bounds;
-    for (ByteReader reader(request.writes); !reader.at_end();) {
-        const std::string_view key = TRY(read_write(reader)).key;
-        if (!owned.contains(key)) return std::shared_ptr<StagedPart>();
-        auto& [first, last] = bounds.try_emplace(index_of_key(key), key, key).first->second;
-        first = std::min(first, key);
-        last = std::max(last, key);
-    }
-    StagedPart part{request.transaction, request.number, LoggedWrites::hash(request.writes), {}};
-    for (const auto& [index, keys] : bounds) {
-        KeySpan rest{std::string(keys.first), prefix_end(keys.second)};
-        while (const std::optional<KeySpan> span = owned.first_within(rest)) {
-            part.spans.add(*span);
-            rest.start = span->end;
-        }
-    }
+    std::optional<SpanSet> spans = TRY(spans_of_writes(request.writes, owned));
+    if (!spans) return std::shared_ptr<StagedPart>();
+    StagedPart part{request.transaction, request.number, LoggedWrites::hash(request.writes),
+                    std::move(*spans)};
     return std::make_shared<StagedPart>(std::move(part));
 }
 

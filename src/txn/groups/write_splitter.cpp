@@ -89,6 +89,10 @@ Result<bool> WriteSplitter::stage(GroupId group, std::string_view writes) {
         if (answers.at(group) == StageWrites::Answer::kWaiting) continue;
         if (answers.at(group) == StageWrites::Answer::kMoved) return false;
         parts_[group].push_back(request.number);
+        if (groups_.host().byzantine) {
+            digests_[request.number] = LoggedWrites::hash(writes);
+            TRY(assigned_[group].add_writes(groups_.host().map, writes));
+        }
         return true;
     }
     return GroupClient::unavailable(group);

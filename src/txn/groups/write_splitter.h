@@ -20,6 +20,12 @@ class WriteSplitter {
     std::map<GroupId, std::string> take_unstaged() { return std::exchange(unstaged_, {}); }
     /// Returns CommitShare::parts for each group that has any.
     const std::map<GroupId, std::vector<std::uint32_t>>& parts() const { return parts_; }
+    /// Returns LoggedWrites::hash() of a staged part. REQUIRES: byzantine mode.
+    const std::string& digest_of_part(std::uint32_t number) const { return digests_.at(number); }
+    /// Returns the groups to which the keys of the group's staged parts belong. REQUIRES: byzantine mode.
+    AssignedGroups assigned_groups(GroupId group) const {
+        return assigned_.contains(group) ? assigned_.at(group) : AssignedGroups();
+    }
 
   private:
     Status add(GroupId group, const EncodedWrite& write);
@@ -36,6 +42,8 @@ class WriteSplitter {
         std::min<std::size_t>(512u << 10, groups_.host().commits.large_commit_bytes() / 2);
     std::map<GroupId, std::string> unstaged_;
     std::map<GroupId, std::vector<std::uint32_t>> parts_;
+    std::map<std::uint32_t, std::string> digests_;
+    std::map<GroupId, AssignedGroups> assigned_;
     std::uint32_t last_number_ = 0;
 };
 

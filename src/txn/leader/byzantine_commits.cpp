@@ -4,6 +4,7 @@
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/commit_checker.h"
 #include "storage/spill/spill_space.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/leader/leader_errors.h"
 
 namespace aerolith {
@@ -206,7 +207,22 @@ Result<Timestamp> ByzantineCommits::snapshot(CancelToken& cancel) {
     // After a change of mode, certificates cover the earlier commits only once there is a leader.
     TRY(client_.leader(deadline, cancel));
     TRY(quorum_.catch_up(deadline, cancel));
+    if (locks_.groups() && replica_.mode_changes() > 0) TRY(pass_oracle_timestamps(cancel));
     return visible();
+}
+
+// Before a change of mode, commit groups have committed above the system group's last commit, but below the oracle's mark.
+Status ByzantineCommits::pass_oracle_timestamps(CancelToken& cancel) {
+    if (has_passed_oracle_) return {};
+    if (const Timestamp mark = TRY(closed_timestamp(store_)); visible() < mark) {
+        SystemLockOwner owner(locks_);
+        (void)commit_in_system_group(locks_.groups()->host(), owner, WriteTransactionBuilder({}),
+                                     cancel);
+        TRY(cancel.check());
+        if (visible() < mark) return no_leader_error();
+    }
+    has_passed_oracle_ = visible() != Timestamp();
+    return {};
 }
 
 Result<Timestamp> ByzantineCommits::begin_serializable(LockOwner& owner, CancelToken& cancel) {

@@ -68,6 +68,7 @@ class ByzantineCommits final : public CommitManager {
     Status conclude(Pending& commit);
     bool guards(SigningGuards::Guard guard) const;
     std::uint32_t take_slot();
+    Status pass_oracle_timestamps(CancelToken& cancel);
 
     GatewayCommits& requests_;
     LeaderClient& client_;
@@ -80,6 +81,7 @@ class ByzantineCommits final : public CommitManager {
     std::mutex slots_mutex_;
     std::vector<std::uint32_t> free_slots_;
     std::uint32_t slots_ = 0;
+    std::atomic<bool> has_passed_oracle_{false};
 };
 
 }  // namespace aerolith

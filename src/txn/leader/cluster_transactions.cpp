@@ -45,8 +45,7 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                network.send(node, PeerService::kLeader, encode_request(recall));
            },
            options.commit_groups, options.disabled_ssi_guard,
-           options.disabled_guard == GroupGuard::kGracePeriod,
-           options.on_activation && !options.byzantine,
+           options.disabled_guard == GroupGuard::kGracePeriod, options.on_activation != nullptr,
            [&network](RaftNode node) { return network.connected(node); }},
           network, options.members, options.times,
           [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
@@ -62,7 +61,7 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
         byzantine_ = std::make_unique<ByzantineCommits>(commits_, client_, locks_, origins_,
                                                         *options.byzantine, store, *quorum_);
     }
-    if (options.on_activation && !options.byzantine) {
+    if (options.on_activation) {
         groups_ = std::make_unique<CommitGroups>(
             CommitGroupsHost{{0, &store},
                              options.disabled_guard,
@@ -77,7 +76,8 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                              locks_,
                              commits_,
                              *options.map,
-                             shard_writes_or(options, kGroupShardWrites)},
+                             shard_writes_or(options, kGroupShardWrites),
+                             byzantine_.get()},
             options.commit_groups, std::move(options.on_activation));
         follow_activation();
     }

@@ -41,8 +41,8 @@ struct ClusterTransactionsOptions {
     FindReplica find_replica;  ///< required with commit groups
     GroupGuard disabled_guard = GroupGuard::kNone;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
-    /// Called once, when this node starts to use commit groups; it must pass them to NodeRows. If it is empty, or in
-    /// byzantine mode, they are never activated.
+    /// Called once, when this node starts to use commit groups; it must pass them to NodeRows. If it is empty,
+    /// they are never activated.
     std::function<void(CommitGroups&)> on_activation;
 };
 

@@ -163,7 +163,7 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
             return {};
         }));
     // The reply covers the commits of earlier holders only in the system group.
-    if (groups_) TRY(snapshots_.take(cancel));
+    if (groups_ && !client_.is_byzantine()) TRY(snapshots_.take(cancel));
     if (outcome != LockOutcome::kNotAvailable || policy == WaitPolicy::kOutwait)
         timed.set_acquired();
     return outcome;
@@ -231,7 +231,7 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
             if (lease.number != 0 && !groups_) table_lease_.add(lease, names);
             return names.size();
         }));
-    if (groups_) {
+    if (groups_ && !client_.is_byzantine()) {
         // Point statements take no snapshot, so they may use the lease only once this node has caught up with the grant.
         newest = TRY(snapshot_confirming(lease, cancel)).timestamp;
         if (lease.number != 0) table_lease_.add(lease, names);

@@ -182,6 +182,10 @@ Status LeaderClient::await_visible(Timestamp timestamp, CancelToken& cancel, boo
 }
 
 Status LeaderClient::reach(const OracleTime& time, CancelToken& cancel) {
+    // There is no oracle in byzantine mode, and the sender may be faulty.
+    if (byzantine_)
+        return time.timestamp <= visible() ? Status()
+                                           : quorum_->catch_up(next_leader_deadline(), cancel);
     TRY(await_visible(time.system, cancel, true));
     const std::lock_guard lock(mutex_);
     reached_system_ = std::max(reached_system_.load(), time.system.value);

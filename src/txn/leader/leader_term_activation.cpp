@@ -49,10 +49,7 @@ void LeaderTerm::begin_using_groups() {
 }
 
 Status LeaderTerm::activate_commit_groups(std::string reason, CancelToken& cancel) {
-    if (!parts_.may_activate_groups)
-        return Error(SqlState::kFeatureNotSupported,
-                     "storing rows on only some nodes is not supported in byzantine mode")
-            .hint("Omit or reset the table options replicas and placement.");
+    if (!parts_.may_activate_groups) return not_supported("activating commit groups on this node");
     if (activation_.is_closed()) return create_commit_groups(cancel);
     activation_.close();
     return run_as_job("group activation", std::move(reason),
@@ -76,8 +73,6 @@ Status LeaderTerm::create_commit_groups(CancelToken& cancel) {
         GroupPlacement placement = TRY(read_group_placement(parts_.store, parts_.map));
         TRY(propose_change(encode_entry(
             activation_entry(std::move(placement), std::max(parts_.requested_groups, 1u)))));
-        // A change to byzantine mode came first, and this node is about to restart.
-        if (TRY(stored_commit_groups(parts_.store)) == 0) return no_leader_error();
     }
     // Every later reply makes its recipient wait for this commit, and thus for the activation.
     CommitRequest fence;
@@ -130,7 +125,9 @@ Status LeaderTerm::activate_if_needed() {
         return node == parts_.source.self() || (has_registered(node) && parts_.is_connected(node));
     });
     if (2 * ready <= std::ssize(nodes.all)) return {};
-    if (count >= kMinNodes) return activate_commit_groups(fmt::format("{} nodes", count), never);
+    // In byzantine mode, groups are slower and can tolerate fewer faults than the whole cluster.
+    if (count >= kMinNodes && !parts_.byzantine)
+        return activate_commit_groups(fmt::format("{} nodes", count), never);
     if (rules_checked_for_.exchange(count) == count) return {};
     std::unique_lock after_pending_rules(changing_map_);
     GroupPlacement placement = TRY(read_group_placement(parts_.store, parts_.map));

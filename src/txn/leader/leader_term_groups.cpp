@@ -37,7 +37,8 @@ static Status replan_groups(GroupPlacement& placement, const LeaderComponents& p
         if (!placement.dropped.contains(index)) policies.insert(rule.policy);
     for (const HistoryRule& history : placement.directory.histories)
         policies.insert({0, history.labels});
-    placement.directory = plan_groups(std::move(placement.directory), std::move(policies), nodes);
+    placement.directory = plan_groups(std::move(placement.directory), std::move(policies), nodes,
+                                      parts.byzantine ? kByzantineCopies : kDefaultCopies);
     return {};
 }
 
@@ -106,8 +107,7 @@ Status LeaderTerm::assign_history(const PlacementChange& order, CancelToken& can
                      "cannot place ledger history: no commit group has the labels \"{}\"",
                      rule.labels);
     };
-    if (parts_.byzantine || nodes_for_policy(policy, nodes.take, nodes.labels).empty())
-        return no_group();
+    if (nodes_for_policy(policy, nodes.take, nodes.labels).empty()) return no_group();
     TRY(activate_commit_groups("ledger placement", cancel));
     return change_groups([&](GroupPlacement& placement) -> Status {
         std::vector<HistoryRule>& rules = placement.directory.histories;

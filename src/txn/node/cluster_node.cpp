@@ -228,9 +228,6 @@ RaftNode ClusterNode::leader_of(std::uint64_t group) const {
 
 Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     TRY(read_cluster_version(store));
-    if (configured_commit_groups > 0 &&
-        configuration_.replication.mode == ReplicationMode::kByzantine)
-        return unsupported_with_commit_groups("byzantine mode");
     signatures_ = TRY(read_signatures(runtime.disk));
     PeerNetworkOptions peers = network_options(options_, configuration_);
     peers.identified = [this](RaftNode node, const TlsSubject& subject) {

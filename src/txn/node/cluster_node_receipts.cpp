@@ -108,7 +108,7 @@ Result<std::optional<Receipt>> receipt_of_logged_row(RaftReplica& replica, RaftI
 /// The row may have moved since its last change, so the logs of all local groups are searched.
 Result<Receipt> receipt_of_group_row(CommitGroups& groups, const RowProof& proof,
                                      CancelToken& cancel) {
-    const Timestamp now = TRY(groups.host().snapshots.take(cancel)).timestamp;
+    const Timestamp now = TRY(groups.host().snapshot(cancel));
     const RowReadRequest read{RowReadKind::kNewest, now, {}, KeySpan::of_key(proof.key)};
     const RowReadResponse newest = TRY(groups.rows().read(read, cancel));
     if (!newest.found) return no_row_for_receipt();

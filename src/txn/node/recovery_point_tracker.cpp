@@ -49,7 +49,8 @@ void RecoveryPointTracker::resume(CommitGroups& groups) {
     const RecoveryPoint saved = point();
     if (groups.host().find(kSystemGroup)->visible() < saved.system) return;
     CancelToken never;
-    (void)groups.host().system.reach({saved.timestamp, saved.system}, never);
+    if (!groups.host().byzantine)
+        (void)groups.host().system.reach({saved.timestamp, saved.system}, never);
     for (const auto& [group, index] : saved.groups)
         groups.rows().note_resolved(group, {saved.timestamp, index});
 }

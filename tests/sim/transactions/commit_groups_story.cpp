@@ -7,8 +7,11 @@
 namespace aerolith::sim {
 
 // With six nodes, each group has only three members. Half of these clusters start with one group, and add another.
-CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Focus focus)
-    : TransactionStory(seed, seed % 5 == 0 && focus == Focus::kNone ? 6 : 3),
+CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Focus focus,
+                                     RaftNode nodes)
+    : TransactionStory(seed, nodes != 0                               ? nodes
+                             : seed % 5 == 0 && focus == Focus::kNone ? 6
+                                                                      : 3),
       disabled_(disabled),
       focus_(focus),
       groups_(2 + static_cast<std::uint32_t>(random_.below(2))),
@@ -17,7 +20,6 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
       forces_snapshots_(seed % 8 < 5),
       starts_with_one_group_(count() == 6 && groups_ == 2),
       activates_later_(focus == Focus::kNone && seed / 3 % 2 == 1) {
-    // Byzantine mode has no commit groups.
     set_replication({seed % 11 < 4 ? ReplicationMode::kCrash : ReplicationMode::kUnsigned});
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
@@ -62,7 +64,7 @@ void CommitGroupsStory::propose() {
     // A flush lets the node truncate its logs.
     if (ReplicaNode& some = node(1 + random_.below(count())); forces_snapshots_ && some.up())
         some.flush();
-    if (count() > 3 && !changes_replicas_ && random_.below(80) == 0)
+    if (shrinks_groups_ && count() > 3 && !changes_replicas_ && random_.below(80) == 0)
         uses_three_nodes_ = !uses_three_nodes_;
     // The leaders then forget the earlier votes.
     if (random_.below(500) == 0) clock_.set_wall_off(80'000'000);

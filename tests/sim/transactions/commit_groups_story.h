@@ -10,15 +10,19 @@ class CommitGroupsStory : public TransactionStory {
     /// Replaces the random faults by a workload in which one kind of race is frequent.
     enum class Focus : std::uint8_t { kNone, kWriteSkew, kLostLocks, kFailovers, kMoves };
 
+    /// If `nodes` is 0, the seed determines the number of nodes.
     explicit CommitGroupsStory(std::uint64_t seed, GroupGuard disabled = GroupGuard::kNone,
-                               Focus focus = Focus::kNone);
+                               Focus focus = Focus::kNone, RaftNode nodes = 0);
     ~CommitGroupsStory() override { crash_all(); }
 
   protected:
     void propose() override;
+    std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
+
+    bool shrinks_groups_ =
+        true;  ///< the groups sometimes move to three nodes, regardless of the plan
 
   private:
-    std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
     bool skips_fault() override;
     using TransactionStory::grow;
     void grow(ReplicaNode& node, RaftReplica& replica) override;

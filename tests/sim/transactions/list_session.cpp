@@ -59,7 +59,7 @@ void ListSession::pause() {
 
 void ListSession::run() {
     slot_ = node_.open_session();
-    world_.history.uses_ssi = node_.cluster().commits().uses_ssi();
+    world_.history.uses_ssi |= node_.cluster().commits().uses_ssi();
     // A prepared transaction keeps its locks until a session gets around to rolling it back.
     if (world_.uses_all_requests) slot_->set_lock_timeout(std::chrono::milliseconds(1000));
     while (node_.alive() && !world_.quiet) {
@@ -239,7 +239,7 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
     const auto [snapshot, where] = TRY(begin_statement(transaction, key, true));
     pause();
     // The lock of a key that is never written, as in a foreign key check
-    const bool locks_parent = world_.has_commit_groups && key < 2;
+    const bool locks_parent = world_.has_commit_groups && world_.locks_parents && key < 2;
     const std::string locked = locks_parent ? ListWorld::key_of(ListWorld::kKeys + 1 + key) : where;
     if (world_.uses_all_requests && random_.below(4) == 0)
         (void)transaction.lock_ahead(

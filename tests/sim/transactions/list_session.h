@@ -35,7 +35,9 @@ struct ListWorld {
     bool uses_all_requests = false;
     /// Sessions also scan, write system keys, and guard some lists with other keys' locks.
     bool has_commit_groups = false;
-    /// Sessions also run point statements, and change the catalog without a table lock.
+    bool locks_parents =
+        true;  ///< false exempts the lists from that, because a liar can break such locks
+               /// Sessions also run point statements, and change the catalog without a table lock.
     bool uses_point_statements = false;
     bool is_serializable = false;  ///< sessions use no lower isolation level
     bool holds_locks = false;      ///< sessions lock one list each, some for a long time

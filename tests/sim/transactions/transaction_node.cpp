@@ -78,10 +78,10 @@ void TransactionNode::started() {
                                 {PeerService::kRows, &rows_->board()}};
     if (PeerHandler* quorum = cluster_->read_quorum()) handlers[PeerService::kReadQuorum] = quorum;
     if (CommitGroups* groups = cluster_->group_service()) handlers[PeerService::kGroups] = groups;
-    if (loses_group_locks) {
-        lock_loser_ = std::make_unique<LockLosingHandler>(*cluster_->group_service());
-        handlers[PeerService::kGroups] = lock_loser_.get();
-    }
+    if (loses_group_locks)
+        group_handler_ = std::make_unique<LockLosingHandler>(*cluster_->group_service());
+    if (intercept_groups) group_handler_ = intercept_groups(*cluster_->group_service());
+    if (group_handler_) handlers[PeerService::kGroups] = group_handler_.get();
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);
     cluster_->start();
     rows_->start(scheduler_, *network_, replica(), [this] { return manager_->oldest_snapshot(); });

@@ -46,6 +46,8 @@ class TransactionNode final : public ReplicaNode {
     bool activates_later = false;
     GroupGuard disabled_guard = GroupGuard::kNone;
     bool loses_group_locks = false;  ///< see LockLosingHandler
+    /// If set, returns the handler that replaces the honest one for PeerService::kGroups.
+    std::function<std::unique_ptr<PeerHandler>(CommitGroups&)> intercept_groups;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 
     TransactionManager& transactions() { return *manager_; }
@@ -107,7 +109,7 @@ class TransactionNode final : public ReplicaNode {
     std::unique_ptr<NodeRows> rows_;
     std::optional<MemberChanges> changes_;
     std::unique_ptr<ClusterTransactions> cluster_;
-    std::unique_ptr<PeerHandler> lock_loser_;
+    std::unique_ptr<PeerHandler> group_handler_;
     std::unique_ptr<TransactionManager> manager_;
 };
 

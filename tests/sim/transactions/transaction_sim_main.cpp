@@ -3,6 +3,7 @@
 // transaction_sim --liar <first seed> <count>: the same in byzantine mode, with a leader that lies.
 // transaction_sim --guards <count>: shows for each guard against such lies a seed that fails without it.
 // transaction_sim --groups <first seed> <count>, --group-guards <count>: the same for commit groups.
+// transaction_sim --group-liar <first seed> <count>, --group-liar-guards <count>: commit groups in byzantine mode.
 // transaction_sim --group-scenarios <count>: scripted faults and message counts with commit groups.
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
 // transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.
@@ -16,6 +17,7 @@
 #include "sim/seeds_main.h"
 #include "sim/transactions/commit_groups_story.h"
 #include "sim/transactions/group_scenarios.h"
+#include "sim/transactions/lying_groups_story.h"
 #include "sim/transactions/lying_leader_story.h"
 #include "sim/transactions/ssi_story.h"
 
@@ -150,6 +152,10 @@ int run_transaction_sim(int argc, char** argv) {
                    : 1;
     if (argc > 1 && std::strcmp(argv[1], "--groups") == 0)
         return run_seeds<CommitGroupsStory>(argc - 1, argv + 1);
+    if (argc > 1 && std::strcmp(argv[1], "--group-liar") == 0)
+        return run_seeds<LyingGroupsStory>(argc - 1, argv + 1);
+    if (argc == 3 && std::strcmp(argv[1], "--group-liar-guards") == 0)
+        return are_byzantine_group_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc == 3 && std::strcmp(argv[1], "--ssi-guards") == 0)
         return are_ssi_guards_needed(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc > 1 && std::strcmp(argv[1], "--ssi") == 0)

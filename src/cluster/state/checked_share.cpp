@@ -1,0 +1,71 @@
+#include "cluster/state/checked_share.h"
+
+#include "cluster/commands/field_codec.h"
+#include "cluster/commands/group_commit.h"
+#include "cluster/commands/write_transaction.h"
+#include "cluster/state/state_names.h"
+
+namespace aerolith {
+
+std::string digest_of_share(std::string_view writes, const std::vector<std::string>& parts,
+                            const SpanSet& reads) {
+    FieldWriter writer;
+    writer(LoggedWrites::hash(writes), parts, reads);
+    return LoggedWrites::hash(writer.take());
+}
+
+Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group) {
+    CheckedShares shares;
+    std::string value;
+    if (!TRY(
+            store.get_state(state_names::group_record(group, checked_records::kShareNames), value)))
+        return shares;
+    ByteReader list(value);
+    const auto names = TRY(decode_command_fields<std::vector<std::string>>(list));
+    for (const std::string& name : names) {
+        if (!TRY(store.get_state(state_names::group_record(group, checked_records::kShare + name),
+                                 value)))
+            continue;  // resolved meanwhile
+        ByteReader reader(value);
+        shares[name] = TRY(decode_command_fields<CheckedShare>(reader));
+    }
+    return shares;
+}
+
+Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uint64_t group,
+                                                      std::string_view record) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::group_record(group, record), value)))
+        return std::optional<std::string>();
+    return std::optional<std::string>(TRY(ByteReader(value).get_string()));
+}
+
+Result<std::optional<std::uint64_t>> read_checked_epoch(MvccStore& store, std::uint64_t group) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::group_record(group, checked_records::kEpoch), value)))
+        return std::optional<std::uint64_t>();
+    return std::optional(TRY(ByteReader(value).get<std::uint64_t>()));
+}
+
+Result<std::optional<SpanSet>> spans_of_writes(std::string_view writes, const SpanSet& owned) {
+    std::map<std::string_view, std::pair<std::string_view, std::string_view>> bounds;
+    for (ByteReader reader(writes); !reader.at_end();) {
+        const std::string_view key = TRY(read_write(reader)).key;
+        if (!owned.contains(key)) return std::optional<SpanSet>();
+        auto& [first, last] =
+            bounds.try_emplace(key.substr(0, sizeof(std::uint32_t)), key, key).first->second;
+        first = std::min(first, key);
+        last = std::max(last, key);
+    }
+    SpanSet spans;
+    for (const auto& [index, keys] : bounds) {
+        KeySpan rest{std::string(keys.first), prefix_end(keys.second)};
+        while (const std::optional<KeySpan> span = owned.first_within(rest)) {
+            spans.add(*span);
+            rest.start = span->end;
+        }
+    }
+    return std::optional(std::move(spans));
+}
+
+}  // namespace aerolith

@@ -1,0 +1,67 @@
+#include "cluster/state/group_decisions.h"
+
+#include "cluster/commands/command.h"
+
+namespace aerolith {
+
+static std::string decision_index_key(char kind, std::initializer_list<std::uint64_t> numbers) {
+    std::string key = std::string(kDecisionIndexPrefix) + kind;
+    for (const std::uint64_t number : numbers) append_big(key, number);
+    return key;
+}
+
+std::string decision_key(std::uint64_t group, std::uint64_t index) {
+    return decision_index_key('d', {group, index});
+}
+
+std::string deleted_decisions_key(std::uint64_t group) {
+    return decision_index_key('f', {group});
+}
+
+std::string handover_mark_key(std::uint64_t group, std::uint64_t count) {
+    return decision_index_key('h', {group, ~count});
+}
+
+std::uint64_t number_of_decision_key(std::string_view key) {
+    return load_big<std::uint64_t>(key.data() + key.size() - sizeof(std::uint64_t));
+}
+
+// Readers call this last, to detect a concurrent deletion. The row cache could still lack that.
+Result<std::uint64_t> last_deleted_decision(MvccStore& store, std::uint64_t group) {
+    std::string value;
+    if (!TRY(store.engine().get(Family::kRows, deleted_decisions_key(group), value)) ||
+        value.size() != VersionHead::kBytes + sizeof(std::uint64_t))
+        return std::uint64_t{0};
+    return load_little<std::uint64_t>(value.data() + VersionHead::kBytes);
+}
+
+Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
+                                          std::uint64_t index) {
+    using Kind = GroupDecision::Kind;
+    RowBuffer row;
+    const MvccStore::Version version = TRY(store.latest(decision_key(group, index), row));
+    if (index <= TRY(last_deleted_decision(store, group))) return GroupDecision{Kind::kDeleted, {}};
+    if (!version.found || version.deleted) return GroupDecision();
+    return GroupDecision{row.view() == kCommitDecision ? Kind::kCommitted : Kind::kAborted,
+                         version.commit};
+}
+
+Result<std::uint64_t> last_decided_index(MvccStore& store, std::uint64_t group, Timestamp at) {
+    const std::uint64_t first = TRY(last_deleted_decision(store, group));
+    const auto cursor = store.scan({decision_key(group, first), decision_key(group, UINT64_MAX)},
+                                   at, Direction::kReverse);
+    KeyValueBatch newest;
+    TRY(cursor->next(newest, 1));
+    const std::uint64_t last = newest.empty() ? 0 : number_of_decision_key(newest.key(0));
+    return std::max(last, TRY(last_deleted_decision(store, group)));
+}
+
+Result<std::uint64_t> last_marked_handover(MvccStore& store, std::uint64_t group) {
+    const KeySpan span{handover_mark_key(group, UINT64_MAX), handover_mark_key(group, 0)};
+    const auto marks = store.engine().iterate(Family::kRows, span.start, span.end);
+    marks->seek(span.start);
+    TRY(marks->status());
+    return marks->valid() ? ~number_of_decision_key(marks->key()) : std::uint64_t{0};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,39 @@
+#pragma once
+
+#include "storage/mvcc/mvcc_store.h"
+
+namespace aerolith {
+
+// The rows in which the system group decides the commits of the commit groups in byzantine mode; see
+// docs/internals/byzantine-groups.md. Numbers in keys are u64 BE.
+//   system index 32: 'd' group index -> kCommitDecision, or empty: the outcome of the `Prepare` at this log index
+//                    'f' group       -> a log index (u64 LE); the group's decisions up to it are deleted
+//                    'h' group ~count -> empty; a commit has depended on this handover of the group
+
+inline constexpr std::string_view kDecisionIndexPrefix{"\0\0\0\x20", 4};
+inline constexpr std::string_view kCommitDecision = "c";
+
+std::string decision_key(std::uint64_t group, std::uint64_t index);
+std::string deleted_decisions_key(std::uint64_t group);
+std::string handover_mark_key(std::uint64_t group, std::uint64_t count);
+/// Returns the log index of a decision_key().
+std::uint64_t number_of_decision_key(std::string_view key);
+
+/// The outcome of one `Prepare`.
+struct GroupDecision {
+    enum class Kind : std::uint8_t { kUndecided, kCommitted, kAborted, kDeleted };
+    Kind kind = Kind::kUndecided;
+    Timestamp at;  ///< the system group's commit that has decided it, for kCommitted and kAborted
+};
+
+/// Returns the stored outcome of the `Prepare` at `index`. Its commit may not be visible yet.
+Result<GroupDecision> read_group_decision(MvccStore& store, std::uint64_t group,
+                                          std::uint64_t index);
+/// Returns the log index up to which the group's decisions are deleted, or 0.
+Result<std::uint64_t> last_deleted_decision(MvccStore& store, std::uint64_t group);
+/// Returns a log index at or after every `Prepare` of the group that is decided at `at`. REQUIRES: `at` is visible.
+Result<std::uint64_t> last_decided_index(MvccStore& store, std::uint64_t group, Timestamp at);
+/// Returns the highest count of the group's handovers on which a commit has depended, or 0.
+Result<std::uint64_t> last_marked_handover(MvccStore& store, std::uint64_t group);
+
+}  // namespace aerolith

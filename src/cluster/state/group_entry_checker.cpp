@@ -1,0 +1,277 @@
+#include "cluster/state/group_entry_checker.h"
+
+#include "cluster/commands/change_ownership.h"
+#include "cluster/commands/field_codec.h"
+#include "cluster/commands/group_commit.h"
+#include "cluster/state/applied_state.h"
+#include "cluster/state/checked_share.h"
+#include "cluster/state/group_decisions.h"
+#include "cluster/state/snapshot_transfer.h"
+#include "cluster/state/state_names.h"
+
+namespace aerolith {
+namespace {
+
+/// The value of checked_records::kPartSummary.
+struct StagedPartSummary {
+    std::string digest;
+    SpanSet spans;
+    void fields(auto& archive) { archive(digest, spans); }
+};
+
+class GroupEntryChecker {
+  public:
+    using Kind = GroupEntryVerdict::Kind;
+
+    GroupEntryChecker(MvccStore& store, const LogRecord& entry, std::uint64_t mode_changes,
+                      SigningGuards guards)
+        : store_(store), entry_(entry), mode_changes_(mode_changes), guards_(guards) {}
+
+    Result<GroupEntryVerdict> run() {
+        const Kind kind = TRY(check());
+        if (kind != Kind::kAccepted) return GroupEntryVerdict{kind};
+        if (added_.empty()) return GroupEntryVerdict{kind, std::string(entry_.data)};
+        std::ranges::move(added_, std::back_inserter(command_.records));
+        return GroupEntryVerdict{kind, encode_entry(command_)};
+    }
+
+  private:
+    using Record = GroupCommit::Record;
+
+    static Kind accept_if(bool condition) { return condition ? Kind::kAccepted : Kind::kRejected; }
+
+    Result<Kind> check() {
+        if (entry_.kind != LogRecordKind::kEntry || entry_.data.empty()) return Kind::kAccepted;
+        epoch_ = TRY(read_checked_epoch(store_, entry_.group));
+        if (!epoch_ && !begins_entry_checks(entry_.data)) return Kind::kAccepted;
+        ByteReader reader(entry_.data);
+        const Result<CommandKind> kind = reader.get<CommandKind>();
+        if (!kind.ok()) return Kind::kRejected;
+        shares_ = TRY(read_checked_shares(store_, entry_.group));
+        if (*kind == ChangeOwnership::kId) return check_ownership(reader);
+        if (*kind != GroupCommit::kId) return accept_if(*kind == CommandKind::kSetEvidence);
+        Result<GroupCommit> command = GroupCommit::decode(reader);
+        if (!command.ok()) return Kind::kRejected;
+        command_ = std::move(*command);
+        if (begins_entry_checks(entry_.data) || entry_.data == checked_epoch_entry(std::nullopt))
+            return check_epoch();
+        return check_records();
+    }
+
+    Result<Kind> check_epoch() {
+        const std::string prefix =
+            state_names::group_record(entry_.group, checked_records::kPrepare);
+        const auto prepared = store_.iterate_state(prefix);
+        prepared->seek(prefix);
+        TRY(prepared->status());
+        const std::string& value = command_.records.front().value;
+        const std::uint64_t next =
+            value.empty() ? *epoch_ + 1 : load_little<std::uint64_t>(value.data());
+        if (prepared->valid() || (epoch_ && next <= *epoch_)) return Kind::kRejected;
+        return mode_changes_ < next ? Kind::kTooEarly : Kind::kAccepted;
+    }
+
+    /// Votes, lock records, prepared locks, the leader's identity and handover chunks change no row.
+    static bool is_unprotected(std::string_view name) {
+        return !name.empty() &&
+               std::string_view("vlhLG").find(name.front()) != std::string_view::npos;
+    }
+
+    Result<Kind> check_records() {
+        using namespace checked_records;
+        if (!command_.writes.empty() ||
+            !(command_.erased_prefix.empty() || is_unprotected(command_.erased_prefix)))
+            return Kind::kRejected;
+        std::vector<Record*> records;
+        for (Record& record : command_.records)
+            if (!is_unprotected(record.name)) records.push_back(&record);
+        if (command_.commit != Timestamp()) {
+            if (records.empty() || records[0] != &command_.records[0] || !records[0]->value.empty())
+                return Kind::kRejected;
+            if (records.size() == 1 && records[0]->name.starts_with(kPrepare))
+                return check_resolve(records[0]->name.substr(1));
+            if (!are_pair(records, kPartWrites, kPartHead)) return Kind::kRejected;
+            return check_applied_part(records[0]->name.substr(1));
+        }
+        if (command_.logged) return Kind::kRejected;
+        if (are_pair(records, kPrepare, kShare)) return check_prepare(*records[0], *records[1]);
+        for (const Record* record : records)
+            if (!TRY(may_change_part(*record))) return Kind::kRejected;
+        return Kind::kAccepted;
+    }
+
+    static bool are_pair(const std::vector<Record*>& records, const char* first,
+                         const char* second) {
+        return records.size() == 2 && records[0]->name.starts_with(first) &&
+               records[1]->name == second + records[0]->name.substr(1);
+    }
+
+    Result<bool> may_change_part(const Record& record) {
+        const bool has_writes = record.name.starts_with(checked_records::kPartWrites);
+        if (!has_writes && !record.name.starts_with(checked_records::kPartHead)) return false;
+        const std::string part = record.name.substr(1);
+        if (share_with(part)) return false;
+        if (!has_writes) return true;
+        added_.push_back({checked_records::kPartSummary + part, {}});
+        if (record.value.empty()) return true;
+        const Result<std::string_view> writes = ByteReader(record.value).get_string();
+        if (!writes.ok()) return false;
+        const auto spans =
+            spans_of_writes(*writes, TRY(GroupOwnership::read(store_, entry_.group)).owned);
+        if (!spans.ok() || !*spans) return false;
+        added_.back().value = encode(StagedPartSummary{LoggedWrites::hash(*writes), **spans});
+        return true;
+    }
+
+    Result<Kind> check_prepare(const Record& prepare, Record& description) {
+        const std::string name = prepare.name.substr(1);
+        const Result<std::string_view> writes = ByteReader(prepare.value).get_string();
+        ByteReader reader(description.value);
+        const Result<CheckedShare> proposed = decode_command_fields<CheckedShare>(reader);
+        if (!writes.ok() || !proposed.ok() || shares_.contains(name)) return Kind::kRejected;
+        CheckedShare share{proposed->parts, proposed->reads, entry_.index};
+        std::vector<std::string> digests;
+        for (const std::string& part : share.parts) {
+            const std::optional<StagedPartSummary> summary = TRY(summary_of(part));
+            if (!summary || share_with(part)) return Kind::kRejected;
+            digests.push_back(summary->digest);
+            for (const KeySpan& span : summary->spans) share.staged.add(span);
+        }
+        const GroupOwnership ownership = TRY(GroupOwnership::read(store_, entry_.group));
+        if (!is_within(share, *writes, ownership.owned)) return Kind::kRejected;
+        share.digest = digest_of_share(*writes, digests, share.reads);
+        share.clock = ownership.clock;
+        description.value = encode(share);
+        shares_[name] = std::move(share);
+        list_shares();
+        return Kind::kAccepted;
+    }
+
+    Result<Kind> check_applied_part(const std::string& part) {
+        const CheckedShare* share = share_with(part);
+        const std::optional<StagedPartSummary> summary = TRY(summary_of(part));
+        if (!share || !summary || !command_.logged || command_.logged->digest != summary->digest)
+            return Kind::kRejected;
+        added_.push_back({checked_records::kPartSummary + part, {}});
+        return check_outcome(*share, true, false);
+    }
+
+    Result<Kind> check_resolve(const std::string& name) {
+        const auto share = shares_.extract(name);
+        if (!share) return Kind::kRejected;
+        const std::string writes = TRY(writes_of_share(name));
+        bool applies_all = command_.logged ? command_.logged->digest == LoggedWrites::hash(writes)
+                                           : writes.empty();
+        for (const std::string& part : share.mapped().parts)
+            if (TRY(summary_of(part))) applies_all = false;
+        added_.push_back({checked_records::kShare + name, {}});
+        list_shares();
+        return check_outcome(share.mapped(), applies_all, !command_.logged);
+    }
+
+    /// The flags specify for which of the two outcomes the entry is correct.
+    Result<Kind> check_outcome(const CheckedShare& share, bool fits_commit, bool fits_abort) {
+        const std::uint64_t replacements = store_.replacements();
+        std::string system;
+        if (TRY(is_installing_snapshot(store_)) ||
+            !TRY(store_.get_state(state_names::applied(kSystemGroup), system)) ||
+            TRY(decode_applied(system)).commit < command_.commit)
+            return Kind::kTooEarly;
+        const GroupDecision decision = TRY(read_group_decision(store_, entry_.group, share.index));
+        if (TRY(is_installing_snapshot(store_)) || store_.replacements() != replacements)
+            return Kind::kTooEarly;
+        if (decision.kind == GroupDecision::Kind::kDeleted) return Kind::kNeedsSnapshot;
+        if (decision.at != command_.commit && guards_.on(SigningGuards::kTimestamps))
+            return Kind::kRejected;
+        if (!guards_.on(SigningGuards::kAbandonment)) return Kind::kAccepted;
+        return accept_if(decision.kind == GroupDecision::Kind::kCommitted ? fits_commit
+                                                                          : fits_abort);
+    }
+
+    /// The keys of prepared commits must not move.
+    Result<Kind> check_ownership(ByteReader& reader) {
+        const Result<ChangeOwnership> change = ChangeOwnership::decode(reader);
+        if (!change.ok()) return Kind::kRejected;
+        for (const auto& [name, share] : shares_)
+            if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))
+                return Kind::kRejected;
+        return Kind::kAccepted;
+    }
+
+    static bool is_within(const CheckedShare& share, std::string_view writes,
+                          const SpanSet& owned) {
+        const auto is_owned = [&](const KeySpan& span) { return owned.covers(span); };
+        const auto spans = spans_of_writes(writes, owned);
+        return spans.ok() && *spans && std::ranges::all_of(share.staged, is_owned) &&
+               std::ranges::all_of(share.reads, is_owned);
+    }
+
+    const CheckedShare* share_with(const std::string& part) const {
+        for (const auto& [name, share] : shares_)
+            if (std::ranges::count(share.parts, part) > 0) return &share;
+        return nullptr;
+    }
+
+    Result<std::string> writes_of_share(const std::string& name) {
+        return TRY(read_record_writes(store_, entry_.group, checked_records::kPrepare + name))
+            .value_or("");
+    }
+
+    Result<std::optional<StagedPartSummary>> summary_of(const std::string& part) {
+        std::string value;
+        if (!TRY(store_.get_state(
+                state_names::group_record(entry_.group, checked_records::kPartSummary + part),
+                value)))
+            return std::optional<StagedPartSummary>();
+        ByteReader reader(value);
+        return std::optional(TRY(decode_command_fields<StagedPartSummary>(reader)));
+    }
+
+    void list_shares() {
+        std::vector<std::string> names;
+        for (const auto& [name, share] : shares_) names.push_back(name);
+        added_.push_back(
+            {checked_records::kShareNames, names.empty() ? std::string() : encode(names)});
+    }
+
+    static std::string encode(const auto& value) {
+        FieldWriter writer;
+        writer(value);
+        return writer.take();
+    }
+
+    MvccStore& store_;
+    const LogRecord& entry_;
+    const std::uint64_t mode_changes_;
+    const SigningGuards guards_;
+    std::optional<std::uint64_t> epoch_;
+    CheckedShares shares_;
+    GroupCommit command_;
+    std::vector<Record> added_;  // the records that the members maintain
+};
+
+}  // namespace
+
+Result<GroupEntryVerdict> check_group_entry(MvccStore& store, const LogRecord& entry,
+                                            std::uint64_t mode_changes, SigningGuards guards) {
+    return GroupEntryChecker(store, entry, mode_changes, guards).run();
+}
+
+std::string checked_epoch_entry(std::optional<std::uint64_t> epoch) {
+    GroupCommit entry;
+    entry.records.push_back(
+        {checked_records::kEpoch, epoch ? ByteWriter().put(*epoch).take() : std::string()});
+    return encode_entry(entry);
+}
+
+bool begins_entry_checks(std::string_view entry) {
+    static const std::size_t kBytes = checked_epoch_entry(0).size();
+    if (entry.size() != kBytes) return false;
+    ByteReader reader(entry.substr(sizeof(CommandKind)));
+    const Result<GroupCommit> command = GroupCommit::decode(reader);
+    if (!command.ok() || command->records.empty()) return false;
+    const Result<std::uint64_t> epoch = ByteReader(command->records[0].value).get<std::uint64_t>();
+    return epoch.ok() && entry == checked_epoch_entry(*epoch);
+}
+
+}  // namespace aerolith

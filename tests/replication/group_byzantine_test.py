@@ -1,0 +1,162 @@
+"""Tests commit groups in byzantine mode; see docs/internals/byzantine-groups.md. The simulator injects the lies."""
+import contextlib
+import threading
+
+import psycopg2
+
+from servers import BINARY, WORK, Cluster, Node, equal, is_failover_error, run, run_tests, wait_until
+
+PLACED = "WITH (placement = 'region=east')"  # on all nodes but the last
+
+
+def retry(node, *statements):
+    """Returns the rows of idempotent statements. Repeats them after a failover."""
+
+    def attempt():
+        try:
+            return [node.sql(*statements)]
+        except psycopg2.Error as error:
+            if not is_failover_error(error):
+                raise
+
+    return wait_until(attempt, statements[0])[0]
+
+
+@contextlib.contextmanager
+def transfers(cluster):
+    """Commits in two groups from the last node meanwhile. Checks that each commit is atomic, and none is lost."""
+    gateway, stop, acknowledged = cluster.nodes[4], threading.Event(), []
+    [(first,)] = retry(gateway, "SELECT count(*) FROM journal")
+
+    def work():
+        while not stop.wait(0.02):
+            with contextlib.suppress(psycopg2.Error):
+                gateway.sql("UPDATE account SET n = n + 1 WHERE id = 0; INSERT INTO journal VALUES (1)")
+                acknowledged.append(1)
+
+    def await_commits():
+        goal = len(acknowledged) + 2
+        wait_until(lambda: len(acknowledged) >= goal, "commits")
+
+    worker = threading.Thread(target=work, daemon=True)
+    worker.start()
+    await_commits()
+    yield
+    await_commits()
+    stop.set()
+    worker.join()
+    for node in cluster.nodes[3:]:
+        [(balance, rows)] = retry(node, "SELECT n, (SELECT count(*) FROM journal) FROM account WHERE id = 0")
+        assert balance == rows >= first + len(acknowledged), (balance, rows, first, len(acknowledged))
+
+
+def change_mode(cluster, mode):
+    retry(cluster, f"ALTER CLUSTER SET replication TO {mode}")
+    for node in cluster.nodes:
+        node.wait_for("SELECT min(replication) FROM aerolith.certificates", mode)
+
+
+def test_a_placement_activates_the_groups(cluster):
+    for number in range(1, 5):
+        retry(cluster, f"ALTER NODE {number} SET (region = 'east')")
+    change_mode(cluster, "byzantine")
+    outsider = cluster.nodes[4]
+    retry(outsider, "CREATE TABLE IF NOT EXISTS journal (n int)")
+    retry(outsider, f"CREATE TABLE IF NOT EXISTS account (id int PRIMARY KEY, n int, note text) {PLACED}")
+    retry(outsider, "INSERT INTO account SELECT generate_series(0, 19), 0, 'only in the east' ON CONFLICT DO NOTHING")
+    outsider.wait_for("SELECT DISTINCT node FROM aerolith.row_places ORDER BY 1", [(1,), (2,), (3,), (4,)])
+    equal(outsider.value("SELECT count(*) FROM account"), 20)
+    outsider.fails("23505", "INSERT INTO account VALUES (3)")
+
+
+def test_schema_changes_and_moves_keep_the_rows(cluster):
+    outsider = cluster.nodes[4]
+    with transfers(cluster):
+        retry(outsider, "ALTER TABLE account ALTER n TYPE bigint", "CREATE INDEX IF NOT EXISTS by_n ON account (n)")
+        retry(outsider, "ALTER TABLE journal SET (placement = 'region=east')")
+        places = "SELECT count(*) FROM aerolith.row_places WHERE relation = 'journal'::regclass"
+        outsider.wait_for(places, 4)
+        retry(outsider, "ALTER TABLE journal RESET (placement)")
+        outsider.wait_for(places, 0)
+
+
+def test_few_replicas_cause_a_warning(cluster):
+    connection = cluster.connect()
+    connection.cursor().execute("CREATE TABLE pair (n int) WITH (replicas = 2); INSERT INTO pair VALUES (1)")
+    assert "cannot tolerate a Byzantine node" in connection.notices[0]
+    for node in cluster.nodes:
+        node.wait_for("SELECT n FROM pair", 1)
+    cluster.sql("DROP TABLE pair")
+
+
+def test_write_skew_fails(cluster):
+    first, second = (node.connect().cursor() for node in cluster.nodes[3:])
+    for key, cursor in enumerate((first, second), 1):
+        cursor.execute("BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT sum(n) FROM account")
+        cursor.execute(f"UPDATE account SET n = 1 WHERE id = {key}")
+    first.execute("COMMIT")
+    with contextlib.suppress(psycopg2.errors.SerializationFailure):
+        second.execute("COMMIT")
+    equal(cluster.sql("SELECT n FROM account WHERE id IN (1, 2) ORDER BY id"), [(1,), (0,)])
+
+
+def test_a_large_transaction_and_the_archive(cluster):
+    outsider, place = cluster.nodes[4], f"'file://{WORK}/backups'"
+    for node in cluster.nodes:
+        node.sql("ALTER SYSTEM SET aerolith.archive_interval = '500ms'", "ALTER SYSTEM SET aerolith.backup_busy_share = 100",
+                 f"ALTER SYSTEM SET aerolith.backup_to = {place}", "SELECT pg_reload_conf()")
+    retry(cluster, "SELECT aerolith.transfer_leadership(5)")  # the leader writes the archive
+
+    def verifies(options=""):
+        with contextlib.suppress(psycopg2.Error):
+            return outsider.sql(f"VERIFY BACKUP IN {place} {options}")
+
+    wait_until(verifies, "the first backup")
+    retry(outsider, "INSERT INTO account SELECT n, n, repeat(md5(n::text), 50) FROM generate_series(100, 899) n ON CONFLICT DO NOTHING")
+    retry(outsider, "DELETE FROM account WHERE id >= 890")
+    moment = outsider.value("SELECT (now() + '2 ms')::text")
+    wait_until(lambda: verifies(f"WITH (until = '{moment}')"), "the archive")
+    for node in cluster.nodes:
+        node.sql("ALTER SYSTEM RESET aerolith.backup_to", "SELECT pg_reload_conf()")
+    outsider.sql(f"RESTORE TABLE account AS restored FROM {place} WITH (until = '{moment}')")
+    for table in "account", "restored":
+        equal(outsider.value(f"SELECT count(*) FROM {table} WHERE note = repeat(md5(id::text), 50)"), 790)
+
+
+def test_receipts_and_digests(cluster):
+    retry(cluster.nodes[4], "UPDATE account SET n = 7 WHERE id = 7")
+    (WORK / "receipt.json").write_text(retry(cluster, "SELECT aerolith.row_receipt('account', 7)::text")[0][0])
+    assert "is valid" in run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
+    retry(cluster, "SELECT aerolith.take_digests()")
+    cluster.wait_for("""SELECT count(DISTINCT node) >= 3 FROM aerolith.digests JOIN aerolith.shards USING (shard_id)
+                        WHERE agrees AND relation = 'account'::regclass""")
+    equal(cluster.sql("SELECT * FROM aerolith.digests WHERE NOT agrees"), [])
+
+
+def test_commits_survive_changes_of_mode_and_a_crash(cluster):
+    outsider = cluster.nodes[4]
+    outsider.sql("BEGIN; UPDATE account SET n = 9 WHERE id = 9", "PREPARE TRANSACTION 'kept'")
+    for mode in "crash", "byzantine":
+        with transfers(cluster):
+            change_mode(cluster, mode)
+    with transfers(cluster):
+        cluster.nodes[1].kill()
+    equal(retry(outsider, "SELECT id FROM account WHERE id = 9 FOR UPDATE SKIP LOCKED"), [])
+    retry(outsider, "COMMIT PREPARED 'kept'")
+    cluster.nodes[1].start()
+    cluster.nodes[1].wait_for("SELECT n FROM account WHERE id = 9", 9)
+    for node in cluster.nodes:
+        assert "deposing" not in node.log.read_text()
+
+
+def test_a_member_is_salvaged(cluster):
+    survivor, salvaged = cluster.nodes[0], Node(start=False)
+    with transfers(cluster):
+        survivor.kill()
+    run(BINARY, "cluster", "recover", "--data-dir", survivor.data, "--into", salvaged.data, "--uncertain-transactions=keep")
+    survivor.start()
+    salvaged.start()
+    assert salvaged.value("SELECT n > 0 AND n = (SELECT count(*) FROM journal) FROM account WHERE id = 0")
+
+
+run_tests(Cluster(5, timeout_scale=3))

@@ -1,0 +1,182 @@
+#include "sim/transactions/lying_groups_story.h"
+
+#include <sys/wait.h>
+#include <unistd.h>
+
+namespace aerolith::sim {
+
+constexpr GroupFault kGroupFaults[] = {
+    {"lagging member", {}, {}, {}, GroupGuard::kReadWait},
+    {"false vote", GroupLie::kFalseVote, {}, {}, GroupGuard::kMatchingReplies},
+    {"false resolve", GroupLie::kFalseResolve, {}, SigningGuards::kAbandonment},
+    {"low timestamp", GroupLie::kLowTimestamp, {}, SigningGuards::kTimestamps},
+    {"false rows", GroupLie::kFalseRows, {}, {}, GroupGuard::kMatchingReplies},
+    {"false handover", GroupLie::kFalseHandover, {}, {}, GroupGuard::kHandoverCheck},
+    {"grant rows", GroupLie::kGrantRows, {}, SigningGuards::kVersions},
+    {"stale snapshot", {}, LeaderLie::kStaleSnapshot, SigningGuards::kReadQuorum},
+    {"grant tables", {}, LeaderLie::kGrantTables, SigningGuards::kTableLocks},
+    {"skip validation", {}, LeaderLie::kSkipValidation, SigningGuards::kReads},
+    {"late commit", {}, LeaderLie::kLateCommit},
+};
+
+LyingGroupsStory::LyingGroupsStory(std::uint64_t seed)
+    : LyingGroupsStory(seed, kGroupFaults[seed % std::size(kGroupFaults)], Run::kWithAllFaults) {}
+
+// The founder is honest: it is a quorum of its own for a while.
+LyingGroupsStory::LyingGroupsStory(std::uint64_t seed, const GroupFault& fault, Run run)
+    : CommitGroupsStory(seed,
+                        run == Run::kOnlyLiesUnguarded ? fault.group_guard : GroupGuard::kNone,
+                        Focus::kNone, run == Run::kWithAllFaults && seed % 5 < 2 ? 6 : 4),
+      fault_(fault),
+      run_(run),
+      liar_node_(fault.in_groups == GroupLie::kNone && fault.in_system_group == LeaderLie::kNone
+                     ? 0
+                     : 2 + random_.below(3)),
+      liar_(fault.in_system_group, scheduler_, random_) {
+    set_replication(mode_);
+    shrinks_groups_ = false;
+    network_.faults.delay_millis = 2 + random_.below(5);  // a commit has many more steps
+    if (run != Run::kWithAllFaults || seed % 3 == 2) network_.faults.spike_millis = 0;
+    world_.locks_parents = liar_node_ == 0;
+    world_.uses_point_statements = false;
+    if (fault.in_system_group == LeaderLie::kGrantTables) world_.uses_all_requests = true;
+    if (fault.in_system_group == LeaderLie::kLateCommit) part_bytes_ = 4096;
+    if (fault.in_system_group == LeaderLie::kSkipValidation) world_.is_serializable = true;
+    // Only the system group's leader guards the reads of a prepared transaction.
+    if (fault.in_system_group == LeaderLie::kSkipValidation) world_.uses_all_requests = false;
+}
+
+std::unique_ptr<ReplicaNode> LyingGroupsStory::make_node(RaftNode id) {
+    std::unique_ptr<ReplicaNode> made = CommitGroupsStory::make_node(id);
+    auto& node = static_cast<TransactionNode&>(*made);
+    node.replication = mode_;
+    if (run_ == Run::kOnlyLiesUnguarded && fault_.signing_guard)
+        node.signing_guards = SigningGuards::without(*fault_.signing_guard);
+    node.on_deposition = [this](std::uint64_t group, const Deposition& deposition) {
+        if (deposition.leader == liar_node_)
+            liar_banned_until_ = clock_.monotonic_nanos() + 3'000'000'000;
+        else if (deposition.leader != 0 && deposition.reported_by == 0 &&
+                 (group != kSystemGroup || liar_node_ == 0) && run_ != Run::kOnlyLiesUnguarded)
+            fail(fmt::format("the honest leader of group {} is deposed: {}", group,
+                             deposition.reason));
+    };
+    if (id != liar_node_) return made;
+    if (fault_.in_system_group != LeaderLie::kNone) node.liar = &liar_;
+    node.intercept_groups = [this](CommitGroups& honest) {
+        return std::make_unique<LyingMember>(
+            honest, fault_.in_groups, [this] { return liar_.is_active && random_.below(2) == 0; });
+    };
+    return made;
+}
+
+bool LyingGroupsStory::do_groups_tolerate_liar() {
+    ReplicaNode* system = leader();
+    return system && std::ranges::all_of(system->groups().list(), [&](GroupId group) {
+               ReplicaNode* lead = leader(group);
+               if (!lead) return false;
+               const RaftStatus status = lead->groups().find(group)->status();
+               return status.uncommitted_configuration == 0 &&
+                      count_voters(status.configuration) >= (group == kSystemGroup ? count() : 4);
+           });
+}
+
+void LyingGroupsStory::repair() {
+    network_.heal();
+    for (RaftNode id = 1; id <= count(); ++id) {
+        node(id).disk().set_capacity(UINT64_MAX);
+        if (!node(id).up()) start(node(id));
+    }
+}
+
+void LyingGroupsStory::give_liar_the_lead() {
+    ReplicaNode* system = leader();
+    if (!system || clock_.monotonic_nanos() < liar_banned_until_) return;
+    for (const GroupId group : system->groups().list()) {
+        ReplicaNode* lead = leader(group);
+        if (lead && lead->id() != liar_node_ &&
+            (group == kSystemGroup) == (fault_.in_groups == GroupLie::kNone))
+            lead->groups().find(group)->transfer_leadership(liar_node_, [](RaftOutcome) {});
+    }
+}
+
+void LyingGroupsStory::restart_in_other_mode() {
+    crash_all();
+    mode_.mode = mode_.mode == ReplicationMode::kCrash ? ReplicationMode::kByzantine
+                                                       : ReplicationMode::kCrash;
+    ++mode_.changes;
+    set_replication(mode_);
+    for (RaftNode id = 1; id <= count(); ++id) node(id).replication = mode_;
+    repair();
+}
+
+void LyingGroupsStory::propose() {
+    CommitGroupsStory::propose();
+    is_whole_ = is_whole_ || do_groups_tolerate_liar();
+    if (is_over_ || !is_whole_) return;
+    liar_.is_active = true;
+    if (random_.below(15) == 0) repair();
+    if (liar_node_ != 0 && random_.below(6) == 0) give_liar_the_lead();
+    if (run_ != Run::kWithAllFaults) return;
+    if (liar_node_ == 0 && random_.below(70) == 0) restart_in_other_mode();
+    // The decisions are then deleted even if a member lags.
+    if (random_.below(120) == 0) clock_.set_wall_off(wall_offset_ += 8'000'000'000);
+}
+
+std::string LyingGroupsStory::run_briefly() {
+    constexpr int kLyingSteps = 100, kMaxSteps = 1000;
+    create_and_start_nodes();
+    for (int step = 0, lying = 0; lying < kLyingSteps && step < kMaxSteps && !has_failed();
+         ++step) {
+        run_for(40);
+        propose();
+        if (!world_.failure.empty()) fail(world_.failure);
+        lying += is_whole_ && leader(kFirstCommitGroup);
+    }
+    if (!has_failed()) judge();
+    return failure();
+}
+
+void LyingGroupsStory::judge() {
+    is_over_ = true;
+    liar_.is_active = false;
+    // Lies may have left sessions waiting for ever; progress under a liar is not promised.
+    if (liar_node_ != 0) node(liar_node_).crash();
+    repair();
+    TransactionStory::judge();
+}
+
+/// Runs the story in a child process, because a node that cannot apply its log ends the process.
+static bool fails_with_group_fault(std::uint64_t seed, const GroupFault& fault,
+                                   LyingGroupsStory::Run run) {
+    std::fflush(stdout);
+    const pid_t child = fork();
+    if (child == 0) {
+        const std::string wrong = LyingGroupsStory(seed, fault, run).run_briefly();
+        if (!wrong.empty()) fmt::print("  {:.160}\n", wrong);
+        std::fflush(stdout);
+        _exit(wrong.empty() ? 0 : 1);
+    }
+    int status = 0;
+    ASSERT(child > 0 && waitpid(child, &status, 0) == child);
+    return status != 0;
+}
+
+bool are_byzantine_group_guards_needed(std::uint64_t count) {
+    using Run = LyingGroupsStory::Run;
+    const auto is_needed = [&](const GroupFault& fault) {
+        if (!fault.signing_guard && fault.group_guard == GroupGuard::kNone) return true;
+        fmt::print("{}:\n", fault.name);
+        for (std::uint64_t seed = fault.first_seed; seed < fault.first_seed + count; ++seed) {
+            if (!fails_with_group_fault(seed, fault, Run::kOnlyLiesUnguarded)) continue;
+            const bool passes = !fails_with_group_fault(seed, fault, Run::kOnlyLies);
+            fmt::print("  seed {} fails, and {} with the guard\n", seed,
+                       passes ? "passes" : "FAILS");
+            return passes;
+        }
+        fmt::print("  NO SEED FAILS\n");
+        return false;
+    };
+    return std::ranges::count_if(kGroupFaults, is_needed) == std::ssize(kGroupFaults);
+}
+
+}  // namespace aerolith::sim

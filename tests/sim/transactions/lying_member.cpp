@@ -1,0 +1,86 @@
+#include "sim/transactions/lying_member.h"
+
+#include "cluster/state/checked_share.h"
+#include "cluster/state/group_decisions.h"
+
+namespace aerolith::sim {
+
+Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
+                                        CancelToken& cancel) {
+    ByteReader reader(request);
+    const auto kind = TRY(reader.get<GroupMessage>());
+    const auto group = TRY(reader.get<GroupId>());
+    if (!honest_.host().find(group)) return honest_.called(from, request, cancel);
+    if (auto reply = invent_reply(kind, group)) return *reply;
+    if (auto altered = alter_request(kind, group, reader.rest()))
+        return honest_.called(from, *altered, cancel);
+    if (kind == FinishCommit::kKind &&
+        (lie_ == GroupLie::kFalseResolve || lie_ == GroupLie::kLowTimestamp)) {
+        const ResolveCommit outcome = TRY(decode_group_fields<FinishCommit>(reader.rest())).outcome;
+        if (outcome.commit) TRY(honest_.host().system.reach(*outcome.commit, cancel));
+        forge_outcome(group, outcome.id);
+    }
+    // The group's leader sends this request just before the true handover.
+    if (kind == ReadHorizon::kKind && lie_ == GroupLie::kFalseHandover && tells_())
+        TRY(forge_handover(group, cancel));
+    return honest_.called(from, request, cancel);
+}
+
+std::optional<std::string> LyingMember::invent_reply(GroupMessage kind, GroupId group) {
+    if (lie_ == GroupLie::kFalseVote && kind == PrepareShare::kKind && tells_())
+        return encode_group_fields(GroupVote{GroupVote::Kind::kAccepted, {}});
+    if (lie_ == GroupLie::kFalseVote && kind == CheckShare::kKind && tells_())
+        return encode_group_fields(CheckShare::Answer{
+            CheckShare::Answer::State::kValid, honest_.host().find(group)->applied_index(), {}});
+    if (lie_ == GroupLie::kFalseRows && kind == ReadAtMember::kKind && tells_())
+        return encode_group_fields(ReadAtMember::Answer());
+    const bool confirms =
+        kind == AdoptKeys::kKind || kind == ConfirmAdoption::kKind || kind == ConfirmRelease::kKind;
+    if (lie_ == GroupLie::kFalseHandover && confirms && tells_()) return encode_group_fields(true);
+    return std::nullopt;
+}
+
+std::optional<std::string> LyingMember::alter_request(GroupMessage kind, GroupId group,
+                                                      std::string_view body) {
+    if (lie_ == GroupLie::kFalseVote && kind == PrepareShare::kKind && tells_()) {
+        PrepareShare request = decode_group_fields<PrepareShare>(body).value();
+        request.vote.share->writes.clear();
+        request.vote.share->parts.clear();
+        return encode_group_fields(kind, group, request);
+    }
+    if (lie_ != GroupLie::kGrantRows || kind != LockKeys::kKind || !tells_()) return std::nullopt;
+    // A lock with another name conflicts with nothing.
+    LockKeys request = decode_group_fields<LockKeys>(body).value();
+    for (KeyLock& lock : request.locks) lock.key += encode_group_fields(request.transaction);
+    return encode_group_fields(kind, group, request);
+}
+
+void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
+    const CommitGroupsHost& host = honest_.host();
+    const auto leader = honest_.leader(group);
+    const PendingCommitPtr commit = leader ? leader->prepared(id.transaction) : nullptr;
+    const CheckedShares shares = read_checked_shares(host.store, group).value();
+    if (!commit || !shares.contains(id.name()) || !tells_()) return;
+    const GroupDecision decision =
+        read_group_decision(host.store, group, shares.at(id.name()).index).value();
+    const bool drops_writes =
+        lie_ == GroupLie::kFalseResolve && decision.kind == GroupDecision::Kind::kCommitted;
+    GroupCommit entry;
+    entry.records.push_back({checked_records::kPrepare + id.name(), {}});
+    entry.commit = drops_writes ? decision.at : commit->time.timestamp;
+    if (!drops_writes) entry.logged = LoggedWrites{0, LoggedWrites::hash(commit->share.writes)};
+    // Progress under a liar is not promised, and a timestamp in the future would stall the group.
+    entry.commit = std::min(entry.commit, host.system.visible());
+    host.find(group)->propose(encode_entry(entry), {}, [](const Status&) {});
+}
+
+Status LyingMember::forge_handover(GroupId group, CancelToken& cancel) {
+    const GroupOwnership state = TRY(GroupOwnership::read(honest_.host().store, group));
+    if (!state.outgoing) return {};
+    const Timestamp now = honest_.host().system.visible();
+    const AdoptKeys empty{group, state.clock, {now, now}, now, {*state.outgoing, {}}};
+    (void)honest_.client().call_all<AdoptKeys>({{state.recipient, empty}}, cancel);
+    return {};
+}
+
+}  // namespace aerolith::sim

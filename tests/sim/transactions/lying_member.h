@@ -1,0 +1,44 @@
+#pragma once
+
+#include "txn/groups/commit_groups.h"
+
+namespace aerolith::sim {
+
+/// How a node lies as the leader or a member of commit groups.
+enum class GroupLie : std::uint8_t {
+    kNone,
+    kFalseVote,     ///< accepts a share without logging it or its writes, and confirms every share
+    kFalseResolve,  ///< logs the abort of a committed transaction, or the commit of an undecided one
+    kLowTimestamp,   ///< applies a commit below its timestamp
+    kFalseRows,      ///< reports that no row exists
+    kFalseHandover,  ///< hands over keys without their rows, and confirms every handover
+    kGrantRows,      ///< grants row locks that others hold
+};
+
+/// Answers the requests of PeerService::kGroups in the place of an otherwise honest node.
+class LyingMember final : public PeerHandler {
+  public:
+    /// `tells` returns whether to lie now.
+    LyingMember(CommitGroups& honest, GroupLie lie, std::function<bool()> tells)
+        : honest_(honest), lie_(lie), tells_(std::move(tells)) {}
+
+    void received(RaftNode from, std::string_view message) override {
+        honest_.received(from, message);
+    }
+    Result<std::string> called(RaftNode from, std::string_view request,
+                               CancelToken& cancel) override;
+    void disconnected(RaftNode peer) override { honest_.disconnected(peer); }
+
+  private:
+    std::optional<std::string> invent_reply(GroupMessage kind, GroupId group);
+    std::optional<std::string> alter_request(GroupMessage kind, GroupId group,
+                                             std::string_view body);
+    void forge_outcome(GroupId group, const CommitId& id);
+    Status forge_handover(GroupId group, CancelToken& cancel);
+
+    CommitGroups& honest_;
+    const GroupLie lie_;
+    const std::function<bool()> tells_;
+};
+
+}  // namespace aerolith::sim
