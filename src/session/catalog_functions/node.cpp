@@ -23,18 +23,26 @@ std::int64_t stored_bytes(CatalogView& session, IndexId index) {
     return (static_cast<std::int64_t>(bytes) + kBlockBytes - 1) / kBlockBytes * kBlockBytes;
 }
 
+/// As in PostgreSQL, an index has at least one block. Monitoring queries divide by its size.
+std::int64_t stored_index_bytes(CatalogView& session, const RelationDescriptor& table,
+                                const IndexDescriptor& index) {
+    return table.partition_key ? 0 : std::max(stored_bytes(session, index.storage), kBlockBytes);
+}
+
+/// Includes the TOAST table, and one block for its index.
 std::int64_t table_bytes(CatalogView& session, const RelationDescriptor& table) {
     if (table.sequence) return kBlockBytes;
     return stored_bytes(session, table.storage) +
-           (table.overflow != 0 ? stored_bytes(session, table.overflow) : 0);
+           (table.overflow != 0 ? stored_bytes(session, table.overflow) + kBlockBytes : 0);
 }
 
-/// Counts only indexes with their own storage. The primary key index is the table itself.
+/// The primary key index is the table itself, and adds only the one block that every index has.
 std::int64_t index_bytes(CatalogView& session, const RelationDescriptor& table) {
+    if (table.partition_key) return 0;
     std::int64_t bytes = 0;
-    for (const IndexDescriptor& index : table.indexes) {
-        if (index.storage != table.storage) bytes += stored_bytes(session, index.storage);
-    }
+    for (const IndexDescriptor& index : table.indexes)
+        bytes += index.storage == table.storage ? kBlockBytes
+                                                : stored_index_bytes(session, table, index);
     return bytes;
 }
 
@@ -46,11 +54,13 @@ Result<Value> relation_size(CatalogView& session, const std::vector<Value>& argu
         return Value::int8((with_rows ? table_bytes(session, *table) : 0) +
                            (with_indexes ? index_bytes(session, *table) : 0));
     }
-    if (const IndexDescriptor* index = session.catalog().index(oid).index)
-        return Value::int8(with_rows ? stored_bytes(session, index->storage) : 0);
-    // A TOAST index takes no space of its own, and tools add its size to that of the TOAST table.
-    if (const ToastRelation toast = find_toast(oid, session.catalog()))
-        return Value::int8(with_rows && !toast.is_index ? stored_bytes(session, oid) : 0);
+    if (const Catalog::IndexLocation place = session.catalog().index(oid); place.index)
+        return Value::int8(with_rows ? stored_index_bytes(session, *place.table, *place.index) : 0);
+    if (const ToastRelation toast = find_toast(oid, session.catalog())) {
+        if (toast.is_index) return Value::int8(with_rows ? kBlockBytes : 0);
+        return Value::int8((with_rows ? stored_bytes(session, oid) : 0) +
+                           (with_indexes ? kBlockBytes : 0));
+    }
     for (const auto& [number, type] : session.catalog().types())
         if (type->kind == 'c' && type->relation == oid) return Value::int8(0);
     const bool is_computed = VirtualTables::find(oid) || session.catalog().listed_index(oid).index;
