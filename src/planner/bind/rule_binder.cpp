@@ -14,6 +14,8 @@
 #include "planner/bind/from/relations.h"
 #include "planner/bind/masks/masked_writes.h"
 #include "planner/bind/query/query.h"
+#include "planner/bind/rule_system_columns.h"
+#include "planner/bind/stored/row_system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "types/type_info.h"
 
@@ -237,6 +239,8 @@ Scope& RuleBinder::describe_rows(const LogicalModify& change, std::uint8_t event
 Scope& RuleBinder::named_rows(const Scope& rows, const RelationDescriptor& table) {
     Scope& scope = context_.new_scope();
     scope.tables = rows.tables;
+    for (const Scope::Visible& column : rows.visible)
+        scope.visible.push_back({qualified_only_name(column.name), column.expr->clone(), false});
     for (ScopeTable& row : scope.tables)
         context_.symbols.name_columns(row, kOwnRow, live_columns(table.columns));
     return scope;
@@ -247,6 +251,8 @@ Result<ExprPtr> RuleBinder::bind_condition(const BoundTree& condition, const Sco
     const auto syntax = TRY(decode_expression(condition.nodes));
     const InsideTree inside(context_, condition);
     Scope& scope = named_rows(rows, table);
+    for (std::size_t i = 0; i < rows.visible.size(); ++i)
+        scope.visible[i].name = rows.visible[i].name;
     for (const ScopeTable& row : scope.tables)
         for (const ScopeColumn& column : row.columns)
             scope.visible.push_back({column.name, make_column(column.id, column.type)});
@@ -308,9 +314,10 @@ Status RuleBinder::fire_rule(const RuleDescriptor& rule, LogicalModify& change,
                          "infinite recursion detected in rules for relation \"{}\"",
                          change.table->name);
     auto values = std::make_unique<LogicalProject>();
-    const Scope& scope = describe_rows(change, rule.event, target, values->items);
+    Scope& scope = describe_rows(change, rule.event, target, values->items);
     if (rule.event != TriggerDescriptor::kDelete)
         TRY(generate_new_columns(context_, *change.table, values->items));
+    TRY(add_rule_system_columns(context_, rule, target, scope, values->items));
     values->children.push_back(TRY(source_of(change, target)));
     const auto masked_readers = context_.masks.view_scope();
     context_.masks.keep_reader();
@@ -436,7 +443,8 @@ Status RuleBinder::check_action(BindContext& context, const RuleDescriptor& rule
     const auto bind_for = [&](std::uint8_t event) {
         auto values = std::make_unique<LogicalProject>();
         values->children.push_back(std::make_unique<LogicalEmpty>());
-        const Scope& scope = self.describe_rows(change, event, nullptr, values->items);
+        Scope& scope = self.describe_rows(change, event, nullptr, values->items);
+        if (table->kind != RelationKind::kView) declare_rule_system_columns(scope);
         Rows rows{&self.named_rows(scope, *table), std::move(values), &rule};
         return self.bind_action(action, rows);
     };

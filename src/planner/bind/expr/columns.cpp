@@ -63,11 +63,13 @@ ExprPtr system_column_of_row(std::string_view name, const Scope& scope,
     for (int level = 0; level < found.levels_up; ++level) owner = owner->parent;
     std::ptrdiff_t earlier = found.table - owner->tables.data();
     for (const Scope::Visible& column : owner->visible)
-        if (!column.in_star && column.name == name && earlier-- == 0) return column.expr->clone();
+        if (!column.in_star && (column.name == name || column.name == qualified_only_name(name)) &&
+            earlier-- == 0)
+            return column.expr->clone();
     return nullptr;
 }
 
-/// If `value` is a system column of a policy's or trigger's row, records that in the definition being created.
+/// If `value` is a system column of a policy's, rule's or trigger's row, records that in the definition being created.
 ExprPtr with_system_use(BindContext& context, ExprPtr value) {
     if (context.symbols.is_recording() && value->kind == ExprKind::kColumn)
         if (const SystemColumn* column = row_system_column(value->column()))

@@ -3,7 +3,7 @@
 #include "catalog/system_columns.h"
 #include "planner/bind/stored/stored_trees.h"
 
-// System columns in policies and in the WHEN conditions of triggers.
+// System columns in policies, in rules and in the WHEN conditions of triggers.
 namespace aerolith {
 
 /// Returns the id of a system column beside the columns of numbered_row(), before the offset is added.
@@ -33,6 +33,11 @@ inline bool reads_row_version(const BoundTree* tree) {
     return std::ranges::any_of(kSystemColumns, [&](const SystemColumn& column) {
         return column.number != kTableOidColumn && reads_system_column(tree, column);
     });
+}
+
+/// Returns the name in Scope::visible of a system column that needs a qualifier. No identifier equals it.
+inline std::string qualified_only_name(std::string_view column) {
+    return '\0' + std::string(column);
 }
 
 }  // namespace aerolith

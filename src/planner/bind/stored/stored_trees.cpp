@@ -61,13 +61,13 @@ Scope& old_and_new(BindContext& context, const BoundTree& tree, const RelationDe
         // Actions have their own tables, so only conditions may omit the OLD or NEW qualifier.
         ScopeTable& entry = add_row_to_scope(context, numbered_row(table, offset), kOwnRow,
                                              row.name, !tree.is_statement(), scope);
-        if (tree.kind != BoundTree::Kind::kTriggerCondition)
-            entry.row_type = table.row_type;
-        else
-            for (const SystemColumn& column : kSystemColumns)
-                scope.visible.push_back({std::string(column.name),
-                                         make_column(offset + row_system_id(column), {column.type}),
-                                         false});
+        const bool is_rule = tree.kind != BoundTree::Kind::kTriggerCondition;
+        if (is_rule) entry.row_type = table.row_type;
+        if (is_rule && table.kind == RelationKind::kView) continue;
+        for (const SystemColumn& column : kSystemColumns)
+            scope.visible.push_back(
+                {tree.is_statement() ? qualified_only_name(column.name) : std::string(column.name),
+                 make_column(offset + row_system_id(column), {column.type}), false});
     }
     return scope;
 }
