@@ -74,7 +74,7 @@ CALL emit('casts.def', $$
 
 -- {symbol, oid}: the names by which CREATE FUNCTION ... LANGUAGE internal refers to built-in functions.
 CALL emit('function_symbols.def', $$
-    SELECT format('{"%s", %s},', prosrc, oid) FROM pg_proc WHERE prolang = 12 AND prokind = 'f' ORDER BY oid $$);
+    SELECT format('{"%s", %s},', prosrc, oid) FROM pg_proc WHERE prolang = 12 AND prokind <> 'a' ORDER BY oid $$);
 
 -- KEYWORD(word, category as in pg_get_keywords(), may be a label without AS), sorted by word.
 CALL emit('keywords.def', $$

@@ -28,7 +28,7 @@ CREATE TABLE imported_views AS SELECT * FROM unnest('{
         parameters, referential_constraints, role_column_grants, role_routine_grants, role_table_grants,
         role_udt_grants, role_usage_grants, routine_column_usage, routine_privileges, routine_routine_usage,
         routine_sequence_usage, routine_table_usage, routines, table_privileges, triggered_update_columns, triggers,
-        udt_privileges, usage_privileges, user_defined_types, view_column_usage, view_routine_usage,
+        transforms, udt_privileges, usage_privileges, user_defined_types, view_column_usage, view_routine_usage,
         view_table_usage, pg_rules, pg_stat_all_indexes, pg_stat_all_tables, pg_stat_database,
         pg_stat_database_conflicts, pg_stat_sys_indexes, pg_stat_sys_tables, pg_stat_user_indexes,
         pg_stat_user_tables, pg_stat_xact_all_tables, pg_stat_xact_sys_tables, pg_stat_xact_user_tables,

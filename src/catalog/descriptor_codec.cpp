@@ -358,6 +358,7 @@ class DescriptorMapper {
     void map(AggregateMethod& d, catalog_proto::AggregateMethod& m) {
         VALUE(state), OPTIONAL_VALUE(initial), VALUE(transition), VALUE(inverse), VALUE(final);
         VALUE(final_extra), VALUE(final_modify), VALUE(space);
+        VALUE(ordered_kind), VALUE(direct_count);
     }
 
     void map(AggregateDefinition& d, catalog_proto::AggregateDefinition& m) {

@@ -97,7 +97,7 @@ MEMBERS(RelationDescriptor, static_cast<ObjectHead&>(d), d.kind, d.row_type, d.r
 MEMBERS(LargeObjectDescriptor, d.oid, d.owner, d.acl, d.comment)
 MEMBERS(FunctionParameter, d.name, d.type, d.mode, d.default_value)
 MEMBERS(AggregateMethod, d.state, d.initial, d.transition, d.inverse, d.final, d.final_extra,
-        d.final_modify, d.space)
+        d.final_modify, d.ordered_kind, d.direct_count, d.space)
 MEMBERS(AggregateDefinition, d.plain, d.moving, d.combine, d.sort_operator)
 MEMBERS(FunctionDescriptor, static_cast<ObjectHead&>(d), d.kind, d.language, d.parameters, d.result,
         d.returns_set, d.volatility, d.strict, d.security_definer, d.leakproof, d.parallel, d.cost,

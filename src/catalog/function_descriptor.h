@@ -25,7 +25,10 @@ struct AggregateMethod {
     Oid final = kInvalidOid;             // computes the result; invalid: the state is the result
     bool final_extra = false;            // `final` also takes a NULL for each argument
     char final_modify = 'r';             // pg_aggregate.aggfinalmodify
-    std::int32_t space = 0;              // pg_aggregate.aggtransspace
+    char ordered_kind = 0;               // o ordered-set, h hypothetical-set, 0 neither
+    std::uint8_t direct_count =
+        0;                   // the leading arguments that go to `final` instead of `transition`
+    std::int32_t space = 0;  // pg_aggregate.aggtransspace
 };
 
 /// The options of CREATE AGGREGATE. The combine function and the sort operator would give the same result as `plain`,
@@ -42,7 +45,7 @@ struct FunctionDescriptor : ObjectHead {
     static constexpr char kClass = 'f';
     static constexpr Oid kCatalog = 1255;  // pg_proc
 
-    char kind = 'f';  // pg_proc.prokind: f function, p procedure, a aggregate
+    char kind = 'f';  // pg_proc.prokind: f function, p procedure, a aggregate, w window function
     std::string language;
     std::vector<FunctionParameter> parameters;
     Oid result = kInvalidOid;

@@ -106,9 +106,11 @@ const AggregateFunction* equivalent_aggregate(const AggregateMethod& method) {
 }
 
 char aggregate_kind(const AggregateDefinition& aggregate) {
-    const AggregateFunction* built_in = equivalent_aggregate(aggregate.plain);
-    if (!built_in || !built_in->spec->ordered_set) return 'n';
-    return is_hypothetical_set(*built_in) ? 'h' : 'o';
+    return aggregate.plain.ordered_kind ? aggregate.plain.ordered_kind : 'n';
+}
+
+char aggregate_kind(const AggregateFunction& built_in) {
+    return is_hypothetical_set(built_in) ? 'h' : built_in.spec->ordered_set ? 'o' : 'n';
 }
 
 std::pair<Oid, Oid> serialization_functions(Oid combine) {

@@ -15,8 +15,9 @@ const ScalarFunction* aggregate_support_function(std::string_view name);
 /// Returns the built-in aggregate with the transition and final functions of `method`, or null if there is none.
 const AggregateFunction* equivalent_aggregate(const AggregateMethod& method);
 
-/// Returns pg_aggregate.aggkind of a user-defined aggregate: n normal, o ordered-set, h hypothetical-set.
+/// Returns pg_aggregate.aggkind: n normal, o ordered-set, h hypothetical-set.
 char aggregate_kind(const AggregateDefinition& aggregate);
+char aggregate_kind(const AggregateFunction& built_in);
 
 /// Returns the serialization and deserialization functions that belong to a built-in combine function, or invalid OIDs.
 std::pair<Oid, Oid> serialization_functions(Oid combine);

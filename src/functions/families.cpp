@@ -67,6 +67,7 @@ Families all_families() {
         line_functions(),
         type_hash_functions(),
         transition_functions(),
+        regression_support_functions(),
         view_lookup_functions(),
         server_file_functions(),
         ledger_functions(),

@@ -89,6 +89,7 @@ std::span<const AggregateSpec> hypothetical_set_aggregates();
 std::span<const FunctionSpec> line_functions();
 std::span<const FunctionSpec> type_hash_functions();
 std::span<const FunctionSpec> transition_functions();
+std::span<const FunctionSpec> regression_support_functions();
 std::span<const FunctionSpec> view_lookup_functions();
 std::span<const FunctionSpec> server_file_functions();
 std::span<const FunctionSpec> snapshot_functions();

@@ -3,6 +3,7 @@
 #include <openssl/rand.h>
 
 #include "parser/ast/transaction.h"
+#include "parser/backslash_quote.h"
 #include "portal/delaying_client.h"
 #include "runtime/fiber.h"
 #include "session/monitor/lock_wait_log.h"
@@ -94,6 +95,13 @@ Status SessionImpl::check_failed_block(const ast::Statement& statement) const {
 
 Result<std::vector<RawStatement>> SessionImpl::parse_text(std::string_view sql) {
     const SessionEval::Away away = backend_.away();
+    if (may_have_backslash_quote(sql)) {
+        const std::string& allowed = settings_.value("backslash_quote");
+        const bool is_safe =
+            find_encoding(settings_.value("client_encoding"))->is_server_encoding();
+        if (allowed == "off" || (allowed == "safe_encoding" && !is_safe))
+            TRY(reject_backslash_quotes(sql, settings_.hot().strings_have_escapes));
+    }
     auto parsed = parser_.parse(sql, settings_.hot().strings_have_escapes);
     if (settings_.hot().strings_have_escapes && settings_.value("escape_string_warning") == "on")
         for (Error& warning : parser_.take_warnings())

@@ -31,6 +31,8 @@ void describe_numeric(TypeInfo& type);
 void describe_json(TypeInfo& type);
 void describe_jsonb(TypeInfo& type);
 void describe_tsvector(TypeInfo& type);
+/// As in PostgreSQL, a column can have this type, but there is no input for its values.
+void describe_gtsvector(TypeInfo& type);
 void describe_tsquery(TypeInfo& type);
 void describe_regconfig(TypeInfo& type);
 void describe_regdictionary(TypeInfo& type);

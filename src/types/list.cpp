@@ -53,6 +53,7 @@ constexpr Behaviour kBehaviours[] = {
     {"regconfig", describe_regconfig},
     {"regdictionary", describe_regdictionary},
     {"tsvector", describe_tsvector},
+    {"gtsvector", describe_gtsvector},
     {"tsquery", describe_tsquery},
     {"xid", describe_xid},
     {"cid", describe_xid},

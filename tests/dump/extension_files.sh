@@ -48,6 +48,11 @@ package fixed 'schema = own' 'CREATE TABLE t (); CREATE TABLE kept (); ALTER EXT
 package commits '' 'COMMIT;'
 package commits_inside '' "DO 'BEGIN COMMIT; END';"
 package nested '' 'CREATE EXTENSION ltree;'
+mkdir -p other/extension
+package other/extension/elsewhere "trusted = true" "SELECT 1;"
+check "CREATE EXTENSION elsewhere" 0A000
+check "SET extension_control_path = '$directory/other'; CREATE EXTENSION elsewhere; DROP EXTENSION elsewhere;
+    SELECT name FROM pg_available_extensions WHERE name IN ('elsewhere', 'shop')" elsewhere
 package drops_itself '' 'DROP EXTENSION drops_itself;'
 package circular 'requires = circular' ''
 package misspelled 'trustet = true' ''

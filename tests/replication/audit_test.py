@@ -167,7 +167,7 @@ def test_classes_and_denials(node):
         log.check(f"!{sql}", "DENIAL", user="guest", columns="class")
     log.run("GRANT SELECT ON aerolith.audit_log TO guest | GRANT EXECUTE ON FUNCTION aerolith.audit_records TO guest")
     log.run("TABLE aerolith.audit_log", "guest")
-    log.run("!DELETE FROM aerolith.audit_log | !SET pgaudit.log = 'reed' | !SET pgaudit.log_parameter = on | CREATE EXTENSION pgaudit")
+    log.run("!DELETE FROM aerolith.audit_log | !SET pgaudit.log = 'reed' | CREATE EXTENSION pgaudit")
     with contextlib.suppress(psycopg2.Error):
         equal(log.db.value("SELECT aerolith.ledger_erase_dropped(0, 2, 'DENIAL', '')"), 0)
 

@@ -45,6 +45,8 @@ Status TableAlteration::alter_type(const ast::AlterTableCommand& command) {
                                                  table_columns(*before_), ExprPlace::kTransform));
         if (value->is_constant() && value->value().is_null())
             value = make_constant(Value::null(type));
+    } else if (table_->server) {
+        value = make_constant(Value::null(type));  // a foreign table has no rows to convert
     } else {
         value = make_column(static_cast<ColumnId>(column->number), column->type);
     }

@@ -19,6 +19,13 @@
 namespace aerolith {
 namespace {
 
+Result<ExtensionPackage> find_session_package(std::string_view name, StatementContext& context) {
+    // The path also applies to roles that may not read it.
+    const ScopedRoleSwitch as_superuser(kBootstrapRole, context);
+    const std::string path = TRY(context.eval().setting("extension_control_path", false));
+    return find_package(name, TRY(control_directories(path, context.data_directory())));
+}
+
 /// Replaces a placeholder by a quoted name. The placeholder may be inside a literal or a function body, where no
 /// quoting is safe for some characters.
 Status substitute_name(std::string& script, const std::string& placeholder, const std::string& name,
@@ -70,7 +77,7 @@ class ExtensionInstaller {
         : context_(context), schema_(schema), cascade_(cascade) {}
 
     Status create(std::string_view name, std::string_view wanted_version) {
-        const ExtensionPackage package = TRY(find_package(name, context_.data_directory()));
+        const ExtensionPackage package = TRY(find_session_package(name, context_));
         const std::string version = TRY(chosen_version(package, wanted_version, context_));
         const std::vector<std::string> path = package.path("", version);
         if (path.empty())
@@ -274,7 +281,7 @@ Status update_extension(std::string_view name, std::string_view version,
     ExtensionDescriptor extension{.version = "1.0"};
     if (name != kPlpgsqlName || !has_plpgsql(context))
         extension = TRY(owned_extension(name, context));
-    const ExtensionPackage package = TRY(find_package(name, context.data_directory()));
+    const ExtensionPackage package = TRY(find_session_package(name, context));
     const std::string target = TRY(chosen_version(package, version, context));
     if (target == extension.version) {
         context.notice(

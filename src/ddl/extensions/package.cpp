@@ -12,10 +12,6 @@
 namespace aerolith {
 namespace {
 
-std::vector<std::string> control_directories(const std::string& data_directory) {
-    return {data_directory + "/extension", "/usr/share/postgresql/15/extension"};
-}
-
 Result<std::string> read_package_file(const std::string& path) {
     std::string text = TRY(system_disk().read_file(path));
     TRY(check_utf8(text));
@@ -157,7 +153,26 @@ Result<std::string> ExtensionPackage::script(const std::string& from, const std:
                                          from.empty() ? from : from + "--", to));
 }
 
-Result<ExtensionPackage> find_package(std::string_view name, const std::string& data_directory) {
+Result<std::vector<std::string>> control_directories(const std::string& path,
+                                                     const std::string& data_directory) {
+    std::vector<std::string> directories;
+    std::istringstream entries(path.empty() ? "$system" : path);
+    for (std::string entry; std::getline(entries, entry, ':');) {
+        if (entry == "$system") {
+            directories.push_back(data_directory + "/extension");
+            entry = "/usr/share/postgresql/15";
+        }
+        if (!entry.starts_with('/'))
+            return Error(
+                SqlState::kInvalidName,
+                "component in parameter \"extension_control_path\" is not an absolute path");
+        directories.push_back(entry + "/extension");
+    }
+    return directories;
+}
+
+Result<ExtensionPackage> find_package(std::string_view name,
+                                      const std::vector<std::string>& directories) {
     const std::pair<bool, std::string_view> faults[] = {
         {name.find("--") != name.npos, "contain \"--\""},
         {name.starts_with('-') || name.ends_with('-'), "begin or end with \"-\""},
@@ -187,7 +202,7 @@ Result<ExtensionPackage> find_package(std::string_view name, const std::string& 
         package.scripts[""].insert(package.control.default_version);
         return package;
     }
-    for (const std::string& directory : control_directories(data_directory)) {
+    for (const std::string& directory : directories) {
         if (!TRY(system_disk().exists(fmt::format("{}/{}.control", directory, name)))) continue;
         TRY(read_package(directory, package));
         return package;
@@ -195,17 +210,18 @@ Result<ExtensionPackage> find_package(std::string_view name, const std::string& 
     return package_unavailable(name);
 }
 
-Result<std::vector<ExtensionPackage>> available_packages(const std::string& data_directory) {
+Result<std::vector<ExtensionPackage>> available_packages(
+    const std::vector<std::string>& directories) {
     std::set<std::string> names{"plpgsql"};
     for (const BuiltInExtension& each : built_in_extensions()) names.emplace(each.name);
-    for (const std::string& directory : control_directories(data_directory)) {
+    for (const std::string& directory : directories) {
         if (!TRY(system_disk().exists(directory))) continue;
         for (const std::string& file : TRY(system_disk().list(directory)))
             if (file.ends_with(".control")) names.insert(file.substr(0, file.rfind('.')));
     }
     std::vector<ExtensionPackage> packages;
     for (const std::string& name : names)
-        if (auto package = find_package(name, data_directory); package.ok())
+        if (auto package = find_package(name, directories); package.ok())
             packages.push_back(std::move(*package));
     return packages;
 }

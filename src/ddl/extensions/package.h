@@ -35,10 +35,16 @@ struct ExtensionPackage {
     Result<std::string> script(const std::string& from, const std::string& to) const;
 };
 
-/// Looks among the built-in extensions, then in `<data_directory>/extension`, then in the directory of Debian's
-/// packages. Fails with 0A000 if the extension is absent or needs a shared library, and with 22023 for an invalid name.
-Result<ExtensionPackage> find_package(std::string_view name, const std::string& data_directory);
+/// Returns the directories with control files for a value of extension_control_path. Its entry `$system` stands for
+/// `<data_directory>/extension` and the directory of Debian's packages. Fails with 42602 for a relative path.
+Result<std::vector<std::string>> control_directories(const std::string& path,
+                                                     const std::string& data_directory);
+/// Looks among the built-in extensions, then in `directories`. Fails with 0A000 if the extension is absent or needs a
+/// shared library, and with 22023 for an invalid name.
+Result<ExtensionPackage> find_package(std::string_view name,
+                                      const std::vector<std::string>& directories);
 /// Returns all packages that find_package() accepts, ordered by name.
-Result<std::vector<ExtensionPackage>> available_packages(const std::string& data_directory);
+Result<std::vector<ExtensionPackage>> available_packages(
+    const std::vector<std::string>& directories);
 
 }  // namespace aerolith

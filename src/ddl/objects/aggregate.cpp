@@ -48,6 +48,7 @@ class AggregateMaker {
         function_.name = statement_.name.base();
         TRY(read_parameters());
         AggregateDefinition& aggregate = function_.make_aggregate();
+        if (is_ordered_set()) TRY(read_ordered_set(aggregate.plain));
         function_.result = TRY(read_method("", aggregate.plain));
         if (option("mstype")) TRY(read_moving(aggregate.moving));
         if (option("combinefunc")) {
@@ -110,6 +111,30 @@ class AggregateMaker {
 
     bool is_ordered_set() const { return statement_.direct_count >= 0; }
 
+    Status read_ordered_set(AggregateMethod& method) const {
+        constexpr std::size_t kMaxArguments = 99;
+        const std::vector<Oid> types = function_.input_types();
+        if (types.size() > kMaxArguments)
+            return error(SqlState::kTooManyArguments,
+                         "aggregates cannot have more than {} arguments", kMaxArguments);
+        const bool is_hypothetical =
+            option("hypothetical") && TRY(option_boolean(*option("hypothetical")));
+        method.ordered_kind = is_hypothetical ? 'h' : 'o';
+        method.direct_count = static_cast<std::uint8_t>(statement_.direct_count);
+        if (is_variadic() && types.back() != type_oid::kAny)
+            return wrong("a variadic ordered-set aggregate must use VARIADIC type ANY");
+        const auto direct = std::span(types).first(method.direct_count);
+        const auto sorted = std::span(types).subspan(method.direct_count);
+        if (is_hypothetical && (direct.size() < sorted.size() ||
+                                !std::ranges::equal(direct.last(sorted.size()), sorted)))
+            return wrong(
+                "a hypothetical-set aggregate must have direct arguments matching its aggregated "
+                "arguments");
+        return {};
+    }
+
+    bool is_variadic() const { return function_.parameters.back().mode == 'v'; }
+
     /// The functions are not stored, because the combine function determines them.
     Status check_serialization(Oid state) {
         if (!option("serialfunc")) return {};
@@ -124,18 +149,17 @@ class AggregateMaker {
 
     /// Fails with 0A000 if the aggregate needs a built-in equivalent, and none has its functions and its form.
     Status check_implemented(const AggregateDefinition& aggregate) const {
-        if (aggregate.plain.state != kInternalStateType && !is_ordered_set()) return {};
-        const bool is_hypothetical =
-            option("hypothetical") && TRY(option_boolean(*option("hypothetical")));
-        const char kind = is_hypothetical ? 'h' : is_ordered_set() ? 'o' : 'n';
+        if (aggregate.plain.state != kInternalStateType && !(is_ordered_set() && is_variadic()))
+            return {};
+        const char kind = aggregate_kind(aggregate);
         const AggregateFunction* built_in = equivalent_aggregate(aggregate.plain);
         const std::vector<FunctionParameter>& all = function_.parameters;
-        if (built_in && aggregate_kind(aggregate) == kind && !aggregate.plain.initial &&
+        if (built_in && aggregate_kind(*built_in) == kind && !aggregate.plain.initial &&
             built_in->signature.arguments.size() == all.size()) {
             const bool takes_any = all.back().mode == 'v' && all.back().type == type_oid::kAny;
             const bool has_one_sort_key =
                 statement_.direct_count + 1 == std::ssize(statement_.parameters);
-            if (kind == 'n' || (has_one_sort_key && takes_any == is_hypothetical)) return {};
+            if (kind == 'n' || (has_one_sort_key && takes_any == (kind == 'h'))) return {};
         }
         return not_supported(
             fmt::format("{} whose functions and arguments are not those of a built-in aggregate",

@@ -2,13 +2,13 @@
 
 #include "planner/bind/binder.h"
 
+// Type names in definitions, which can come from dumps of older PostgreSQL versions.
 namespace aerolith {
 
-/// Resolves the type of a column, domain, parameter or result. Fails with 0A000, instead of 42704, for a built-in type
-/// of PostgreSQL that dumps can name and that does not exist here.
-Result<Type> bind_declared_type(const ast::TypeName& type, Binder& binder);
-
-/// Like bind_declared_type(), for a column or domain, but applies replace_removed_type().
+/// Resolves the type of a column or domain, and applies replace_removed_type() if there is no such type.
 Result<Type> bind_stored_type(const ast::TypeName& type, Binder& binder, EvalContext& eval);
+
+/// Like bind_stored_type(), for the signature of a routine, operator or cast. Also takes `opaque` for `internal`.
+Result<Type> bind_signature_type(const ast::TypeName& type, Binder& binder, EvalContext& eval);
 
 }  // namespace aerolith

@@ -17,8 +17,7 @@ Result<const Encoding*> read_encoding_option(const ast::Option& option) {
                      is_code ? "code" : "name")
             .at(option.location);
     }
-    if (encoding->is_convertible()) return encoding;
-    return not_supported(fmt::format("the database encoding {}", encoding->name), option.location);
+    return encoding;
 }
 
 Status check_locale_encoding(std::string_view category, std::string_view locale,
@@ -37,7 +36,8 @@ Status check_database_encoding(const DatabaseLocale& locale, bool is_superuser) 
         TRY(check_locale_encoding("LC_CTYPE", locale.lc_ctype, encoding));
         TRY(check_locale_encoding("LC_COLLATE", locale.lc_collate, encoding));
     }
-    constexpr std::string_view kWithoutIcu[] = {"SQL_ASCII", "EUC_JIS_2004", "LATIN10", "WIN874"};
+    constexpr std::string_view kWithoutIcu[] = {"SQL_ASCII", "EUC_JIS_2004", "LATIN10", "WIN874",
+                                                "MULE_INTERNAL"};
     if (locale.provider == 'i' && std::ranges::count(kWithoutIcu, encoding.name) > 0)
         return error(SqlState::kInvalidParameterValue,
                      "encoding \"{}\" is not supported with ICU provider", encoding.name);

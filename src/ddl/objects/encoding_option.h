@@ -7,8 +7,7 @@
 // The option ENCODING of CREATE DATABASE.
 namespace aerolith {
 
-/// Returns the encoding that the option names. Fails with 42704 if it is not a server encoding, and with 0A000 for
-/// MULE_INTERNAL.
+/// Returns the encoding that the option names. Fails with 42704 if it is not a server encoding.
 Result<const Encoding*> read_encoding_option(const ast::Option& option);
 
 /// Fails with 22023 if the C library locale, which is the value of `category`, requires another encoding.

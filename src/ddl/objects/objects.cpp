@@ -4,6 +4,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/command_tag.h"
 #include "ddl/names.h"
+#include "ddl/objects/declared_type.h"
 #include "ddl/objects/definitions.h"
 #include "ddl/objects/object_kind.h"
 #include "ddl/objects/transform.h"
@@ -92,7 +93,8 @@ Result<std::vector<Oid>> types_named(ast::List<const ast::TypeName*> names,
     Binder binder(environment, parameters);
     std::vector<Oid> types;
     for (const ast::TypeName* name : names)
-        types.push_back(name ? TRY(binder.bind_type_name(*name)).oid : kInvalidOid);
+        types.push_back(name ? TRY(bind_signature_type(*name, binder, context.eval())).oid
+                             : kInvalidOid);
     return types;
 }
 

@@ -185,11 +185,11 @@ class RoutineMaker {
                 return use_shell(shell, &type == &statement_.returns);
             ast::TypeName plain = *type.name;
             plain.set_of = false;
-            Result<Type> found = bind_declared_type(plain, binder_);
+            Result<Type> found = bind_signature_type(plain, binder_, context_.eval());
+            if (found.ok() && found->oid == kInternalStateType && &type == &statement_.returns &&
+                plain.name.base() == "opaque")
+                return Type{opaque_result()};
             if (found.ok()) return Type{found->oid};
-            if (&type == &statement_.returns && plain.name.base() == "opaque" &&
-                found.error().state() == SqlState::kFeatureNotSupported)
-                if (const Oid actual = opaque_result()) return Type{actual};
             // PostgreSQL does not quote the type of a parameter.
             if (&type != &statement_.returns && found.error().state() == SqlState::kUndefinedObject)
                 std::erase(found.error().diagnostic().message, '"');
@@ -209,18 +209,21 @@ class RoutineMaker {
         return Type{found->type.oid};
     }
 
-    /// Before PostgreSQL 13, trigger functions and language handlers could be declared RETURNS opaque. Returns the actual
-    /// type, or kInvalidOid for any other function.
+    /// Before PostgreSQL 13, trigger functions, language handlers and I/O functions could be declared RETURNS opaque.
+    /// Returns the actual type, or internal for any other function.
     Oid opaque_result() {
-        const bool is_handler = has_language(kNativeLanguage);
-        if (!statement_.parameters.empty() || !statement_.returns.name->array_bounds.empty() ||
-            (!is_handler && !has_language("plpgsql")))
-            return kInvalidOid;
-        const std::string_view actual = is_handler ? "language_handler" : "trigger";
+        Oid actual = kInternalStateType;
+        if (statement_.parameters.empty() && has_language("plpgsql")) actual = kTriggerType;
+        if (statement_.parameters.empty() && has_language(kNativeLanguage))
+            actual = built_in_type_named("language_handler");
+        for (const ast::RoutineOption& option : statement_.options)
+            if (option.kind == OptionKind::kAs && has_language("internal"))
+                if (const TypeFunction* support = find_type_function(option.text))
+                    actual = support->result;
         context_.notice(Severity::kWarning,
                         fmt::format("changing return type of function {} from opaque to {}",
-                                    function_.name, actual));
-        return built_in_type_named(actual);
+                                    function_.name, format_type({actual})));
+        return actual;
     }
 
     Result<Type> use_shell(Oid shell, bool is_result) {
@@ -340,6 +343,7 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
             .detail(fmt::format("\"{}\" is {}.", before.name,
                                 before.kind == 'p'   ? "a procedure"
                                 : before.kind == 'a' ? "an aggregate function"
+                                : before.kind == 'w' ? "a window function"
                                                      : "a function"));
     }
     if (const char kind = before.aggregate ? aggregate_kind(*before.aggregate) : '\0';
@@ -349,6 +353,9 @@ Status check_replaced(const FunctionDescriptor& before, const FunctionDescriptor
                                 kind == 'n'   ? "an ordinary aggregate function"
                                 : kind == 'o' ? "an ordered-set aggregate"
                                               : "a hypothetical-set aggregate"));
+    if (before.aggregate &&
+        before.aggregate->plain.direct_count != after.aggregate->plain.direct_count)
+        return invalid("cannot change number of direct arguments of an aggregate function");
     if (before.result != after.result || before.returns_set != after.returns_set) {
         return Error(SqlState::kInvalidFunctionDefinition,
                      before.kind == 'p' ? "cannot change whether a procedure has output parameters"
@@ -459,7 +466,8 @@ Status apply_routine_option(const ast::RoutineOption& option, FunctionDescriptor
         case OptionKind::kTransform:
             break;  // resolved once the language is known
         case OptionKind::kWindow:
-            return not_supported("a user-defined window function");
+            function.kind = 'w';
+            break;
         case OptionKind::kSupport:
             function.support = TRY(planner_support_function(option.text2, option.text, context));
             break;
@@ -523,6 +531,7 @@ Result<std::string> execute_create_routine(const ast::Statement& syntax,
         context.catalog().objects<LanguageDescriptor>().find(function.user_language);
     // Validate the body after storing the routine, because it may be recursive.
     if (Status checked = library_symbol_of(function) || aliased_support_function(function) ||
+                                 aliased_window_function(function) ||
                                  (language && !language->validator)
                              ? Status()
                              : context.check_routine(function);
@@ -543,6 +552,8 @@ Result<std::string> execute_alter_routine(const ast::Statement& syntax, Statemen
     FunctionDescriptor changed = routine->descriptor;
     for (const ast::RoutineOption& option : statement.options)
         TRY(apply_routine_option(option, changed, routine->is_procedure(), context));
+    if (changed.kind != routine->descriptor.kind)
+        return Error(SqlState::kSyntaxError, "WINDOW cannot be specified in ALTER FUNCTION");
     if (routine->native && (changed.strict != routine->descriptor.strict ||
                             changed.security_definer || !changed.settings.empty()))
         return not_supported("changing STRICT, SECURITY or SET of an extension's native function");

@@ -106,14 +106,18 @@ Status UserAggregate::resolve(Oid aggregate, const Expr& call, bool prefers_movi
     const AggregateMethod& method = inverse_ ? definition.moving : definition.plain;
     transition_ = catalog_->function(method.transition);
     if (!transition_) return missing(method.transition);
-    final_ = catalog_->function(method.final);
-    if (!final_ && method.final != kInvalidOid) return missing(method.final);
+    // An ordered-set aggregate returns its state here; see planner/bind/call/user_ordered_set.h.
+    const Oid final = method.ordered_kind ? kInvalidOid : method.final;
+    final_ = catalog_->function(final);
+    if (!final_ && final != kInvalidOid) return missing(final);
 
     std::vector<Oid> types;
     types.reserve(call.children.size());
     for (const ExprPtr& argument : call.children) types.push_back(argument->type.oid);
     const Type state{
-        resolved_polymorphic_type(method.state, routine->descriptor.input_types(), types)};
+        method.ordered_kind
+            ? call.type.oid
+            : resolved_polymorphic_type(method.state, routine->descriptor.input_types(), types)};
     types.insert(types.begin(), state.oid);
     const std::span<const Oid> final_types(types.data(), method.final_extra ? types.size() : 1);
     if (is_polymorphic(state.oid) ||

@@ -1,5 +1,7 @@
 #include "executor/rows/index_keys.h"
 
+#include <boost/algorithm/string/predicate.hpp>
+
 #include "catalog/key_forms.h"
 #include "executor/rows/bound_index_cache.h"
 #include "functions/misc/domain_value.h"
@@ -7,13 +9,27 @@
 #include "planner/logical/operator_order.h"
 #include "planner/physical/parallel_safety.h"
 #include "types/datetime/zone.h"
+#include "types/type_info.h"
 
 namespace aerolith {
 namespace {
 
+/// Returns whether a user-defined function appears to handle times with the caller's abbreviations. Its body is not
+/// bound here, so the decision rests on its types and its text.
+bool may_use_caller_zones(const Expr& call) {
+    const FunctionDescriptor& function = call.call().function->routine->descriptor;
+    for (const std::string& setting : function.settings)
+        if (setting.starts_with("timezone_abbreviations=")) return false;
+    bool has_times = false;
+    walk(call, [&](const Expr& node) { has_times |= type_info(node.type.oid).category == 'D'; });
+    return has_times || function.standard_body || boost::icontains(function.body, "time");
+}
+
 /// Returns whether `node` is a call whose time zone argument may have another meaning in `set` than by default.
 bool may_name_regional_zone(const Expr& node, AbbreviationSet set) {
-    if (node.kind != ExprKind::kFunction || node.call().function->routine) return false;
+    if (node.kind != ExprKind::kFunction) return false;
+    if (node.call().function->routine)
+        return is_session_routine(*node.call().function) && may_use_caller_zones(node);
     const std::string_view name = node.call().function->signature.name;
     const bool is_last = name == "date_trunc" || name == "date_add" || name == "date_subtract";
     if ((!is_last && name != "timezone") || node.children.size() != (is_last ? 3U : 2U))

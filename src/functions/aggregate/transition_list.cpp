@@ -3,11 +3,11 @@
 #include <array>
 #include <cmath>
 
+#include "functions/aggregate/transition_state.h"
 #include "functions/datetime/fields.h"
 #include "functions/families.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
-#include "types/array/array.h"
 #include "types/datetime/interval.h"
 #include "types/numeric/numeric_math.h"
 
@@ -19,35 +19,6 @@ using MomentArray = std::array<double, 3>;
 using CountAndSum = std::array<std::int64_t, 2>;
 /// The sum, and the count as a number of microseconds.
 using IntervalSumAndCount = std::array<Interval, 2>;
-
-template <class State>
-Result<State> load_transition_state(std::string_view bytes) {
-    const ArrayView array(bytes);
-    State state{};
-    std::size_t loaded = 0;
-    // PostgreSQL's interval functions report NULL separately, and accept any dimensions.
-    constexpr bool kIsInterval = std::is_same_v<State, IntervalSumAndCount>;
-    for (ArrayView::Cursor at = array.elements(); kIsInterval && at.next();)
-        if (at.is_null())
-            return Error(SqlState::kNullValueNotAllowed,
-                         "null array element not allowed in this context");
-    if ((kIsInterval || array.dimension_count() == 1) && array.size() == state.size())
-        for (ArrayView::Cursor at = array.elements(); at.next() && !at.is_null();)
-            state[loaded++] = at.datum().as<typename State::value_type>();
-    if (loaded == state.size()) return state;
-    return error(SqlState::kInvalidParameterValue, "expected {}-element {} array", state.size(),
-                 array.element_info().name);
-}
-
-template <class State>
-Status store_transition_state(const State& state, std::string& out) {
-    ArrayBuilder array(std::is_same_v<State, MomentArray>           ? type_oid::kFloat8
-                       : std::is_same_v<State, IntervalSumAndCount> ? type_oid::kInterval
-                                                                    : type_oid::kInt8);
-    for (const auto& number : state) array.add(Datum::of(number));
-    array.finish(out);
-    return {};
-}
 
 Error moments_overflow() {
     return Error(SqlState::kNumericValueOutOfRange, "value out of range: overflow");

@@ -406,6 +406,11 @@ constexpr FunctionSpec kRangeFunctions[] = {
              vectorise<subtract_multiranges>),
     internal(4272, "multirange_intersect(anymultirange, anymultirange) -> anymultirange",
              vectorise<intersect_multiranges>),
+    internal(4401, "range_intersect_agg_transfn(anyrange, anyrange) -> anyrange",
+             vectorise<intersect_ranges>),
+    internal(4388,
+             "multirange_intersect_agg_transfn(anymultirange, anymultirange) -> anymultirange",
+             vectorise<intersect_multiranges>),
 };
 
 }  // namespace

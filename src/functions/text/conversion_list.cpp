@@ -4,6 +4,7 @@
 #include "functions/vectorise.h"
 #include "types/text/database_encoding.h"
 #include "types/text/encoding.h"
+#include "types/text/mule.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -22,6 +23,7 @@ Status convert_bytes(std::string_view bytes, const Encoding& from, const Encodin
         return check_encoded(from.number == Encoding::kSqlAscii ? to : from, bytes);
     }
     TRY(check_conversion(from, to));
+    if (is_mule(from) || is_mule(to)) return convert_mule(bytes, from, to, out);
     std::string text;
     TRY(decode_text(from, bytes, text));
     return encode_text(to, text, out);
@@ -54,7 +56,9 @@ Result<std::int32_t> count_in_encoding(std::string_view bytes, std::string_view 
     if (!found)
         return error(SqlState::kInvalidParameterValue, "invalid encoding name \"{}\"", encoding);
     if (found->number == Encoding::kSqlAscii) return static_cast<std::int32_t>(bytes.size());
-    if (!found->is_convertible()) return no_conversion(*found);
+    if (is_mule(*found))
+        return static_cast<std::int32_t>(
+            count_characters(TRY(text_of_database_bytes(bytes, text, *found))));
     TRY(decode_text(*found, bytes, text));
     return static_cast<std::int32_t>(count_characters(text));
 }

@@ -1,5 +1,6 @@
 #include "planner/bind/function_alias.h"
 #include "functions/registry.h"
+#include "planner/bind/aggregate_types.h"
 #include "planner/bind/coerce.h"
 #include "planner/bind/polymorphic.h"
 #include "types/user_defined/alias_type.h"
@@ -56,6 +57,14 @@ const TypeFunction* aliased_support_function(const FunctionDescriptor& function)
     return is_function_alias(function) ? find_type_function(function.body) : nullptr;
 }
 
+const WindowFunction* aliased_window_function(const FunctionDescriptor& function) {
+    if (function.kind != 'w' || !is_function_alias(function)) return nullptr;
+    for (const Oid oid : functions_with_symbol(function.body))
+        for (const WindowFunction& window : Registry::instance().all_windows())
+            if (window.spec->oid == oid) return &window;
+    return nullptr;
+}
+
 Result<std::string> query_of_alias(const FunctionDescriptor& function, const Catalog& catalog) {
     for (const Oid type : function.input_types())
         if (type_info(type).kind == 'p' && !is_polymorphic(type))
@@ -85,6 +94,11 @@ Result<std::string> query_of_alias(const FunctionDescriptor& function, const Cat
 
 Status check_function_alias(const FunctionDescriptor& function, const Catalog& catalog) {
     if (function.kind == 'p') return not_supported("a procedure in language \"internal\"");
+    if (const WindowFunction* window = aliased_window_function(function)) {
+        const Oid result = result_for_arguments(window->signature, function.input_types(), catalog);
+        if (result != function.result || function.returns_set) return alias_mismatch(function);
+        return {};
+    }
     const TypeFunction* support = aliased_support_function(function);
     if (!support) {
         TRY(query_of_alias(function, catalog));

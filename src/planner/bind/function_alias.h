@@ -13,6 +13,9 @@ inline bool is_function_alias(const FunctionDescriptor& function) {
 /// Returns the input, output or estimator function that `function` is an alias of, or null.
 const TypeFunction* aliased_support_function(const FunctionDescriptor& function);
 
+/// Returns the built-in window function that the WINDOW function `function` is an alias of, or null.
+const WindowFunction* aliased_window_function(const FunctionDescriptor& function);
+
 /// Returns the SQL query that calls the built-in function of an alias. Its parameters and result have the
 /// representation_of() the declared types. Fails with 42883 for an unknown symbol, with 42P13 if the types do not
 /// match, and with 0A000 if the function cannot be called from SQL.

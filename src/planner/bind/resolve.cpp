@@ -3,6 +3,7 @@
 #include "functions/registry.h"
 #include "planner/bind/call/named_notation.h"
 #include "planner/bind/context/symbols.h"
+#include "planner/bind/function_alias.h"
 #include "planner/bind/polymorphic.h"
 #include "types/range/range_type_info.h"
 #include "types/user_defined/user_defined_type.h"
@@ -48,6 +49,10 @@ ResolvedCall call_of(const Routine& routine) {
     if (routine.descriptor.aggregate) {
         call.kind = CallKind::kAggregate;
         call.aggregate = &routine.aggregate;
+    } else if (routine.descriptor.kind == 'w') {
+        call.kind = CallKind::kWindow;
+        call.scalar = &routine.scalar;  // for its parameter names, defaults and privileges
+        call.window = aliased_window_function(routine.descriptor);
     } else if (routine.descriptor.returns_set) {
         call.kind = CallKind::kSet;
         call.set = &routine.set;

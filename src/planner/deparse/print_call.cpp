@@ -1,6 +1,7 @@
 #include "functions/aggregate/hypothetical.h"
 #include "functions/text/text_functions.h"
 #include "functions/xml/sql_xml.h"
+#include "planner/bind/call/user_ordered_set.h"
 #include "planner/deparse/deparser.h"
 #include "planner/deparse/node_simplicity.h"
 #include "planner/logical/operator_order.h"
@@ -168,7 +169,8 @@ void Deparser::put_keys(const std::vector<SortKey>& keys) {
 void Deparser::put_aggregate(const Expr& expr) {
     const auto& call = expr.get<AggregateCall>();
     if (put_json(expr)) return put_filter(call);
-    if (call.function->spec->ordered_set) {
+    if (call.function->spec->ordered_set ||
+        (!call.order.empty() && user_ordered_set(*call.function, names_.catalog))) {
         put_name(call.function->signature,
                  names_.catalog.routines().find(call.function->spec->oid).get());
         out_ += '(';

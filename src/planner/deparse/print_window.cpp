@@ -4,7 +4,13 @@ namespace aerolith {
 
 void Deparser::put_window_call(const Expr& expr) {
     const auto& call = expr.get<WindowCall>();
-    if (!put_json(expr)) {
+    // The call of a user-defined window function is the only argument of the built-in one.
+    const auto* alias =
+        expr.children.empty() ? nullptr : std::get_if<FunctionCall>(&expr.children[0]->payload);
+    if (alias && alias->function && alias->function->routine &&
+        alias->function->routine->descriptor.kind == 'w') {
+        put(*expr.children[0], false);
+    } else if (!put_json(expr)) {
         if (call.aggregate) {
             put_aggregate_head(*call.aggregate, expr, false);
         } else {

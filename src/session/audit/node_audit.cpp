@@ -1,6 +1,7 @@
 #include "session/audit/node_audit.h"
 
 #include "catalog/global_settings.h"
+#include "session/audit/audit_notices.h"
 #include "session/audit/logins.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/node/cluster_node.h"
@@ -141,9 +142,13 @@ Status NodeAudit::record_settings() {
     const std::uint64_t generation = node_.setting_files->generation();
     if (recorded_generation_ == generation) return {};
     std::string settings;
-    for (const auto& [name, value] : node_.setting_files->values())
-        if (is_audit_setting(name))
-            settings += fmt::format("{}{} = '{}'", settings.empty() ? "" : ", ", name, value);
+    for (const auto& [name, value] : node_.setting_files->values()) {
+        if (!is_audit_setting(name)) continue;
+        settings += fmt::format("{}{} = '{}'", settings.empty() ? "" : ", ", name, value);
+        if (const auto warning = audit_setting_warning(name, value);
+            warning && node_.options.storage.report)
+            node_.options.storage.report(Severity::kWarning, *warning);
+    }
     const ClusterNode* cluster = node_.storage->cluster();
     const std::uint64_t self = cluster ? cluster->configuration().node : 1;
     const std::string key = ledger_key(kInvalidOid, LedgerRow::kAuditSettings, self);

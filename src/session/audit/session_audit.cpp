@@ -6,6 +6,7 @@
 #include "executor/rows/ledger_capture.h"
 #include "parser/hide_constants.h"
 #include "security/secure_random.h"
+#include "session/audit/audit_notices.h"
 #include "session/audit/node_audit.h"
 #include "session/backend/backend.h"
 #include "txn/node/disk_space_guard.h"
@@ -14,8 +15,11 @@
 namespace aerolith {
 namespace {
 
-constexpr std::string_view kSessionAuditSettings[] = {"pgaudit.log", "pgaudit.log_catalog",
-                                                      "pgaudit.log_statement", "pgaudit.role"};
+constexpr std::string_view kSessionAuditSettings[] = {
+    "pgaudit.log",       "pgaudit.log_catalog",   "pgaudit.log_client",
+    "pgaudit.log_level", "pgaudit.log_parameter", "pgaudit.log_relation",
+    "pgaudit.log_rows",  "pgaudit.log_statement", "pgaudit.log_statement_once",
+    "pgaudit.role"};
 
 Digest audit_record_key(const AuditRecord& record) {
     std::string key = fmt::format("{} {}", audit_class_name(record.kind), record.object);
@@ -161,6 +165,7 @@ Status SessionAudit::write(std::vector<AuditRecord> records) {
         missing.push_back(std::move(record));
     }
     TRY(commit(missing));
+    send_audit_records(missing, session_);
     written_.merge(added);
     for (const Digest& key : keys) {
         auto& [change, index] = written_.at(key);

@@ -8,6 +8,7 @@
 #include "jobs/job_table.h"
 #include "runtime/fiber.h"
 #include "session/audit/audit_access.h"
+#include "session/audit/audit_notices.h"
 #include "session/audit/audit_utility.h"
 #include "session/backend/dependency_guard.h"
 #include "session/backend/temporary_tables.h"
@@ -93,6 +94,8 @@ Status Backend::setting_changed(const SettingSpec& spec, const std::string& valu
         (spec.name == "role" || spec.name == "session_authorization"))
         return error(SqlState::kInsufficientPrivilege, "cannot set parameter \"{}\" within {}",
                      spec.name, role_pinned_by_);
+    if (transaction_.is_open() && !settings_.is_restoring())
+        warn_of_audit_setting(spec.name, value, *this);
     if (is_audit_setting(spec.name))
         audit_.invalidate_settings();
     else if (audit_.is_on() && transaction_.is_open() && !settings_.is_restoring())

@@ -38,13 +38,16 @@ Result<std::string> parameter_list(CatalogView& session, const FunctionDescripto
                                    bool defaults) {
     std::string text;
     const char kind = function.aggregate ? aggregate_kind(*function.aggregate) : 'n';
+    const int direct = kind == 'n' ? -1 : function.aggregate->plain.direct_count;
     for (const FunctionParameter& parameter : function.parameters) {
         if (parameter.mode == 't') continue;
         const std::string item = TRY(parameter_text(session, function, parameter, defaults));
-        // The only parameter of a hypothetical-set aggregate is both direct and sorted.
-        const bool is_sorted = kind != 'n' && &parameter == &function.parameters.back();
-        if (!is_sorted || kind == 'h') text += (text.empty() ? "" : ", ") + item;
-        if (is_sorted) text += (text.empty() ? "ORDER BY " : " ORDER BY ") + item;
+        const std::ptrdiff_t position = &parameter - function.parameters.data();
+        const bool is_first_sorted = position == direct;
+        // If all parameters are direct, the last one is VARIADIC and also sorted.
+        const bool is_both = position + 1 == direct && &parameter == &function.parameters.back();
+        if (!is_first_sorted) text += (text.empty() ? "" : ", ") + item;
+        if (is_first_sorted || is_both) text += (text.empty() ? "ORDER BY " : " ORDER BY ") + item;
     }
     return text;
 }

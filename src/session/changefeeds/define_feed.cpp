@@ -129,8 +129,9 @@ Status add_feed_table(const ast::PublicationTable& syntax, const RelationDescrip
 Result<FeedRequest> define_feed(const ast::CreateChangefeedStatement& statement,
                                 StatementContext& context) {
     // Messages are JSON, which needs Unicode.
-    if (database_encoding().number == Encoding::kSqlAscii)
-        return not_supported("a changefeed in a database with the encoding SQL_ASCII");
+    if (!is_utf8_database() && database_encoding().converter.empty())
+        return not_supported(fmt::format("a changefeed in a database with the encoding {}",
+                                         database_encoding().name));
     FeedRequest request;
     FeedDefinition& feed = request.feed;
     feed.name = statement.name;

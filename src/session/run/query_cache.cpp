@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "common/number_spelling.h"
+#include "parser/backslash_quote.h"
 #include "parser/literals.h"
 #include "planner/bind/literal_parameters.h"
 #include "session/backend/backend.h"
@@ -116,7 +117,8 @@ void QueryCache::keep(Entry& entry, const PreparedPtr& prepared) {
 
 std::optional<QueryCache::Lookup> QueryCache::look_up(std::string_view statement, Parser& parser) {
     const HotSettings& hot = backend_.settings().hot();
-    if (statement.size() > kMaxTextBytes || hot.strings_have_escapes || !hot.caches_queries)
+    if (statement.size() > kMaxTextBytes || hot.strings_have_escapes || !hot.caches_queries ||
+        may_have_backslash_quote(statement))
         return std::nullopt;
     std::optional<QueryPattern> pattern = parser.scan(statement);
     if (!pattern) return std::nullopt;
@@ -233,7 +235,7 @@ Result<PreparedPtr> QueryCache::prepare_unnamed(const RawStatement& raw, std::st
     PreparedPtr prepared =
         TRY(make_reusable(raw, sql, std::vector(types.begin(), types.end()), none, backend_));
     if (!prepared->is_reusable || sql.size() > kMaxTextBytes ||
-        backend_.settings().hot().strings_have_escapes)
+        backend_.settings().hot().strings_have_escapes || may_have_backslash_quote(sql))
         return prepared;
     const std::shared_ptr<Entry> entry = touch(unnamed_key(sql, types));
     if (std::exchange(entry->was_seen, true)) keep(*entry, prepared);

@@ -15,14 +15,9 @@ namespace aerolith {
 namespace {
 
 Status check_encoding(const SettingSpec& spec, std::string_view value) {
-    const Encoding* encoding = find_encoding(value);
-    if (encoding && encoding->is_convertible()) return {};
-    Error refused =
-        error(encoding ? SqlState::kFeatureNotSupported : SqlState::kInvalidParameterValue,
-              "invalid value for parameter \"{}\": \"{}\"", spec.name, value);
-    if (!encoding) return refused;
-    return std::move(refused).detail(
-        fmt::format("Conversion between {} and UTF8 is not supported.", encoding->name));
+    if (find_encoding(value)) return {};
+    return error(SqlState::kInvalidParameterValue, "invalid value for parameter \"{}\": \"{}\"",
+                 spec.name, value);
 }
 
 /// Checks a list of key words. Case and surrounding spaces are ignored.
@@ -54,8 +49,6 @@ Status check_format_locale(const SettingSpec& spec, std::string_view value) {
 
 Status check_setting(const SettingSpec& spec, std::string_view value) {
     if (spec.name == "client_encoding") return check_encoding(spec, value);
-    if (spec.name == "backslash_quote" && same_setting_word(value, "off"))
-        return not_supported("backslash_quote = off");
     if (spec.name == "default_with_oids" && value == "on")
         return Error(SqlState::kFeatureNotSupported, "tables declared WITH OIDS are not supported");
     if (spec.name == "restrict_nonsystem_relation_kind")

@@ -45,15 +45,10 @@ const Values& default_values() {
 }
 
 bool is_for_superusers(const SettingSpec& spec) {
-    return spec.context == SettingContext::kSuperuser ||
-           spec.context == SettingContext::kSuperuserFixed;
+    return spec.context == SettingContext::kSuperuser;
 }
 Error no_such_setting(std::string_view name) {
     return error(SqlState::kUndefinedObject, "unrecognized configuration parameter \"{}\"", name);
-}
-bool has_one_value(const SettingSpec& spec) {
-    return spec.context == SettingContext::kFixed ||
-           spec.context == SettingContext::kSuperuserFixed;
 }
 
 }  // namespace
@@ -199,17 +194,10 @@ Status Settings::check_may_set(const SettingSpec& spec) const {
                  spec.name);
 }
 
-Result<std::string> Settings::checked(const SettingSpec& spec, std::string_view value) const {
-    std::string wanted = TRY(canonical_setting(spec, value));
-    if (!has_one_value(spec) || same_setting_word(wanted, this->value(spec.name))) return wanted;
-    return error(SqlState::kFeatureNotSupported,
-                 "parameter \"{}\" cannot have the value \"{}\" yet", spec.name, value);
-}
-
 Status Settings::set(const SettingSpec& spec, std::string_view value, bool is_local) {
     TRY(check_may_set(spec));
     std::string before = this->value(spec.name);
-    TRY(assign(spec, TRY(checked(spec, value))));
+    TRY(assign(spec, TRY(canonical_setting(spec, value))));
     const bool was_set =
         is_local ? set_by_session_.contains(&spec) : !set_by_session_.insert(&spec).second;
     if (in_transaction_) history_.push_back({&spec, std::move(before), is_local, was_set});
@@ -264,7 +252,7 @@ Status Settings::set_initial(std::string_view name, std::string_view value, Sett
     if (source == SettingSource::kClient) TRY(check_may_set(*spec));
     const auto known = initial_.find(spec->name);
     if (known != initial_.end() && known->second.source > source) return {};
-    std::string wanted = TRY(checked(*spec, value));
+    std::string wanted = TRY(canonical_setting(*spec, value));
     if (!set_by_session_.contains(spec)) {
         TRY(assign(*spec, std::move(wanted)));
         wanted = this->value(spec->name);

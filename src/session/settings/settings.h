@@ -16,13 +16,10 @@
 namespace aerolith {
 
 enum class SettingType : std::uint8_t { kBool, kInteger, kMode, kReal, kString, kEnum };
-/// Determines who may change a setting, and when, like pg_settings.context (see common/tables/settings.def). A kFixed
-/// or kSuperuserFixed setting can be set only to its current value.
+/// Determines who may change a setting, and when, like pg_settings.context (see common/tables/settings.def).
 enum class SettingContext : std::uint8_t {
     kUser,
     kSuperuser,
-    kFixed,
-    kSuperuserFixed,
     kConnection,
     kReload,
     kServer,
@@ -131,7 +128,6 @@ class Settings {
 
   private:
     Status check_may_set(const SettingSpec& spec) const;
-    Result<std::string> checked(const SettingSpec& spec, std::string_view value) const;
     Status restore(const SettingSpec& spec);
     Status assign(const SettingSpec& spec, std::string value);
     void assign_earlier(const SettingSpec& spec, std::string value);

@@ -5,6 +5,7 @@
 #include "parser/ast/explain.h"
 #include "parser/ast/prepare.h"
 #include "parser/ast/setting.h"
+#include "session/audit/audit_notices.h"
 #include "session/changefeeds/create_changefeed.h"
 #include "session/routines/routine_calls.h"
 #include "session/statements/session_statements.h"
@@ -154,6 +155,7 @@ Result<SettingChange> Backend::read_setting(const ast::SetStatement& statement) 
     SettingChange change;
     change.value = TRY(value_to_keep(statement, settings_));
     change.name = TRY(try_setting(statement.name, change.value, may_set(statement.name)));
+    if (change.value) warn_of_audit_setting(change.name, *change.value, *this);
     if (change.name == "role" && change.value && *change.value != "none" &&
         !catalog().find_role(*change.value))
         notice(Severity::kNotice, fmt::format("role \"{}\" does not exist", *change.value));
@@ -182,7 +184,9 @@ Result<std::string> execute_alter_system(const ast::Statement& syntax, std::stri
         TRY(files.reset_all());
     } else {
         const std::optional<std::string> value = TRY(value_to_keep(statement, session.settings()));
-        TRY(files.alter(TRY(try_file_setting(statement.name, value)), value));
+        const std::string name = TRY(try_file_setting(statement.name, value));
+        TRY(files.alter(name, value));
+        if (value) warn_of_audit_setting(name, *value, session);
     }
     return std::string("ALTER SYSTEM");
 }

@@ -1,5 +1,4 @@
 #include "catalog/internal_aggregates.h"
-#include "functions/aggregate/hypothetical.h"
 #include "functions/registry.h"
 #include "session/system_view_context.h"
 #include "sysviews/row_builder.h"
@@ -20,15 +19,11 @@ void set_method(RowBuilder& row, const std::string& prefix, const AggregateMetho
 }
 
 Status emit_aggregate(RowBuilder& row, Oid oid, const AggregateDefinition& aggregate) {
-    const AggregateFunction* built_in = oid < kFirstUserOid ? Registry::instance().aggregate(oid)
-                                                            : equivalent_aggregate(aggregate.plain);
-    const bool is_ordered = built_in && built_in->spec->ordered_set;
-    const bool is_hypothetical = is_ordered && is_hypothetical_set(*built_in);
-    row.set("aggfnoid", oid).set("aggkind", is_hypothetical ? 'h' : is_ordered ? 'o' : 'n');
-    if (is_ordered)
-        row.set(
-            "aggnumdirectargs",
-            static_cast<std::int16_t>(is_hypothetical || built_in->signature.arguments.size() > 1));
+    const AggregateFunction* built_in = Registry::instance().aggregate(oid);
+    const char kind = built_in ? aggregate_kind(*built_in) : aggregate_kind(aggregate);
+    std::int16_t direct = aggregate.plain.direct_count;
+    if (built_in && kind != 'n') direct = kind == 'h' || built_in->signature.arguments.size() > 1;
+    row.set("aggfnoid", oid).set("aggkind", kind).set("aggnumdirectargs", direct);
     set_method(row, "agg", aggregate.plain);
     set_method(row, "aggm", aggregate.moving);
     const auto [serialize, deserialize] = serialization_functions(aggregate.combine);

@@ -8,6 +8,11 @@
 namespace aerolith {
 namespace {
 
+Result<std::vector<ExtensionPackage>> session_packages(Backend& session) {
+    return available_packages(TRY(control_directories(
+        session.settings().value("extension_control_path"), session.data_directory())));
+}
+
 /// Returns an empty string if the extension is not installed.
 std::string installed_version(const ExtensionPackage& package, CatalogView& session) {
     if (const ExtensionDescriptor* extension = find_extension(package.name, session))
@@ -44,8 +49,7 @@ Status produce_pg_extension(SystemViewContext& context, const VirtualTable::Emit
 
 Status produce_pg_available_extensions(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_available_extensions", emit);
-    for (const ExtensionPackage& package :
-         TRY(available_packages(context.backend.data_directory()))) {
+    for (const ExtensionPackage& package : TRY(session_packages(context.backend))) {
         const std::pair<std::string_view, std::string> columns[] = {
             {"name", package.name},
             {"default_version", package.control.default_version},
@@ -61,8 +65,7 @@ Status produce_pg_available_extensions(SystemViewContext& context, const Virtual
 Status produce_pg_available_extension_versions(SystemViewContext& context,
                                                const VirtualTable::Emit& emit) {
     RowBuilder row("pg_catalog", "pg_available_extension_versions", emit);
-    for (const ExtensionPackage& package :
-         TRY(available_packages(context.backend.data_directory()))) {
+    for (const ExtensionPackage& package : TRY(session_packages(context.backend))) {
         std::set<std::string> versions;
         for (const auto& [from, targets] : package.scripts)
             versions.insert(targets.begin(), targets.end());

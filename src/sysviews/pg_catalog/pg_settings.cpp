@@ -29,10 +29,8 @@ std::string_view type_word(SettingType type) {
 std::string_view context_word(SettingContext context) {
     switch (context) {
         case SettingContext::kUser:
-        case SettingContext::kFixed:
             return "user";
         case SettingContext::kSuperuser:
-        case SettingContext::kSuperuserFixed:
             return "superuser";
         case SettingContext::kConnection:
             return "backend";

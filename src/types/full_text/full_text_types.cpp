@@ -49,4 +49,16 @@ void describe_tsquery(TypeInfo& type) {
     fts::FullTextType<fts::TsQuery>::describe(type);
 }
 
+void describe_gtsvector(TypeInfo& type) {
+    describe_void(type);
+    type.parse = [](std::string_view, std::int32_t, const FormatSettings&,
+                    std::string&) -> Result<Datum> {
+        return Error(SqlState::kFeatureNotSupported, "gtsvector_in not implemented");
+    };
+    type.receive = [](std::string_view, std::int32_t, std::string&) -> Result<Datum> {
+        return Error(SqlState::kUndefinedFunction,
+                     "no binary input function available for type gtsvector");
+    };
+}
+
 }  // namespace aerolith

@@ -7,6 +7,7 @@
 #include "common/long_value.h"
 #include "common/statement_meter.h"
 #include "types/text/encoding_table.h"
+#include "types/text/mule.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -29,6 +30,7 @@ char32_t placeholder_of(std::string_view character) {
 
 /// Returns false if `code` is not a placeholder.
 bool append_placeholder_bytes(char32_t code, const Encoding& database, std::string& out) {
+    if (is_mule(database)) return append_mule_character(code, out);
     if (database.lengths == CharacterLengths::kSingle) {
         if (code < kOneBytePlaceholders + 0x80 || code > kOneBytePlaceholders + 0xFF) return false;
     } else {
@@ -40,7 +42,7 @@ bool append_placeholder_bytes(char32_t code, const Encoding& database, std::stri
     return true;
 }
 
-/// Returns null for SQL_ASCII.
+/// Returns null for SQL_ASCII and MULE_INTERNAL.
 const EncodingTable* repertoire_of(const Encoding& database) {
     return database.converter.empty() ? nullptr : &encoding_table(database);
 }
@@ -116,7 +118,8 @@ Result<std::string_view> text_of_database_bytes(std::string_view bytes, std::str
             bytes.substr(at, encoded_length(database.lengths, bytes.substr(at)));
         char32_t code = static_cast<unsigned char>(character[0]);
         if (code >= 0x80) code = table ? table->decode(character) : 0;
-        if (!code) code = placeholder_of(character);
+        if (!code)
+            code = is_mule(database) ? mule_placeholder(character) : placeholder_of(character);
         if (!code) return untranslatable(character, database.name, "UTF8");
         append_character(code, buffer);
         stop_point_for_bytes(at, at + character.size());
@@ -148,9 +151,9 @@ Status append_escaped_character(char32_t code, std::string& out) {
     append_character(code, out);
     const Encoding& database = database_encoding();
     if (is_in_repertoire(code, database)) return {};
-    if (database.number == Encoding::kSqlAscii)
-        return Error(SqlState::kFeatureNotSupported,
-                     "conversion between UTF8 and SQL_ASCII is not supported");
+    if (database.converter.empty())
+        return error(SqlState::kFeatureNotSupported,
+                     "conversion between UTF8 and {} is not supported", database.name);
     return untranslatable(out.substr(begin), "UTF8", database.name);
 }
 
@@ -183,6 +186,12 @@ Status decode_for_database(const Encoding& conversion, std::string_view bytes, s
         out += TRY(text_of_database_bytes(bytes, buffer, database));
         return {};
     }
+    if (is_mule(client) || is_mule(database)) {
+        std::string converted;
+        TRY(convert_mule(bytes, client, database, converted));
+        out += TRY(text_of_database_bytes(converted, buffer, database));
+        return {};
+    }
     const std::size_t begin = out.size();
     TRY(decode_text(client, bytes, out));
     return encode_text(database, std::string_view(out).substr(begin), buffer);
@@ -197,6 +206,8 @@ Status encode_from_database(const Encoding& conversion, std::string_view text, s
         out += bytes;
         return {};
     }
+    if (is_mule(client) || is_mule(database))
+        return convert_mule(database_bytes(text, buffer, database), database, client, out);
     for (std::size_t at = 0; at < text.size();) {
         if (!begins_with_multibyte_character(text.substr(at)))
             ++at;

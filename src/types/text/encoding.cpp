@@ -6,6 +6,7 @@
 #include "common/long_value.h"
 #include "types/text/database_encoding.h"
 #include "types/text/encoding_table.h"
+#include "types/text/mule.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -52,7 +53,7 @@ bool may_follow(unsigned char byte, const Encoding& encoding) {
     if (encoding.lengths == CharacterLengths::kShiftJis || encoding.converter.starts_with("CP9") ||
         encoding.converter == "JOHAB")
         return byte >= 0x31 && byte != 0x7F;
-    return byte >= 0xA1;
+    return byte >= (is_mule(encoding) ? 0x80 : 0xA1);
 }
 
 bool is_well_formed(std::string_view character, std::size_t length, const Encoding& encoding) {
@@ -96,6 +97,8 @@ std::size_t encoded_length(CharacterLengths lengths, std::string_view bytes) {
             return first == 0x8E ? 4 : first == 0x8F ? 3 : 2;
         case CharacterLengths::kShiftJis:
             return first >= 0xA1 && first <= 0xDF ? 1 : 2;
+        case CharacterLengths::kMule:
+            return mule_length(first);
         case CharacterLengths::kGb18030:
             return bytes.size() > 1 && bytes[1] >= '0' && bytes[1] <= '9' ? 4 : 2;
     }
@@ -123,6 +126,11 @@ Error no_conversion(const Encoding& encoding) {
 }
 
 Status check_conversion(const Encoding& from, const Encoding& to) {
+    if (is_mule(from) || is_mule(to)) {
+        const Encoding& other = is_mule(from) ? to : from;
+        if (is_mule(other) || other.number == Encoding::kSqlAscii || converts_to_mule(other))
+            return {};
+    }
     if (from.is_convertible() && to.is_convertible() &&
         (from.is_utf8() || to.is_utf8() || from.number == to.number || are_related(from, to)))
         return {};

@@ -15,7 +15,8 @@ enum class CharacterLengths : std::uint8_t {
     kEuc,
     kEucTaiwan,
     kShiftJis,
-    kGb18030
+    kGb18030,
+    kMule
 };
 
 /// A character encoding of a client, a database or a bytea value. The server always holds text as UTF-8; see

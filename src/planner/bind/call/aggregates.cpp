@@ -3,6 +3,7 @@
 #include "functions/aggregate/hypothetical.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/calls.h"
+#include "planner/bind/call/user_ordered_set.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/json/user_casts.h"
@@ -143,6 +144,34 @@ Status match_hypothetical_row(BindContext& context, const ast::FunctionCall& cal
     return {};
 }
 
+Error wrong_direct_count(const ast::FunctionCall& call, const std::vector<ExprPtr>& arguments,
+                         std::size_t required) {
+    return no_such_ordered_set(call, arguments)
+        .hint(fmt::format(
+            "There is an ordered-set aggregate {}, but it requires {} direct argument{}, not {}.",
+            call.name.base(), required, required == 1 ? "" : "s",
+            arguments.size() - call.order_by.size()))
+        .at(call.location);
+}
+
+/// Binds the call of a user_ordered_set() for execution.
+Result<ExprPtr> make_user_ordered_set(BindContext& context, const ast::FunctionCall& call,
+                                      const ResolvedCall& resolved,
+                                      const FunctionDescriptor& definition,
+                                      std::vector<ExprPtr> arguments, const Scope& scope,
+                                      ExprPlace place) {
+    const AggregateMethod& method = definition.aggregate->plain;
+    std::vector<ExprPtr> aggregated;
+    for (const ExprPtr& argument : std::span(arguments).subspan(method.direct_count))
+        aggregated.push_back(argument->clone());
+    AggregateCall aggregate;
+    aggregate.function = resolved.aggregate;
+    ExprPtr state = TRY(make_aggregate(context, call, ordered_set_state(definition, arguments),
+                                       std::move(aggregate), std::move(aggregated), scope, place));
+    return call_final_function(context, method, std::move(state), std::move(arguments),
+                               resolved.result);
+}
+
 }  // namespace
 
 Result<ExprPtr> bind_aggregate(BindContext& context, const ast::FunctionCall& call,
@@ -204,7 +233,9 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
                      "WITHIN GROUP specified, but {} is not an aggregate function", name)
             .at(call.location);
     }
-    if (!resolved.aggregate->spec->ordered_set) {
+    const FunctionDescriptor* user_defined =
+        user_ordered_set(*resolved.aggregate, context.environment.catalog);
+    if (!resolved.aggregate->spec->ordered_set && !user_defined) {
         return error(SqlState::kWrongObjectType,
                      "{} is not an ordered-set aggregate, so it cannot have WITHIN GROUP", name)
             .at(call.location);
@@ -216,12 +247,10 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
     AggregateCall aggregate;
     aggregate.function = resolved.aggregate;
     const bool is_hypothetical = is_hypothetical_set(*aggregate.function);
-    if (!is_hypothetical && call.order_by.size() != 1)
-        return no_such_ordered_set(call, arguments)
-            .hint(fmt::format("There is an ordered-set aggregate {}, but it requires {} direct "
-                              "argument{}, not {}.",
-                              name, arguments.size() - 1, arguments.size() == 2 ? "" : "s", direct))
-            .at(call.location);
+    const std::size_t required =
+        user_defined ? user_defined->aggregate->plain.direct_count : arguments.size() - 1;
+    if (!is_hypothetical && direct != required)
+        return wrong_direct_count(call, arguments, required);
     if (is_hypothetical)
         TRY(match_hypothetical_row(context, call, direct, arguments));
     else
@@ -231,7 +260,8 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
         aggregate.order.push_back(
             TRY(make_sort_key(context, call.order_by[i], arguments[direct + i]->clone())));
         // The other ordered-set aggregates compare their input themselves.
-        if (is_operator_order(*aggregate.order.back().expr) && context.uses.is_executable() &&
+        if (!user_defined && is_operator_order(*aggregate.order.back().expr) &&
+            context.uses.is_executable() &&
             !std::string_view(aggregate.function->spec->signature).starts_with("percentile_"))
             return not_supported(fmt::format("{}() with this ordering operator", name),
                                  call.location);
@@ -243,6 +273,9 @@ Result<ExprPtr> bind_ordered_set(BindContext& context, const ast::FunctionCall& 
         arguments.insert(arguments.begin(), make_constant(Value::text(orders)));
     }
     TRY(reject_set_calls_in(arguments, "aggregate"));
+    if (user_defined && !context.recorder.is_on())
+        return make_user_ordered_set(context, call, resolved, *user_defined, std::move(arguments),
+                                     scope, place);
     return make_aggregate(context, call, resolved.result, std::move(aggregate),
                           std::move(arguments), scope, place);
 }

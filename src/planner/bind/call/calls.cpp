@@ -7,6 +7,7 @@
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/call/inline_call.h"
 #include "planner/bind/call/named_notation.h"
+#include "planner/bind/call/user_ordered_set.h"
 #include "planner/bind/call/windows.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
@@ -259,7 +260,9 @@ Result<ExprPtr> bind_function(BindContext& context, const ast::FunctionCall& cal
         return bind_ordered_set(context, call, std::move(arguments), scope, place);
     const std::size_t known_routines = context.uses.routines().size();
     ResolvedCall resolved = TRY(resolve_call(context, call, arguments));
-    if (resolved.kind == CallKind::kAggregate && resolved.aggregate->spec->ordered_set)
+    if (resolved.kind == CallKind::kAggregate &&
+        (resolved.aggregate->spec->ordered_set ||
+         user_ordered_set(*resolved.aggregate, context.environment.catalog)))
         return error(SqlState::kWrongObjectType,
                      "WITHIN GROUP is required for ordered-set aggregate {}", call.name.base())
             .at(call.location);
@@ -292,9 +295,10 @@ Result<ExprPtr> bind_field_or_call(BindContext& context, ExprPtr value, std::str
     if (!resolved.ok() && resolved.error().state() == SqlState::kInsufficientPrivilege)
         return resolved.take_error();
     const bool is_function =
-        resolved.ok() && (resolved->kind == CallKind::kSet ||
-                          (resolved->scalar && !(resolved->scalar->routine &&
-                                                 resolved->scalar->routine->is_procedure())));
+        resolved.ok() &&
+        (resolved->kind == CallKind::kSet ||
+         (resolved->kind == CallKind::kScalar &&
+          !(resolved->scalar->routine && resolved->scalar->routine->is_procedure())));
     if (!is_function) return select_field(context, std::move(value), name, location);
     if (resolved->kind == CallKind::kSet) TRY(check_set_place(call.location, place));
     std::vector<ExprPtr> arguments;

@@ -1,5 +1,6 @@
 #include "planner/bind/call/windows.h"
 
+#include "planner/bind/aggregate_types.h"
 #include "planner/bind/call/arguments.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
@@ -242,6 +243,34 @@ void plan_volatile_keys(BindContext& context, SelectLevel& level) {
     put_on_top(std::move(project), level.plan);
 }
 
+/// Checks the call of a user-defined window function, and returns the arguments for the built-in function that it is an
+/// alias of. For display, the only argument is the call as written.
+Result<std::vector<ExprPtr>> window_alias_arguments(BindContext& context,
+                                                    const ResolvedCall& resolved,
+                                                    std::vector<ExprPtr> arguments, int location) {
+    if (!resolved.window)
+        return not_supported("calling a window function that is not an alias of a built-in one",
+                             location);
+    if (context.recorder.is_on()) {
+        std::vector<ExprPtr> written;
+        written.push_back(
+            make_expr(ExprKind::kFunction, {resolved.result}, std::move(arguments), location));
+        written.back()->payload =
+            FunctionCall{resolved.scalar, nullptr, false, false, resolved.variadic_from >= 0};
+        return written;
+    }
+    std::vector<Oid> types;
+    types.reserve(arguments.size());
+    for (const ExprPtr& argument : arguments) types.push_back(argument->type.oid);
+    if (result_for_arguments(resolved.window->signature, types, context.environment.catalog) ==
+        resolved.result)
+        return arguments;
+    return error(SqlState::kDatatypeMismatch,
+                 "built-in function {} does not accept the argument types of this call",
+                 resolved.window->signature.name)
+        .at(location);
+}
+
 }  // namespace
 
 Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& call,
@@ -295,6 +324,9 @@ Result<ExprPtr> bind_window_call(BindContext& context, const ast::FunctionCall& 
                 .at(nested);
     }
     TRY(check_window_place(call, place));
+    if (resolved.scalar)
+        arguments =
+            TRY(window_alias_arguments(context, resolved, std::move(arguments), call.location));
     if (call.filter) {
         bound.filter = TRY(context.coercer.coerce_to_boolean(
             TRY(bind_expr(context, *call.filter, scope, ExprPlace::kFilter)), "FILTER"));

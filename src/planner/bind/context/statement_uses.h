@@ -60,7 +60,8 @@ class StatementUses {
     Status use_schema(Oid schema);
     /// Defers EXECUTE checks to check_access(), which every complete statement must pass before it runs.
     [[nodiscard]] ScopedValue<Calls> defer_checks() { return {calls_, Calls::kDeferred}; }
-    /// Skips EXECUTE checks, for expressions that are only compared with others and never evaluated.
+    /// Skips EXECUTE checks, for expressions that are only compared with others and never evaluated, and for the
+    /// support functions of aggregates.
     [[nodiscard]] ScopedValue<Calls> without_calls() { return {calls_, Calls::kNotMade}; }
     /// The error for a missing EXECUTE privilege, or null.
     using Denial = std::shared_ptr<const Error>;

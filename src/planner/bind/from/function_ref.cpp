@@ -128,7 +128,8 @@ Result<SetFunctionItem> bind_from_function(BindContext& context, const ast::Expr
         // In FROM, a function that returns a single row is read as a set, so that its fields become columns.
         const Routine* routine = resolved.scalar ? resolved.scalar->routine : nullptr;
         if (!routine && resolved.set) routine = resolved.set->routine;
-        if (const SetFunction* rows = resolved.scalar ? as_rows(*resolved.scalar) : nullptr;
+        if (const SetFunction* rows =
+                resolved.kind == CallKind::kScalar ? as_rows(*resolved.scalar) : nullptr;
             rows && (resolved.result == type_oid::kRecord ||
                      (routine && context.row_types.has_columns(resolved.result))))
             item.function = rows;
