@@ -1,6 +1,9 @@
 """Tests that a plain table on six nodes gets three copies, and is split and moved when it is busy."""
+import contextlib
 import random
 import time
+
+from psycopg2.errors import SerializationFailure
 
 from servers import Cluster, equal, run_tests, wait_until
 
@@ -20,8 +23,9 @@ def test_a_busy_table_spreads_over_the_groups(cluster):
 
     def has_spread():
         nonlocal updates
-        cluster.sql(f"UPDATE item SET n = n + 1 WHERE id IN {tuple(random.sample(range(1, 1001), 50))}")
-        updates += 50
+        with contextlib.suppress(SerializationFailure):  # a leadership transfer during a move
+            cluster.sql(f"UPDATE item SET n = n + 1 WHERE id IN {tuple(random.sample(range(1, 1001), 50))}")
+            updates += 50
         time.sleep(0.2)  # limits the load
         return cluster.sql(PLACES) == [(6, True)]
 

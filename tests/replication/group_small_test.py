@@ -1,5 +1,7 @@
 """Tests commit groups with one or two replicas: rollbacks, moves, witnesses, and nodes that are down or lost."""
-import psycopg2
+import contextlib
+
+import psycopg2.errors
 
 from servers import Cluster, equal, is_failover_error, run_tests, wait_until
 
@@ -15,6 +17,13 @@ def retry(node, *statements):
                 raise
 
     return wait_until(attempt, statements[0])[0]
+
+
+def end_prepared(cluster, outcome, name):
+    """Ends a prepared transaction. An attempt whose outcome is unknown may already have done so."""
+    assert retry(cluster, f"SELECT 1 FROM pg_prepared_xacts WHERE gid = '{name}'")
+    with contextlib.suppress(psycopg2.errors.UndefinedObject):
+        retry(cluster, f"{outcome} PREPARED '{name}'")
 
 
 def places(table):
@@ -76,8 +85,8 @@ def test_prepared_transactions_end_while_the_group_of_their_locks_is_down(cluste
     cluster.nodes[3].kill()
     # This statement makes the leader check the groups, which saves a timeout below.
     create(cluster, "movable", "replicas = 1, placement = 'disk=ssd'")
-    retry(cluster, "ROLLBACK PREPARED 'writes'")
-    retry(cluster, "COMMIT PREPARED 'locks'")
+    end_prepared(cluster, "ROLLBACK", "writes")
+    end_prepared(cluster, "COMMIT", "locks")
     equal(retry(cluster, "SELECT DISTINCT n FROM plain"), [(7,)])
     move = f"ALTER SHARD {shard_of(cluster, 'movable')[0]} MOVE REPLICA FROM NODE {retry(cluster, places('movable'))[0][0]}"
     cluster.fails("55000", move + " TO NODE 4")
@@ -88,7 +97,7 @@ def test_prepared_transactions_end_while_the_group_of_their_locks_is_down(cluste
 def test_other_work_continues_without_the_only_replica(cluster):
     cluster.nodes[3].kill()
     retry(cluster, "BEGIN", "UPDATE plain SET n = 1", "SELECT FROM pair FOR UPDATE", "PREPARE TRANSACTION 'p'")
-    retry(cluster.nodes[1], "COMMIT PREPARED 'p'")
+    end_prepared(cluster.nodes[1], "COMMIT", "p")
     retry(cluster, "UPDATE pair SET n = 2", "VACUUM plain")
     create(cluster, "later", "replicas = 1, placement = 'disk=ssd', sharding = hash, shards = 3")
     assert "commit group" in cluster.fails("57P03", "TABLE single")
@@ -97,7 +106,7 @@ def test_other_work_continues_without_the_only_replica(cluster):
 
 def test_a_lost_node_is_removed_once_its_table_is_truncated(cluster):
     cluster.fails("55000", "ALTER NODE 4 REMOVE")
-    retry(cluster, "ROLLBACK PREPARED 'stays'")
+    end_prepared(cluster, "ROLLBACK", "stays")
     retry(cluster, "ALTER NODE 3 SET (rack = 'r4')", "TRUNCATE single")
     retry(cluster, "ALTER NODE 4 REMOVE")
     cluster.wait_for("SELECT count(*) FROM aerolith.nodes", 3)

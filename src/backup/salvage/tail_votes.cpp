@@ -121,8 +121,12 @@ Status apply_shares_of_group(MvccStore& store, GroupId group, const LogTail& tai
         return machine.apply({&entry, 1});
     };
     const auto resolve = [&](const std::string& name, const PendingCommit& pending) -> Status {
-        const Timestamp commit = tail.commits.at(name).time.timestamp;
-        if (!kept.contains(commit)) return {};
+        const TailCommit& votes = tail.commits.at(name);
+        const Timestamp commit = votes.time.timestamp;
+        // The timestamp of an undecided commit is only a lower bound, which another commit can have too.
+        const bool awaits_system = pending.share.participants.front() == kSystemGroup &&
+                                   !votes.accepted.contains(kSystemGroup);
+        if (!kept.contains(commit) || votes.is_refused || awaits_system) return {};
         for (const std::uint32_t number : pending.share.parts) {
             const auto part = staged.find(pending.id.transaction, number);
             if (!part) continue;

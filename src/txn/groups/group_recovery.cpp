@@ -121,7 +121,7 @@ Status CommitGroups::forget_outcomes() {
         resolved.wall_micros() - std::chrono::microseconds(kCommitLifetime).count());
     for (const auto& each : leaders()) {
         each->forget_votes_before(period);
-        TRY(release_ended_holds(host_, *each, stopping_));
+        (void)release_ended_holds(host_, *each, stopping_);  // the next round retries
     }
     if (!host_.system.leads(host_.system.current())) return {};
     KeyValueBatch votes;

@@ -37,8 +37,12 @@ Result<std::vector<GroupId>> read_prepared_groups(MvccStore& store, std::string_
 
 Status release_ended_holds(const CommitGroupsHost& host, GroupLeader& leader, CancelToken& cancel) {
     const auto has_ended = [&](const std::string& id) -> Result<bool> {
+        // The row is also missing while a snapshot is installed.
+        const std::uint64_t replacements = host.store.replacements();
+        if (host.find(kSystemGroup)->is_suspended()) return false;
         const std::vector<GroupId> groups = TRY(read_prepared_groups(host.store, id));
-        return std::ranges::count(groups, leader.group()) == 0;
+        return std::ranges::count(groups, leader.group()) == 0 &&
+               host.store.replacements() == replacements;
     };
     for (const auto& [id, holder] : leader.prepared_holds()) {
         if (!TRY(has_ended(id))) continue;
