@@ -59,7 +59,7 @@ void CommitGroupsStory::propose() {
     if (world_.quiet) return;
     grow();
     if (focus_ == Focus::kNone) continue_archive();
-    if (changes_replicas_ && random_.below(60) == 0) change_replicas();
+    if (shrinks_groups_ && changes_replicas_ && random_.below(60) == 0) change_replicas();
     if (!is_split_ || (moves_ && random_.below(4) == 0)) change_shards();
     // A flush lets the node truncate its logs.
     if (ReplicaNode& some = node(1 + random_.below(count())); forces_snapshots_ && some.up())

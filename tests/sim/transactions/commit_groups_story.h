@@ -19,8 +19,7 @@ class CommitGroupsStory : public TransactionStory {
     void propose() override;
     std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
 
-    bool shrinks_groups_ =
-        true;  ///< the groups sometimes move to three nodes, regardless of the plan
+    bool shrinks_groups_ = true;  ///< the rows sometimes move to fewer than four nodes
 
   private:
     bool skips_fault() override;
