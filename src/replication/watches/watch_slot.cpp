@@ -72,7 +72,7 @@ Result<std::unique_ptr<ChangeReader>> WatchSlot::read(Timestamp start) const {
 }
 
 Result<std::string> WatchSlot::token_key() {
-    constexpr IndexId kWatchKeyIndex = 31;
+    constexpr IndexId kWatchKeyIndex = 33;
     const std::string key = index_prefix(kWatchKeyIndex) + "tokens";
     const auto session = transactions_.attach_session(0, &user_.cancel);
     const auto transaction = transactions_.begin(*session);
