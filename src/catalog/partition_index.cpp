@@ -3,6 +3,7 @@
 #include "catalog/key_forms.h"
 #include "catalog/value_bytes.h"
 #include "functions/misc/hash_partition.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -41,8 +42,10 @@ PartitionIndex::PartitionIndex(const RelationDescriptor& table, const Catalog& c
       strategy_(table.partition_key->strategy),
       has_one_column_(table.partition_key->columns.size() == 1),
       is_opaque_(has_collated_keys(table.partition_key->columns[0]) ||
-                 table.partition_key->columns[0].user_class) {
+                 table.partition_key->columns[0].user_class || contains_user_order(type_) ||
+                 !type_info(type_).compare) {
     for (const Oid oid : catalog.children(table.oid)) add(*catalog.relation(oid));
+    if (is_opaque_) return;
     std::ranges::sort(intervals_, [&](const Interval& a, const Interval& b) {
         if (a.low.has_value() != b.low.has_value()) return !a.low;
         if (const int order = a.low ? compare(*a.low, *b.low) : 0) return order < 0;

@@ -4,6 +4,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "catalog/class_order.h"
 #include "catalog/native_code.h"
 #include "functions/text/collation_key.h"
 #include "types/range/user_range.h"
@@ -186,6 +187,7 @@ const DraftTypes* publish_types(const Catalog& catalog, bool is_committed) {
 
 const DraftTypes* publish_types(const Catalog& catalog, bool is_committed,
                                 std::span<const Oid> changed, const DraftTypes* drafts) {
+    publish_default_classes(kInvalidOid, default_classes_in(catalog), std::nullopt);
     return type_publisher().publish(catalog, is_committed, changed, drafts);
 }
 

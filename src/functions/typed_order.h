@@ -25,8 +25,8 @@ struct IsGreaterEqual {
     static bool of(auto left, auto right) { return left >= right; }
 };
 
-/// Returns the three-way comparison function of `type`. Fails with 42883 if the type has none; for an array, the error
-/// names the element type. `is_for_equality` only selects the error's wording.
+/// Returns the three-way comparison behind the built-in operators of `type`. Fails with 42883 if the type has none; for an
+/// array, the error names the element type. With `is_for_equality`, the sign of a result may be meaningless.
 Result<int (*)(Datum, Datum)> comparison_of(const TypeInfo& type, bool is_for_equality);
 
 /// Kernel that applies the comparison `Is` to two values of any ordered type, using TypeInfo::compare.

@@ -5,7 +5,7 @@
 
 #include "common/scoped_value.h"
 #include "runtime/fiber.h"
-#include "types/range/user_order.h"
+#include "types/user_defined/class_calls.h"
 
 namespace aerolith {
 namespace {
@@ -31,9 +31,9 @@ struct CursorRun::Shared {
     StatementMeter meter;
 
     explicit Shared(StatementUse& use) : meter(use) {
-        set_bound_comparator(meter, running_bound_comparator());
+        set_class_calls(meter, running_class_calls());
     }
-    ~Shared() { set_bound_comparator(meter, nullptr); }
+    ~Shared() { set_class_calls(meter, nullptr); }
 };
 
 CursorRun::CursorRun(FiberExecutor& executor, StatementUse& use, std::string name,

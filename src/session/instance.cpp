@@ -10,6 +10,7 @@
 #include <thread>
 
 #include "catalog/authority.h"
+#include "catalog/class_order.h"
 #include "common/fast_paths.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
@@ -57,6 +58,7 @@ Result<CatalogPtr> Instance::Parts::catalog(Oid database) {
         loaded = TRY(read_catalog(database, now));
         publish_types(*loaded, true);
     }
+    publish_default_classes(database, default_classes_in(*loaded), loaded->read_at());
     loaded->set_version(generation);
     catalogs.store(database, loaded, generation);
     return CatalogPtr(loaded);

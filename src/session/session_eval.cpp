@@ -20,7 +20,7 @@
 #include "session/ledger/ledger_functions.h"
 #include "session/names.h"
 #include "session/replication/sender/slot_functions.h"
-#include "session/routines/bound_comparator.h"
+#include "session/routines/class_calls.h"
 #include "session/routines/routine_calls.h"
 #include "txn/node/cluster_node.h"
 #include "types/datetime/epoch.h"
@@ -63,11 +63,11 @@ Result<std::optional<std::int64_t>> next_of_batch(TriggerBatch& batch, SequenceI
 }  // namespace
 
 SessionEval::SessionEval(Backend& session) : session_(session), names_(make_object_names(session)) {
-    set_bound_comparator(session.process().meter, make_bound_comparator(session));
+    set_class_calls(session.process().meter, make_class_calls(session));
 }
 
 SessionEval::~SessionEval() {
-    set_bound_comparator(session_.process().meter, nullptr);
+    set_class_calls(session_.process().meter, nullptr);
     ObjectNames::detach(*format_);
 }
 

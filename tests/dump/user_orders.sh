@@ -24,3 +24,22 @@ SQL
 pgbench -n -M prepared -t 8 -D 'r=[1,-2)' -f - <<<'UPDATE t SET r = :r WHERE k = 1 AND r && :r' >/dev/null
 pg_dump | sql -d restored >/dev/null
 diff <(sql -d restored -c 'TABLE v') <(printf '%s\n' '3|[1,-5)' '-2|[1,-4)' '1|[1,-2)')
+
+# Default classes, nested ranges and partition keys.
+sql -c 'CREATE DATABASE classes' -c 'CREATE DATABASE classes_restored'
+sed '1,/^statement ok/d' "$(dirname "$0")/../sql/pg/catalog/user_orders.inc" | sql -d classes
+sql -d classes <<'SQL'
+CREATE TABLE p (a int, f fraction, r absrange, n nestedrange, j jsonrange) PARTITION BY RANGE (a abs_ops, r);
+CREATE TABLE p1 PARTITION OF p FOR VALUES FROM (1, '[1,-2)') TO (-5, MAXVALUE) PARTITION BY LIST (f);
+CREATE TABLE p2 PARTITION OF p1 FOR VALUES IN ('(1,2)') PARTITION BY HASH (a abs_ops, f);
+CREATE TABLE p3 PARTITION OF p2 FOR VALUES WITH (modulus 1, remainder 0);
+INSERT INTO p SELECT g, ROW(g, 2 * g)::fraction, absrange(1, g), nestedrange(absrange(1, g), '[-4,)'),
+    jsonrange('{"k":2}', '{"k":10}') FROM unnest('{3,-3}'::int[]) g;
+CREATE STATISTICS s ON f, r FROM p;
+CREATE VIEW v AS SELECT DISTINCT f, n FROM p UNION SELECT f, n FROM p ORDER BY 1 DESC;
+CREATE MATERIALIZED VIEW m AS SELECT count(*), rank() OVER (PARTITION BY n ORDER BY j) FROM p GROUP BY f, n, j;
+SQL
+dump() { pg_dump "$1" | grep -v 'restrict '; }
+dump classes | sql -d classes_restored >/dev/null
+diff <(dump classes) <(dump classes_restored)
+diff <(sql -d classes_restored -c 'TABLE m') <(echo '2|1')

@@ -15,10 +15,31 @@
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/table_parts.h"
 #include "planner/deparse/catalog_names.h"
+#include "types/user_defined/type_nesting.h"
+#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 
 namespace {
+
+/// Returns the tables whose partition key uses the default class `oid` for elements, fields or range bounds.
+std::vector<RelationPtr> tables_with_nested_class(Oid oid, const Catalog& catalog) {
+    const auto used = catalog.objects<OperatorClassDescriptor>().find(oid);
+    if (!used || !used->is_default) return {};
+    const auto nests = [&](const IndexColumn& key) {
+        const Oid type = base_type(key.type).oid;
+        return !key.user_class && type != used->type &&
+               (type_contains(type, used->type) ||
+                type_contains(type, type_info(used->type).array));
+    };
+    std::vector<RelationPtr> tables;
+    for (const auto& [number, table] : catalog.relations())
+        if (const auto& key = table->partition_key;
+            key && used->method == (key->strategy == 'h' ? "hash" : "btree") &&
+            std::ranges::any_of(key->columns, nests))
+            tables.push_back(table);
+    return tables;
+}
 
 /// Encodes the position of a foreign key among its table's constraints as a negative Item::column.
 std::int16_t foreign_key_part(std::size_t position) {
@@ -323,6 +344,8 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
     for (const auto& [number, family] : catalog.objects<OperatorFamilyDescriptor>())
         if (user_access_method(family->method, catalog) == oid)
             found.push_back(object_item(object_of(*family, context_), on));
+    for (const RelationPtr& table : tables_with_nested_class(oid, catalog))
+        found.push_back({table, 0, table->oid, false, describe(*table), on});
     // A dropped column takes its default with it, so do not list the default separately.
     std::erase_if(found, [&](const Item& item) {
         return item.removal.empty() && item.column > 0 &&

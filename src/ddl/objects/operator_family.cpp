@@ -14,6 +14,7 @@
 #include "ddl/objects/family_members.h"
 #include "ddl/objects/object_kind.h"
 #include "functions/text/text_functions.h"
+#include "types/user_defined/type_nesting.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -141,6 +142,28 @@ const OperatorClassDescriptor* default_user_class(std::string_view method, Oid t
     return nullptr;
 }
 
+/// A default class changes how arrays, rows and ranges of its type compare, which would corrupt their existing keys.
+Status check_no_nested_keys(const OperatorClassDescriptor& made, const Catalog& catalog) {
+    const auto nests = [&](const IndexColumn& key) {
+        return base_type(key.type).oid != made.type && type_contains(key.type.oid, made.type);
+    };
+    const auto in_use = [&](std::string_view user, std::string_view name) {
+        return error(
+                   SqlState::kObjectInUse,
+                   "cannot create default operator class \"{}\" because {} \"{}\" contains type {}",
+                   made.name, user, name, format_type({made.type}))
+            .hint("Create the operator class before the index or table.");
+    };
+    for (const auto& [oid, table] : catalog.relations()) {
+        if (table->partition_key && std::ranges::any_of(table->partition_key->columns, nests))
+            return in_use("the partition key of table", table->name);
+        for (const IndexDescriptor& index : table->indexes)
+            if (made.method == "btree" && std::ranges::any_of(index.columns, nests))
+                return in_use("a key of index", index.name);
+    }
+    return {};
+}
+
 Status check_may_be_default(const OperatorClassDescriptor& made, StatementContext& context) {
     const std::string type = display_type_name(made.type, context);
     if (const OperatorClassDescriptor* other =
@@ -149,12 +172,14 @@ Status check_may_be_default(const OperatorClassDescriptor& made, StatementContex
                      "could not make operator class \"{}\" be default for type {}", made.name,
                      type_info(made.type).name)
             .detail(fmt::format("Operator class \"{}\" already is the default.", other->name));
-    // In PostgreSQL, such a class would change the results of ORDER BY, DISTINCT and unique keys.
-    if (type_info(made.type).compare && (made.method == "btree" || made.method == "hash"))
+    if (made.method != "btree" && made.method != "hash") return {};
+    // The executor has fast paths for the other types that have an order.
+    if (const TypeInfo& info = type_info(made.type);
+        info.compare && (info.kind != 'c' || info.oid < kFirstUserOid))
         return not_supported(fmt::format(
             "replacing the order and equality of type {} with default operator class \"{}\"", type,
             made.name));
-    return {};
+    return check_no_nested_keys(made, context.catalog());
 }
 
 /// Fails with 42710 if the type has a built-in default class for a method other than B-tree and hash.

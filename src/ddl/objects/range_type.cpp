@@ -1,5 +1,6 @@
 #include "ddl/objects/range_type.h"
 
+#include "catalog/class_order.h"
 #include "catalog/range_constructors.h"
 #include "common/clip_text.h"
 #include "ddl/access/authorize.h"
@@ -12,7 +13,9 @@
 #include "functions/registry.h"
 #include "planner/bind/collation/keys.h"
 #include "types/text/collation.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -32,19 +35,25 @@ Result<RangeOptions> read_range_options(ast::List<ast::Option> options) {
                 .at(option.location);
         if (option.name == "canonical")
             return not_supported(fmt::format("a range type with the option {}", option.name),
-                                 option.location);
+                                 option.location)
+                .detail(
+                    "A canonical function takes a shell type, so it must be a C or internal "
+                    "function.")
+                .hint(
+                    "Remove the option and the shell type, and normalize the bounds before storing "
+                    "them.");
     }
     if (!found.contains("subtype"))
         return Error(SqlState::kSyntaxError, "type attribute \"subtype\" is required");
     return found;
 }
 
-Result<Oid> range_subtype(const ast::Option& option, StatementContext& context) {
+Result<Oid> range_subtype(const ast::Option& option, bool has_class, StatementContext& context) {
     const TypeInfo& type = type_info(TRY(option_type(option, context)));
     const std::string name = display_type_name(type.oid, context);
     if (type.kind == 'p')
         return error(SqlState::kDatatypeMismatch, "range subtype cannot be {}", name);
-    if (!type.compare || !type.hash || !type.encode_key)
+    if (!has_class && !type.encode_key && !has_default_order(type.oid))
         return error(SqlState::kUndefinedObject,
                      "data type {} has no default operator class for access method \"btree\"", name)
             .hint(
@@ -66,15 +75,6 @@ Result<const Collation*> range_collation(const ast::Option& option, Oid subtype,
     return find_collation(TRY(key_collation({parts, option.location}, {subtype}, context)));
 }
 
-/// Returns whether a B-tree class compares with the built-in comparison function of its type.
-bool has_built_in_order(const OperatorClassDescriptor& of, const Catalog& catalog) {
-    const ScalarFunction* function =
-        Registry::instance().scalar(class_member(of, true, 1, catalog));
-    if (!function || function->signature.arguments != std::vector{of.type, of.type}) return false;
-    const std::string_view name = function->signature.name;
-    return name.ends_with("cmp") && !name.ends_with("pattern_cmp");
-}
-
 /// Applies subtype_opclass. A pattern class has the order of the collation "C", which replaces `collation`.
 Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
                            const Collation*& collation, StatementContext& context) {
@@ -83,10 +83,15 @@ Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
     if (!name.schema.empty()) parts.insert(parts.begin(), name.schema);
     TRY(require_schema_usage(name.schema, context));
     if (const auto chosen = find_user_class({parts, option.location}, "btree", context)) {
+        if (type_info(chosen->type).kind == 'p')
+            return not_supported(
+                fmt::format("the polymorphic operator class \"{}\" in a range type", chosen->name));
         range.operator_class = chosen->oid;
         return check_class_accepts(*chosen, {range.subtype});
     }
-    if (name.schema.empty() || name.schema == "pg_catalog") {
+    const TypeInfo& subtype = type_info(range.subtype);
+    if ((name.schema.empty() || name.schema == "pg_catalog") &&
+        (subtype.encode_key || subtype.category == 'R' || subtype.category == 'A')) {
         const std::string own = default_class_name({range.subtype});
         const bool is_text = own == "text_ops";
         if (name.name == own || (is_text && name.name == "varchar_ops") ||
@@ -201,17 +206,21 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
     RangeOptions options = TRY(read_range_options(statement.options));
     TypeDescriptor range = TRY(claim_range_type('r', schema, statement.name.base(), context));
     RangeDefinition definition;
-    definition.subtype = TRY(range_subtype(*options["subtype"], context));
+    definition.subtype =
+        TRY(range_subtype(*options["subtype"], options["subtype_opclass"] != nullptr, context));
     const Collation* collation = nullptr;
     if (const ast::Option* option = options["collation"])
         collation = TRY(range_collation(*option, definition.subtype, context));
     if (const ast::Option* option = options["subtype_opclass"])
         TRY(apply_subtype_class(*option, definition, collation, context));
+    else
+        definition.operator_class = default_class_of(definition.subtype);
     definition.collation = collation ? collation->oid : type_info(definition.subtype).collation;
     range.collation = stored_range_collation(collation, definition.subtype, context.catalog());
     if (const auto chosen =
             context.catalog().objects<OperatorClassDescriptor>().find(definition.operator_class);
-        chosen && !has_built_in_order(*chosen, context.catalog()))
+        (chosen && !has_built_in_order(*chosen, context.catalog())) ||
+        !type_info(definition.subtype).encode_key)
         range.implementation = kUserDefinedOrder;
     if (const ast::Option* option = options["subtype_diff"])
         definition.difference = TRY(range_difference(*option, definition.subtype, context));

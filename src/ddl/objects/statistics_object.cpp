@@ -13,6 +13,7 @@
 #include "parser/ast/statistics.h"
 #include "planner/bind/binder.h"
 #include "types/type_info.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -46,7 +47,7 @@ Status add_statistics_column(std::string_view name, const RelationDescriptor& ta
     const ColumnDescriptor* column = table.find_column(name);
     if (!column) return error(SqlState::kUndefinedColumn, "column \"{}\" does not exist", name);
     TRY(check_not_virtual_for_statistics(*column));
-    if (!type_info(column->type.oid).compare)
+    if (!has_default_order(column->type.oid))
         return error(SqlState::kFeatureNotSupported,
                      "column \"{}\" cannot be used in statistics because its type {} has no "
                      "default btree operator class",

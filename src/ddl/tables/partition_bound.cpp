@@ -1,5 +1,6 @@
 #include "ddl/tables/partition_bound.h"
 
+#include "catalog/class_order.h"
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/value_bytes.h"
@@ -8,9 +9,14 @@
 #include "ddl/tables/parents.h"
 #include "ddl/tables/stored_expressions.h"
 #include "executor/expression/evaluator.h"
+#include "functions/text/collation_key.h"
+#include "functions/typed_order.h"
 #include "planner/bind/binder.h"
 #include "planner/deparse/catalog_names.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
+#include "types/user_defined/class_calls.h"
+#include "types/user_defined/order_dictionary.h"
 
 namespace aerolith {
 namespace {
@@ -164,6 +170,30 @@ class BoundReader {
         return PartitionBound{.modulus = syntax.modulus, .remainder = syntax.remainder};
     }
 
+    /// Returns the key of a value of a column with a user-defined order.
+    Result<std::string> dictionary_key(std::size_t position, Value value) const {
+        const IndexColumn& column = key_.columns[position];
+        const Oid type = column.type.oid;
+        const bool by_class = compares_by_class(column, context_.catalog());
+        if (!by_class && has_collated_keys(column)) {
+            std::string collated;
+            TRY(map_strings(type, value.as<std::string_view>(),
+                            KeyRule::parse(column.sort_collation), append_comparison_key,
+                            collated));
+            value = Value::of<std::string_view>(column.type, collated);
+        }
+        const std::shared_ptr<ClassCalls> calls = TRY(class_calls_for(type));
+        const Collation* collation = find_collation(class_collation(column, parent_));
+        const auto precedes = [&](const Value& a, const Value& b) -> Result<bool> {
+            if (by_class)
+                return TRY(calls->compare(column.user_class, collation, a.datum(), b.datum())) < 0;
+            const auto compare = TRY(comparison_of(type_info(type), false));
+            return compare(a.datum(), b.datum()) < 0;
+        };
+        return catch_bound_failure(
+            [&] { return dictionaries_[position].key_of(std::move(value), precedes); });
+    }
+
     /// Encodes the values of the key columns as an order-preserving byte string.
     Result<std::string> ordered(std::span<const BoundValue> values) const {
         std::string key;
@@ -172,7 +202,10 @@ class BoundReader {
             if (values[i].kind != Kind::kValue) continue;
             const Type type = key_.columns[i].type;
             const Value value = value_from_bytes(type, values[i].bytes);
-            if (has_collated_keys(key_.columns[i]))
+            if (compares_by_class(key_.columns[i], context_.catalog()) ||
+                contains_user_order(type.oid) || !type_info(type.oid).encode_key)
+                key += TRY(dictionary_key(i, value));
+            else if (has_collated_keys(key_.columns[i]))
                 append_formed_key(key_.columns[i], value.datum(), key);
             else
                 type_info(type.oid).encode_key(value.datum(), key);
@@ -200,6 +233,7 @@ class BoundReader {
     const PartitionKey& key_;
     StatementContext& context_;
     int location_ = -1;
+    mutable std::map<std::size_t, OrderDictionary> dictionaries_;  // by position in the key
 };
 
 /// Returns `table` or one of its partitions that has a row for which the constraint of `partition` is `is_within`.

@@ -7,7 +7,9 @@
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/table_builder.h"
 #include "functions/registry.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -27,22 +29,31 @@ Result<IndexColumn> partition_column(const ast::PartitionElement& element,
         .at(element.location);
 }
 
-Status use_hash_class(IndexColumn& column, const OperatorClassDescriptor& chosen,
+Status use_user_class(IndexColumn& column, const OperatorClassDescriptor& chosen,
                       const Catalog& catalog) {
     TRY(check_class_accepts(chosen, column.type));
     column.user_class = chosen.oid;
-    column.hash_function = class_member(chosen, true, 2, catalog);
-    const ScalarFunction* function = catalog.function(column.hash_function);
+    const bool is_hash = chosen.method == "hash";
+    if (!is_hash && type_info(chosen.type).kind == 'p')
+        return not_supported(
+            fmt::format("the polymorphic operator class \"{}\" in a partition key", chosen.name));
+    const int number = is_hash ? 2 : 1;
+    const Oid member = class_member(chosen, true, number, catalog);
+    const ScalarFunction* function = catalog.function(member);
     if (!function || function->signature.returns_set ||
-        function->signature.result != type_oid::kInt8 ||
-        function->signature.arguments != std::vector<Oid>{chosen.type, type_oid::kInt8})
+        function->signature.result != (is_hash ? type_oid::kInt8 : type_oid::kInt4) ||
+        function->signature.arguments !=
+            std::vector<Oid>{chosen.type, is_hash ? type_oid::kInt8 : chosen.type})
         return error(
             SqlState::kInvalidObjectDefinition,
-            "operator class \"{}\" of access method hash is missing support function 2 for type {}",
-            chosen.name, format_type({chosen.type}));
-    // Unique indexes rely on equal keys being in the same partition.
-    if (has_collated_keys(column) || !has_built_in_equality(chosen, catalog))
-        return not_supported("a hash operator class with its own equality in a partition key");
+            "operator class \"{}\" of access method {} is missing support function {} for type {}",
+            chosen.name, chosen.method, number, format_type({chosen.type}));
+    if (!is_hash) return {};
+    column.hash_function = member;
+    if (has_collated_keys(column))
+        return not_supported(
+            "a user-defined hash operator class with a nondeterministic collation in a partition "
+            "key");
     return {};
 }
 
@@ -50,22 +61,21 @@ Status use_partition_class(IndexColumn& column, const ast::ObjectName& name,
                            std::string_view method, StatementContext& context) {
     if (name.qualified()) TRY(require_schema_usage(QualifiedName(name).schema, context));
     const auto chosen = find_user_class(name, method, context);
-    if (chosen && method == "hash") return use_hash_class(column, *chosen, context.catalog());
+    if (chosen) return use_user_class(column, *chosen, context.catalog());
     const TypeInfo& type = type_info(base_type(column.type).oid);
     const std::string default_class = default_class_name(column.type);
-    if (!chosen) {
-        if (!type.encode_key || !name.base().ends_with("_ops"))
-            return error(SqlState::kUndefinedObject,
-                         "operator class \"{}\" does not exist for access method \"{}\"",
-                         name.base(), method);
-        if (name.base() == default_class) return {};
-        // Without a collation, all classes for strings compare bytes.
-        if (default_class == "text_ops" && !has_collated_keys(column) &&
-            (name.base() == "varchar_ops" || name.base() == "text_pattern_ops" ||
-             name.base() == "varchar_pattern_ops")) {
-            column.operator_class = name.base();
-            return {};
-        }
+    if ((!type.encode_key && type.category != 'R' && !type.is_array()) ||
+        !name.base().ends_with("_ops"))
+        return error(SqlState::kUndefinedObject,
+                     "operator class \"{}\" does not exist for access method \"{}\"", name.base(),
+                     method);
+    if (name.base() == default_class) return {};
+    // Without a collation, all classes for strings compare bytes.
+    if (default_class == "text_ops" && !has_collated_keys(column) &&
+        (name.base() == "varchar_ops" || name.base() == "text_pattern_ops" ||
+         name.base() == "varchar_pattern_ops")) {
+        column.operator_class = name.base();
+        return {};
     }
     return not_supported(
         fmt::format("the operator class \"{}\" in this partition key", name.base()), name.location);
@@ -94,9 +104,17 @@ Status set_partition_key(RelationDescriptor& table, const ast::PartitionBy& synt
             added.collation = TRY(key_collation(element.collation, added.type, context));
         use_key_rule(added, TRY(TableBuilder(table, context).key_rules(added)),
                      key.strategy == 'r');
+        const auto by_default =
+            context.catalog().objects<OperatorClassDescriptor>().find(default_class_of(
+                added.type.oid, key.strategy == 'h' ? ClassMethod::kHash : ClassMethod::kBtree));
         if (!element.operator_class.empty())
             TRY(use_partition_class(added, element.operator_class, method, context));
-        if (!type_info(added.type.oid).encode_key)
+        else if (by_default)
+            TRY(use_user_class(added, *by_default, context.catalog()));
+        const TypeInfo& type = type_info(added.type.oid);
+        const bool is_container = type.category == 'R' || type.category == 'A';
+        if (!added.user_class && !type.encode_key &&
+            !(is_container && contains_user_order(type.oid)))
             return error(SqlState::kUndefinedObject,
                          "data type {} has no default operator class for access method \"{}\"",
                          format_type({added.type.oid}), method)

@@ -1,5 +1,6 @@
 #include "executor/expression/nodes.h"
 #include "types/type_info.h"
+#include "types/user_defined/value_order.h"
 
 /// Short-circuiting expressions: AND, OR, CASE, COALESCE. Each evaluates its next operand only for the rows that are
 /// still undecided, so that
@@ -151,7 +152,7 @@ class MinMaxNode final : public Evaluator {
   public:
     MinMaxNode(const Expr& expr, ExecContext& context)
         : greatest_(expr.get<bool>()),
-          info_(type_info(expr.type.oid)),
+          order_(expr.type.oid),
           out_(expr.type),
           children_(make_evaluators(expr.children, context)) {}
 
@@ -167,7 +168,9 @@ class MinMaxNode final : public Evaluator {
             for (const Vector& part : parts) {
                 if (part.is_null(row)) continue;
                 if (best) {
-                    int order = info_.compare(part.at(row), best->at(row));
+                    const int order = TRY(catch_bound_failure([&]() -> Result<int> {
+                        return order_.compare(part.at(row), best->at(row));
+                    }));
                     if (greatest_ ? order <= 0 : order >= 0) continue;
                 }
                 best = &part;
@@ -183,7 +186,7 @@ class MinMaxNode final : public Evaluator {
 
   private:
     bool greatest_;
-    const TypeInfo& info_;
+    const ValueOrder order_;
     Vector out_;
     std::vector<EvaluatorPtr> children_;
 };

@@ -2,6 +2,7 @@
 
 #include "planner/logical/comparisons.h"
 #include "types/array/array.h"
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -15,7 +16,8 @@ Oid hashed_key_type(Oid left, Oid right) {
     const TypeInfo& info = type_info(left);
     // Comparing records or arrays can fail, which a hash table would hide.
     const bool is_hashable = left == right && info.hash && info.encode_key &&
-                             info.category != 'A' && info.category != 'C' && info.kind != 'p';
+                             !contains_user_order(left) && info.category != 'A' &&
+                             info.category != 'C' && info.kind != 'p';
     return is_hashable ? left : kInvalidOid;
 }
 

@@ -1,6 +1,7 @@
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
 #include "executor/operators/presorted_batches.h"
+#include "executor/operators/row_order_check.h"
 #include "executor/operators/sort.h"
 #include "executor/spill/external_sorter.h"
 
@@ -75,7 +76,8 @@ class IncrementalSortOperator final : public Operator, PresortedBatches::Consume
 }  // namespace
 
 OperatorPtr make_incremental_sort(const PhysicalSort& node, ExecContext& context) {
-    return std::make_unique<IncrementalSortOperator>(node, context);
+    return with_row_order_check(std::make_unique<IncrementalSortOperator>(node, context), node,
+                                context);
 }
 
 }  // namespace aerolith

@@ -5,6 +5,7 @@
 
 #include "common/prefetch.h"
 #include "executor/rows/table_format.h"
+#include "types/user_defined/transient_key.h"
 
 namespace aerolith {
 
@@ -62,10 +63,11 @@ bool KeyEncoder::encode(const std::vector<Vector>& keys, std::size_t row, std::s
         complete = complete && !is_null;
         KeyColumnFormat format{columns_[i].nulls_first ? KeyNulls::kFirst : KeyNulls::kLast,
                                columns_[i].descending};
-        append_key_column(
-            format, columns_[i].type, is_null,
-            is_null ? Datum() : widened(keys[i].at(row), keys[i].physical(), columns_[i].type),
-            out);
+        KeyWriter writer(out);
+        if (!writer.begin(is_null, format)) continue;
+        append_transient_key(columns_[i].type,
+                             widened(keys[i].at(row), keys[i].physical(), columns_[i].type), out);
+        writer.end();
     }
     return complete;
 }

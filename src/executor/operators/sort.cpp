@@ -3,6 +3,7 @@
 #include "executor/expression/evaluator.h"
 #include "executor/operators/key_columns.h"
 #include "executor/operators/operators.h"
+#include "executor/operators/row_order_check.h"
 #include "executor/parallel/pipeline.h"
 #include "executor/spill/external_sorter.h"
 
@@ -129,11 +130,12 @@ Result<std::uint64_t> row_bound(const PhysicalSort& node, ExecContext& context) 
         if (!offset.is_null() && offset.as<std::int64_t>() > 0)
             bound += static_cast<std::uint64_t>(offset.as<std::int64_t>());
     }
-    return bound;
+    // The check must see whether the last row ties with the next one.
+    return needs_row_order_check(node) ? bound + 1 : bound;
 }
 
 OperatorPtr make_sort(const PhysicalSort& node, ExecContext& context) {
-    return std::make_unique<SortOperator>(node, context);
+    return with_row_order_check(std::make_unique<SortOperator>(node, context), node, context);
 }
 
 }  // namespace aerolith

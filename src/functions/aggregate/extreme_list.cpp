@@ -5,6 +5,7 @@
 #include "types/number_loops.h"
 #include "types/record/record.h"
 #include "types/type_info.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -47,7 +48,8 @@ struct Extreme {
     }
     static bool is_better(const TypeInfo& type, Datum value, const State& state) {
         if (!state.any || keeps_first) return !state.any;
-        int order = type.compare(value, state.best);
+        const int order = type.compare ? type.compare(value, state.best)
+                                       : ValueOrder(type.oid).compare(value, state.best);
         // Among equal values PostgreSQL keeps the last (1.0 and 1.00), but for bpchar the first.
         if (order == 0) return type.oid != type_oid::kBpchar;
         return smallest ? order < 0 : order > 0;

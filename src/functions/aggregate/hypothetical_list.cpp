@@ -4,6 +4,7 @@
 #include "functions/aggregate/hypothetical.h"
 #include "functions/families.h"
 #include "types/type_info.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -25,10 +26,9 @@ struct HypotheticalRank {
     void count_group(std::span<const Vector> keys, std::size_t row, Arena& arena) {
         bool is_same = last_group != nullptr;
         for (std::size_t i = 0; is_same && i < keys.size(); ++i)
-            is_same =
-                keys[i].is_null(row) == last_group[i].is_null &&
-                (last_group[i].is_null ||
-                 type_info(keys[i].type().oid).compare(keys[i].at(row), last_group[i].value) == 0);
+            is_same = keys[i].is_null(row) == last_group[i].is_null &&
+                      (last_group[i].is_null ||
+                       ValueOrder(keys[i].type().oid).equals(keys[i].at(row), last_group[i].value));
         if (is_same) return;
         ++groups_before;
         if (!last_group)
@@ -51,7 +51,7 @@ int compare_with_hypothetical(std::span<const Vector> arguments, std::size_t row
         if (key.is_null(row) && wanted.is_null(row)) continue;
         if (key.is_null(row) || wanted.is_null(row))
             return key.is_null(row) == order.nulls_first ? -1 : 1;
-        if (const int sign = type_info(key.type().oid).compare(key.at(row), wanted.at(row)))
+        if (const int sign = ValueOrder(key.type().oid).compare(key.at(row), wanted.at(row)))
             return (sign < 0) != order.descending ? -1 : 1;
     }
     return 0;

@@ -6,6 +6,7 @@
 #include "types/array/array.h"
 #include "types/datetime/interval.h"
 #include "types/type_info.h"
+#include "types/user_defined/value_order.h"
 
 /// Ordered-set aggregates (WITHIN GROUP). Their input is already sorted, so the state only stores it.
 namespace aerolith {
@@ -153,7 +154,7 @@ Status add_mode(EvalContext&, std::span<const Vector> arguments, std::size_t cou
     for (std::size_t row = 0; row < count; ++row) {
         Mode& state = mode(states[row]);
         Datum value = values.at(row);
-        if (state.current_count == 0 || info.compare(state.current, value) != 0) {
+        if (state.current_count == 0 || !ValueOrder(info.oid).equals(state.current, value)) {
             state.current =
                 info.physical == Physical::kBytes
                     ? Datum::of<std::string_view>(arena.copy(value.as<std::string_view>()))
@@ -192,7 +193,8 @@ constexpr AggregateSpec kOrderedSet[] = {
     ordered(aggregate(3974,
                       "percentile_cont(double precision, double precision) -> double precision",
                       percentile_code(finish_continuous),
-                      "Continuous percentile: the value at the given fraction of the sorted input, interpolated if needed.",
+                      "Continuous percentile: the value at the given fraction of the sorted input, "
+                      "interpolated if needed.",
                       {"SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES (1), "
                        "(2), (4), (9)) t(x)",
                        "3"})),
@@ -205,7 +207,8 @@ constexpr AggregateSpec kOrderedSet[] = {
                        "{1,2}"})),
     ordered(aggregate(3976, "percentile_cont(double precision, interval) -> interval",
                       percentile_code(finish_continuous),
-                      "Continuous percentile: the interval at the given fraction of the sorted input, interpolated if needed.",
+                      "Continuous percentile: the interval at the given fraction of the sorted "
+                      "input, interpolated if needed.",
                       {"SELECT percentile_cont(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES "
                        "(interval '1 day'), ('2 days')) t(x)",
                        "1 day 12:00:00"})),
@@ -214,7 +217,8 @@ constexpr AggregateSpec kOrderedSet[] = {
                       "Array with the continuous percentile for each of the given fractions.")),
     ordered(aggregate(3972, "percentile_disc(double precision, anyelement) -> anyelement",
                       percentile_code(finish_discrete),
-                      "Discrete percentile: the first sorted value whose position is at or after the given fraction.",
+                      "Discrete percentile: the first sorted value whose position is at or after "
+                      "the given fraction.",
                       {"SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY x) FROM (VALUES ('a'), "
                        "('b'), ('c'), ('d')) t(x)",
                        "b"})),

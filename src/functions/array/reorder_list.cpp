@@ -7,6 +7,8 @@
 #include "functions/vectorise.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
+#include "types/user_defined/transient_key.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -78,11 +80,21 @@ Status sort_array_with_nulls(std::string_view array, bool descending, bool nulls
                              std::string& out) {
     ReorderedArray items(array);
     if (items.order.size() > 1) {
-        const auto compare = items.array.element_info().compare;
-        if (!compare)
+        const Oid type = items.array.element_type();
+        if (!has_default_order(type))
             return error(SqlState::kFeatureNotSupported,
                          "could not identify a comparison function for type {}",
-                         format_type({items.array.element_type()}));
+                         format_type({type}));
+        // Keys are consistent even if a user-defined order contradicts itself.
+        const TransientKeyScope scope;
+        const ValueOrder values(type);
+        const auto compare = [&](Datum a, Datum b) {
+            if (values.is_built_in() && type != type_oid::kRecord) return values.compare(a, b);
+            std::string first, second;
+            append_transient_key(type, a, first);
+            append_transient_key(type, b, second);
+            return first.compare(second);
+        };
         // Within a subarray, NULL is always the greatest value.
         if (items.dimensions.size() > 1) nulls_first = descending;
         std::size_t steps = 0;

@@ -7,9 +7,17 @@
 #include "functions/spec.h"
 #include "functions/typed_order.h"
 #include "types/array/array.h"
+#include "types/user_defined/class_calls.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
+
+Result<ValueOrder> order_of_elements(const ArrayView& array, bool is_for_equality) {
+    const Oid type = array.element_type();
+    if (array.element_info().compare || contains_user_order(type)) return ValueOrder(type);
+    return no_comparison_for(type, is_for_equality);
+}
 
 using Bytes = std::string_view;
 
@@ -18,17 +26,24 @@ using Bytes = std::string_view;
 template <bool is_there>
 Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
     const ArrayView array(array_bytes), wanted(wanted_bytes);
-    const auto compare = TRY(comparison_of(array.element_info(), true));
+    const ValueOrder elements = TRY(order_of_elements(array, true));
     std::size_t compared = 0;
-    auto order = [&](Datum left, Datum right) {
+    const auto count_comparison = [&] {
         if (++compared % 4096 == 0) stop_point();
-        return compare(left, right);
     };
-    auto less = [&](Datum left, Datum right) { return order(left, right) < 0; };
+    auto less = [&](Datum left, Datum right) {
+        count_comparison();
+        return elements.compare(left, right) < 0;
+    };
+    auto equal = [&](Datum left, Datum right) {
+        count_comparison();
+        return elements.equals(left, right);
+    };
     // With few elements to find, sorting costs more than it saves.
     constexpr std::size_t kFew = 16;
     // A user-defined order could contradict itself, which sort() does not tolerate.
-    const bool sorts = wanted.size() > kFew && array.element_info().compare;
+    const bool sorts = wanted.size() > kFew && elements.is_built_in() &&
+                       (array.element_type() != type_oid::kRecord || !may_have_user_orders());
     std::vector<Datum> sorted;
     for (auto element = array.elements(); sorts && element.next();)
         if (!element.is_null()) sorted.push_back(element.datum());
@@ -36,7 +51,7 @@ Result<bool> has_some(Bytes array_bytes, Bytes wanted_bytes) {
     auto has = [&](Datum value) {
         if (sorts) return std::ranges::binary_search(sorted, value, less);
         for (ArrayView::Cursor element = array.elements(); element.next();)
-            if (!element.is_null() && order(element.datum(), value) == 0) return true;
+            if (!element.is_null() && equal(element.datum(), value)) return true;
         return false;
     };
     for (ArrayView::Cursor element = wanted.elements(); element.next();)
@@ -54,8 +69,8 @@ Result<bool> contained_array(Bytes left, Bytes right) {
 Result<bool> same_element(const ArrayView& array, const ArrayView::Cursor& cursor,
                           const Vector& wanted, std::size_t row) {
     if (cursor.is_null() || wanted.is_null(row)) return cursor.is_null() && wanted.is_null(row);
-    const auto compare = TRY(comparison_of(array.element_info(), true));
-    return compare(cursor.datum(), wanted.at(row)) == 0;
+    const ValueOrder elements = TRY(order_of_elements(array, true));
+    return elements.equals(cursor.datum(), wanted.at(row));
 }
 
 Status check_searchable(const ArrayView& array) {
@@ -75,7 +90,7 @@ Result<std::optional<std::int32_t>> first_position(std::span<const Vector> argum
     if (arguments.size() == 3 && arguments[2].is_null(row))
         return Error(SqlState::kNullValueNotAllowed, "initial position must not be null");
     const auto from = arguments.size() == 3 ? arguments[2].at(row).as<std::int32_t>() : INT32_MIN;
-    TRY(comparison_of(array.element_info(), true));
+    TRY(order_of_elements(array, true));
     ArrayView::Cursor cursor = array.elements();
     for (std::int32_t at = array.dimension(0).lower; cursor.next(); ++at)
         if (at >= from && TRY(same_element(array, cursor, arguments[1], row)))
@@ -127,12 +142,13 @@ Status bucket_by_bounds(EvalContext&, std::span<const Vector> arguments, std::si
                          "thresholds must be one-dimensional array");
         if (has_null_element(array))
             return Error(SqlState::kNullValueNotAllowed, "thresholds array must not contain NULLs");
-        const auto compare = TRY(comparison_of(array.element_info(), false));
+        const ValueOrder elements = TRY(order_of_elements(array, false));
         std::vector<Datum> bounds;
         for (ArrayView::Cursor bound = array.elements(); bound.next();)
             bounds.push_back(bound.datum());
-        const auto behind = std::ranges::upper_bound(
-            bounds, arguments[0].at(row), [&](Datum a, Datum b) { return compare(a, b) < 0; });
+        const auto behind =
+            std::ranges::upper_bound(bounds, arguments[0].at(row),
+                                     [&](Datum a, Datum b) { return elements.compare(a, b) < 0; });
         out.set(row, Datum::of(static_cast<std::int32_t>(behind - bounds.begin())));
     }
     return {};

@@ -10,6 +10,7 @@
 #include "functions/misc/catalog_kernel.h"
 #include "functions/misc/extended_hash.h"
 #include "functions/spec.h"
+#include "types/range/user_order.h"
 #include "types/range/user_range.h"
 #include "types/text/database_encoding.h"
 #include "types/type_info.h"
@@ -85,14 +86,18 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
         return Lookup3::of(database_bytes(text, buffer));
     }
     const TypeInfo& info = type_info(type);
+    if (contains_user_order(type)) return extended_hash_of(type, value, kPartitionHashSeed);
     if (!info.encode_key)
         return error(SqlState::kUndefinedFunction,
                      "could not identify an extended hash function for type {}",
                      format_type({type}));
-    if (type < kFirstUserOid || info.kind == 'r' || info.kind == 'm' || info.kind == 'c') {
+    const char kind = info.is_array() ? type_info(info.element).kind : info.kind;
+    if (type < kFirstUserOid || kind == 'r' || kind == 'm' || kind == 'c') {
         Result<std::uint64_t> hash = extended_hash_of(type, value, kPartitionHashSeed);
         // The key of a collated range is no substitute, because it depends on the ICU version.
-        if (hash.ok() || !range_collation_versions(type).empty()) return hash;
+        if (hash.ok() || hash.error().state() != SqlState::kUndefinedFunction ||
+            !range_collation_versions(type).empty())
+            return hash;
     }
     std::string key;
     info.encode_key(value, key);

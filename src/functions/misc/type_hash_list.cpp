@@ -19,6 +19,7 @@
 #include "types/text/collation.h"
 #include "types/text/database_encoding.h"
 #include "types/type_info.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -183,6 +184,16 @@ struct SeededHasher {
         return unhashable(type);
     }
 
+    /// Hashes an element, field or bound, whose type may have a user-defined default class.
+    Result<std::uint64_t> of_member(Oid type, Datum value) const {
+        const Oid chosen = default_class_of(type, ClassMethod::kHash);
+        // Values that a default B-tree class considers equal could have different built-in hashes.
+        if (!chosen && default_class_of(type)) return unhashable(type_info(type));
+        if (!chosen) return of(type, value);
+        return TRY(class_calls_for(type))
+            ->hash(chosen, value, is_extended ? std::optional(seed) : std::nullopt);
+    }
+
     Error unhashable(const TypeInfo& type) const {
         return error(SqlState::kUndefinedFunction,
                      "could not identify {} hash function for type {}",
@@ -190,12 +201,13 @@ struct SeededHasher {
     }
 
     Result<std::uint64_t> of_array(const ArrayView& array) const {
-        if (lacks_hash_function(array.element_info())) return unhashable(array.element_info());
+        if (lacks_hash_function(array.element_info()) && !equality_class_of(array.element_type()))
+            return unhashable(array.element_info());
         std::uint64_t hash = 1;
         for (ArrayView::Cursor element = array.elements(); element.next();) {
             stop_point();
             hash *= 31;
-            if (!element.is_null()) hash += TRY(of(array.element_type(), element.datum()));
+            if (!element.is_null()) hash += TRY(of_member(array.element_type(), element.datum()));
         }
         return hash;
     }
@@ -207,7 +219,7 @@ struct SeededHasher {
         for (const RecordField& field : read_record(record)) {
             hash *= 31;
             if (bounds) inner.collation = bounds->field_collation(type, position++);
-            if (!field.is_null) hash += TRY(inner.of(field.type, field.value));
+            if (!field.is_null) hash += TRY(inner.of_member(field.type, field.value));
         }
         return hash;
     }
@@ -218,10 +230,10 @@ struct SeededHasher {
         auto hash =
             static_cast<std::uint64_t>(hash_whole_number<std::int32_t>(flags_of(range), seed));
         if (!range.is_empty && !range.lower.is_infinite)
-            hash ^= TRY(inner.of(range.facts->element, range.lower.value));
+            hash ^= TRY(inner.of_member(range.facts->element, range.lower.value));
         hash = rotate_halves(hash);
         if (!range.is_empty && !range.upper.is_infinite)
-            hash ^= TRY(inner.of(range.facts->element, range.upper.value));
+            hash ^= TRY(inner.of_member(range.facts->element, range.upper.value));
         return hash;
     }
 

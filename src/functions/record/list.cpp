@@ -5,6 +5,8 @@
 #include "functions/misc/order_key.h"
 #include "functions/spec.h"
 #include "functions/vectorise.h"
+#include "types/text/collation.h"
+#include "types/user_defined/class_calls.h"
 
 namespace aerolith {
 namespace {
@@ -65,16 +67,34 @@ Status reject_order_call(EvalContext&, std::span<const Vector>, std::size_t, Vec
                  "the functions of ORDER BY ... USING cannot be called directly");
 }
 
+/// Takes two values, their user-defined B-tree class and the name of their collation.
+Status compare_by_class(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                        Vector& out) {
+    detail::propagate_nulls(arguments, count, out);
+    const std::shared_ptr<ClassCalls> calls = TRY(class_calls_for(arguments[0].type().oid));
+    for (std::size_t row = 0; row < count; ++row) {
+        out.data<std::int32_t>()[row] = 0;
+        if (out.is_null(row)) continue;
+        out.data<std::int32_t>()[row] =
+            TRY(calls->compare(static_cast<Oid>(arguments[2].at(row).as<std::int32_t>()),
+                               find_collation(arguments[3].at(row).as<std::string_view>()),
+                               arguments[0].at(row), arguments[1].at(row)));
+    }
+    return {};
+}
+
 constexpr FunctionSpec kRecordFunctions[] = {
+    stable(internal(15992, "aerolith_compare_by_class(\"any\", \"any\", oid, text) -> integer",
+                    compare_by_class)),
     volatile_(on_null(internal(
         kOrderKeyFunction, "aerolith_order_key(anyelement, boolean) -> bytea", reject_order_call))),
     volatile_(on_null(internal(kOrderOperandFunction,
                                "aerolith_order_operand(anyelement, integer) -> anyelement",
                                reject_order_call))),
     internal(2981, "record_eq(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kEqual>>),
+             vectorise<order_records<RecordOrder::kEqual, RecordComparison::kEquality>>),
     internal(2982, "record_ne(record, record) -> boolean",
-             vectorise<order_records<RecordOrder::kNotEqual>>),
+             vectorise<order_records<RecordOrder::kNotEqual, RecordComparison::kEquality>>),
     internal(2983, "record_lt(record, record) -> boolean",
              vectorise<order_records<RecordOrder::kLess>>),
     internal(2984, "record_gt(record, record) -> boolean",

@@ -3,6 +3,7 @@
 #include "functions/text/text_functions.h"
 #include "types/array/array.h"
 #include "types/record/record.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -29,7 +30,9 @@ KeyRule read_key_rule(std::string_view& text) {
 Status map_array_strings(std::string_view value, const KeyRule& rule, const StringMapper& map,
                          std::string& out) {
     const ArrayView array(value);
-    if (array.element_info().physical != Physical::kBytes) {
+    // A user-defined operator class must receive the original strings.
+    if (array.element_info().physical != Physical::kBytes ||
+        default_class_of(array.element_type())) {
         out += value;
         return {};
     }
@@ -59,7 +62,7 @@ Status map_record_strings(std::string_view value, const KeyRule& rule, const Str
         const RecordField& field = fields[i];
         const Physical physical = physical_of_type(field.type);
         Datum datum = field.value;
-        if (!field.is_null && physical == Physical::kBytes) {
+        if (!field.is_null && physical == Physical::kBytes && !default_class_of(field.type)) {
             bytes.clear();
             TRY(map_strings(field.type, datum.as<std::string_view>(),
                             i < rule.fields.size() ? rule.fields[i] : rule, map, bytes));

@@ -6,6 +6,7 @@
 #include "functions/text/text_functions.h"
 #include "types/datetime/calendar.h"
 #include "types/numeric/small_numeric.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -13,8 +14,8 @@ namespace {
 
 /// Returns whether the two types share an ordering, as text and varchar do.
 bool are_ordered_alike(const TypeInfo& one, const TypeInfo& other) {
-    return one.compare && one.compare == other.compare && one.category == other.category &&
-           (&one == &other || one.category == 'S');
+    return one.compare && !contains_user_order(one.oid) && one.compare == other.compare &&
+           one.category == other.category && (&one == &other || one.category == 'S');
 }
 
 double histogram_below(const std::vector<Value>& edges, const Value& bound) {

@@ -2,6 +2,7 @@
 
 #include "planner/incremental/incremental_checks.h"
 #include "planner/logical/make.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -60,10 +61,21 @@ class IncrementalSplit {
         project.items.push_back({column, std::move(expr)});
     }
 
+    /// Returns whether the view can store the sort key of `value`. The fields of an anonymous record are known only from
+    /// its constructor.
+    static bool has_storable_key(const Expr& value) {
+        const TypeInfo& type = type_info(value.type.oid);
+        if (type.oid != type_oid::kRecord && type.element != type_oid::kRecord)
+            return type.encode_key && !contains_user_order(type.oid);
+        return value.kind == ExprKind::kRow &&
+               std::ranges::all_of(value.children,
+                                   [](const ExprPtr& field) { return has_storable_key(*field); });
+    }
+
     Status take_aggregation(LogicalAggregate& aggregation) {
         auto input = make_above<LogicalProject>(std::move(aggregation.children[0]));
         for (ProjectItem& group : aggregation.groups) {
-            if (!type_info(group.expr->type.oid).encode_key)
+            if (!has_storable_key(*group.expr))
                 return not_incremental("GROUP BY a value of type " + format_type(group.expr->type));
             query_.group_types.push_back(group.expr->type);
             add(*input, std::move(group.expr));
@@ -72,6 +84,10 @@ class IncrementalSplit {
             if (item.call->kind != ExprKind::kAggregate) return not_incremental("GROUPING");
             auto& call = item.call->get<AggregateCall>();
             const IncrementalAggregate::Kind kind = TRY(incremental_aggregate_kind(call));
+            if ((kind == IncrementalAggregate::Kind::kMin ||
+                 kind == IncrementalAggregate::Kind::kMax) &&
+                !has_storable_key(*item.call->children[0]))
+                return not_incremental("min or max of type " + format_type(item.column.type));
             query_.aggregates.push_back({kind, item.column.type});
             ExprPtr argument = item.call->children.empty() ? make_constant(Value::boolean(true))
                                                            : std::move(item.call->children[0]);

@@ -1,6 +1,7 @@
 #include "planner/physical/implication.h"
 
 #include "planner/logical/comparisons.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -51,7 +52,8 @@ std::optional<int> compare_values(const Value& left, const Value& right, Type op
         return value.type().oid == operand.oid ||
                (operand.oid == type_oid::kText && value.type().oid == type_oid::kVarchar);
     };
-    if (!compare || !is_own(left) || !is_own(right)) return std::nullopt;
+    if (!compare || contains_user_order(operand.oid) || !is_own(left) || !is_own(right))
+        return std::nullopt;
     return compare(left.datum(), right.datum());
 }
 

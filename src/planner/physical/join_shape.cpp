@@ -1,6 +1,7 @@
 #include "planner/physical/join_shape.h"
 
 #include "planner/logical/comparisons.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -15,7 +16,7 @@ bool contains_all(const std::set<ColumnId>& ids, const Expr& expr) {
 }  // namespace
 
 Oid common_key_type(Oid a, Oid b) {
-    if (a == b) return type_info(a).hash ? a : kInvalidOid;
+    if (a == b) return type_info(a).hash && !contains_user_order(a) ? a : kInvalidOid;
     if (is_integer_type(a) && is_integer_type(b)) return type_oid::kInt8;
     const auto is_float = [](Oid type) {
         return type == type_oid::kFloat4 || type == type_oid::kFloat8;

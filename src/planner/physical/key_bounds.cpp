@@ -5,6 +5,7 @@
 #include "planner/logical/comparisons.h"
 #include "planner/logical/make.h"
 #include "planner/logical/pattern_prefix.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -274,6 +275,7 @@ bool usable_bound(std::span<const ScanColumn> columns, const Expr& expr) {
 
 std::vector<KeyBound> key_bounds(std::span<const ScanColumn> columns,
                                  const ConditionList& conditions, const KeyColumn& key) {
+    if (contains_user_order(key.type.oid)) return {};
     BoundCollector collector(columns, key);
     for (std::size_t i = 0; i < conditions.size(); ++i) collector.add(*conditions[i], i);
     return std::move(collector.bounds);

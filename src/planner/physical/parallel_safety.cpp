@@ -46,7 +46,7 @@ bool may_be_own_text_search(const ExprPtr& argument) {
 }
 
 bool node_runs_anywhere(const Expr& node) {
-    if (may_compare_user_bounds(node)) return false;
+    if (contains_user_order(node.type.oid) || may_compare_user_bounds(node)) return false;
     switch (node.kind) {
         case ExprKind::kFunction: {
             if (is_session_routine(*node.call().function) ||

@@ -1,4 +1,5 @@
 #include "planner/physical/access_path.h"
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -36,7 +37,8 @@ ProvidedOrder provided_order(const LogicalScan& scan, const ConditionList& condi
             }
             const KeyColumn& column = path.order[next];
             const bool is_backward = column.descending != key.descending;
-            if (!is_order_of(scan.columns, *key.expr, column) ||
+            if (contains_user_order(key.expr->type.oid) ||
+                !is_order_of(scan.columns, *key.expr, column) ||
                 is_backward != reverse.value_or(is_backward) || (is_backward && path.search) ||
                 (column.nulls_first != (key.nulls_first != is_backward) &&
                  may_be_null(scan, conditions, column)))

@@ -4,6 +4,7 @@
 #include "planner/rules/condition_order.h"
 #include "planner/rules/correlation.h"
 #include "planner/rules/total_plan.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -27,7 +28,7 @@ bool group_by(Expr& condition, const std::set<ColumnId>& outer, LogicalAggregate
     collect_columns(other, read);
     if (std::ranges::count(output_columns(aggregate.child()), id) == 0 ||
         std::ranges::count(output_columns(aggregate), id) > 0 ||
-        !std::ranges::includes(outer, read) || may_fail(other) ||
+        !std::ranges::includes(outer, read) || may_fail(other) || contains_user_order(type.oid) ||
         !(type.oid == other.type.oid ? type_info(type.oid).hash != nullptr
                                      : compare_as_integers(type.oid, other.type.oid)))
         return false;

@@ -7,6 +7,7 @@
 #include "planner/logical/filtered_scan.h"
 #include "planner/rules/rule.h"
 #include "types/array/array.h"
+#include "types/range/user_order.h"
 #include "types/type_info.h"
 
 /// Prunes a partition when the conditions on its scan contradict its bound. The value that a condition compares the key
@@ -43,7 +44,7 @@ struct Comparison {
 
     static std::optional<Comparison> of(const Expr& expr, std::span<const ScanColumn> columns) {
         const OperatorSpec* op = expr.kind == ExprKind::kFunction ? expr.call().op : nullptr;
-        if (!op || expr.children.size() != 2 ||
+        if (!op || expr.children.size() != 2 || contains_user_order(expr.children[0]->type.oid) ||
             !(op->kind == Order::kEqual || is_below(op->kind) || is_above(op->kind)))
             return std::nullopt;
         const Expr &left = *expr.children[0], &right = *expr.children[1];

@@ -14,6 +14,7 @@
 #include "ddl/extensions/membership.h"
 #include "ddl/indexes/exclusion_operators.h"
 #include "ddl/objects/objects.h"
+#include "ddl/objects/operator_family.h"
 #include "executor/foreign_keys/exclusion.h"
 #include "executor/triggers/row_triggers.h"
 #include "planner/bind/settings_update.h"
@@ -26,6 +27,7 @@
 #include "session/event_triggers/addresses.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -412,11 +414,18 @@ Result<std::string> rule_definition(CatalogView& session, const RelationDescript
 Result<std::string> partition_key_definition(CatalogView& session,
                                              const RelationDescriptor& table) {
     std::string columns;
-    for (const IndexColumn& column : table.partition_key->columns)
+    const char strategy = table.partition_key->strategy;
+    for (IndexColumn column : table.partition_key->columns) {
+        const Oid by_default = default_class_of(
+            column.type.oid, strategy == 'h' ? ClassMethod::kHash : ClassMethod::kBtree);
+        if (column.user_class == by_default)
+            column.user_class = kInvalidOid;
+        else if (!column.user_class)
+            column.operator_class = default_class_name(column.type);
         columns += (columns.empty() ? "" : ", ") +
                    TRY(index_column_text(session, table, column, false)) +
                    index_column_options(session, column);
-    const char strategy = table.partition_key->strategy;
+    }
     return fmt::format("{} ({})",
                        strategy == 'l'   ? "LIST"
                        : strategy == 'r' ? "RANGE"

@@ -6,6 +6,7 @@
 #include "ddl/access/authorize.h"
 #include "session/catalog_functions/list.h"
 #include "types/array/array.h"
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -176,7 +177,8 @@ void restore_distribution(ColumnStatistics& column, const TypeInfo& type,
     constexpr std::size_t kMaxValues = 10001;  // the highest statistics target, plus one bound
     const auto values = [&](const std::string& name) -> std::optional<std::vector<Value>> {
         const Value* text = arguments.take(name, type_oid::kText);
-        if (!text || !type.compare || !type.parse) return std::nullopt;
+        if (!text || !type.compare || contains_user_order(type.oid) || !type.parse)
+            return std::nullopt;
         Result<std::vector<Value>> parsed =
             parse_statistics_values(text->as<std::string_view>(), type, format);
         if (parsed.ok() && parsed->size() <= kMaxValues) return std::move(*parsed);

@@ -5,6 +5,7 @@
 #include "common/bytes.h"
 #include "types/array/array_in_place.h"
 #include "types/type_parts.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -290,7 +291,7 @@ bool array_assign_in_place(Value& target, std::int32_t subscript, const Value& v
 
 int compare_arrays(std::string_view left_bytes, std::string_view right_bytes) {
     ArrayView left(left_bytes), right(right_bytes);
-    auto compare = left.element_info().compare;
+    const ValueOrder elements(left.element_type());
     ArrayView::Cursor l = left.elements(), r = right.elements();
     while (true) {
         bool has_left = l.next(), has_right = r.next();
@@ -302,7 +303,7 @@ int compare_arrays(std::string_view left_bytes, std::string_view right_bytes) {
             if (l.is_null() != r.is_null()) return l.is_null() ? 1 : -1;
             continue;
         }
-        if (int order = compare(l.datum(), r.datum())) return order;
+        if (int order = elements.compare(l.datum(), r.datum())) return order;
     }
     if (left.dimension_count() != right.dimension_count())
         return left.dimension_count() < right.dimension_count() ? -1 : 1;

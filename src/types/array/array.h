@@ -124,4 +124,8 @@ int compare_arrays(std::string_view left, std::string_view right);
 /// Appends the array's text format, as PostgreSQL's array_out() prints it.
 void print_array(std::string_view array, const FormatSettings& settings, std::string& out);
 
+/// Appends the order-preserving key of an array. `append_element` encodes each element that is not NULL.
+void append_array_key(Datum value, void (*append_element)(Oid, Datum, std::string&),
+                      std::string& out);
+
 }  // namespace aerolith

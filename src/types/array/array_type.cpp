@@ -131,25 +131,11 @@ std::uint64_t hash_array(Datum value) {
     return hash_integer(hash);
 }
 
-/// Key format: 02 and the element's key for each element, 03 for a NULL, and 01 as terminator. The dimensions follow to
-/// distinguish arrays with equal elements.
 void encode_array_key(Datum value, std::string& out) {
-    ArrayView array(value.as<std::string_view>());
-    ArrayView::Cursor cursor = array.elements();
-    while (cursor.next()) {
-        if (cursor.is_null()) {
-            out += '\3';
-            continue;
-        }
-        out += '\2';
-        array.element_info().encode_key(cursor.datum(), out);
-    }
-    out += '\1';
-    out += static_cast<char>(array.dimension_count());
-    for (const ArrayDimension& dimension : array.dimensions()) {
-        append_signed_key(dimension.size, out);
-        append_signed_key(dimension.lower, out);
-    }
+    const auto append_element = [](Oid type, Datum element, std::string& key) {
+        type_info(type).encode_key(element, key);
+    };
+    append_array_key(value, append_element, out);
 }
 
 Result<Datum> parse_array_datum(const TypeInfo& type, std::string_view text, std::int32_t typmod,
@@ -231,6 +217,28 @@ void describe_number_vector(TypeInfo& type) {
     type.compare = compare_array_datums;
     type.hash = hash_array;
     type.encode_key = encode_array_key;
+}
+
+/// Key format: 02 and the element's key for each element, 03 for a NULL, and 01 as terminator. The dimensions follow to
+/// distinguish arrays with equal elements.
+void append_array_key(Datum value, void (*append_element)(Oid, Datum, std::string&),
+                      std::string& out) {
+    ArrayView array(value.as<std::string_view>());
+    ArrayView::Cursor cursor = array.elements();
+    while (cursor.next()) {
+        if (cursor.is_null()) {
+            out += '\3';
+            continue;
+        }
+        out += '\2';
+        append_element(array.element_type(), cursor.datum(), out);
+    }
+    out += '\1';
+    out += static_cast<char>(array.dimension_count());
+    for (const ArrayDimension& dimension : array.dimensions()) {
+        append_signed_key(dimension.size, out);
+        append_signed_key(dimension.lower, out);
+    }
 }
 
 }  // namespace aerolith

@@ -9,6 +9,8 @@
 #include "types/record/record.h"
 #include "types/text/collation.h"
 #include "types/type_parts.h"
+#include "types/user_defined/class_calls.h"
+#include "types/user_defined/transient_key.h"
 
 namespace aerolith {
 namespace {
@@ -78,6 +80,11 @@ void BoundOrder::encode_key(Datum value, std::string& out) const {
     append_key(element_.oid, value, ordering_.collation, out);
 }
 
+int BoundOrder::compare_collated(Datum a, Datum b) const {
+    const TransientKeyScope scope;
+    return key_of(a).compare(key_of(b));
+}
+
 std::string BoundOrder::key_of(Datum value) const {
     std::string key;
     encode_key(value, key);
@@ -100,7 +107,11 @@ void BoundOrder::append_key(Oid oid, Datum value, const Collation* collation,
     constexpr char kEndMark = 1, kValueMark = 2, kNullMark = 3;
     const auto append_bytes = type_info(type_oid::kBytea).encode_key;
     const TypeInfo& type = without_domains(oid);
-    if (type.is_array()) {
+    // Indexes do not store the keys of types that contain a user-defined order.
+    if (oid != element_.oid &&
+        (default_class_of(oid) || (type.category == 'R' && contains_user_order(oid)))) {
+        append_transient_key(oid, value, out);
+    } else if (type.is_array()) {
         const ArrayView array(value.as<std::string_view>());
         for (ArrayView::Cursor at = array.elements(); at.next();) {
             stop_point();

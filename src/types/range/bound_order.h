@@ -26,7 +26,7 @@ class BoundOrder {
     /// Compares two values of the subtype, returning <0, 0 or >0. May throw BoundOrderFailure.
     int compare(Datum a, Datum b) const {
         if (ordering_.is_user_defined) return compare_by_user_order(range_, a, b);
-        return collations_.empty() ? element_.compare(a, b) : key_of(a).compare(key_of(b));
+        return collations_.empty() ? element_.compare(a, b) : compare_collated(a, b);
     }
     /// Compares two bounds. If the values are equal, an exclusive lower bound sorts just after the value and an
     /// exclusive upper bound just before it.
@@ -41,6 +41,7 @@ class BoundOrder {
 
   private:
     void find_collations();
+    int compare_collated(Datum a, Datum b) const;
     std::string key_of(Datum value) const;
     void append_key(Oid oid, Datum value, const Collation* collation, std::string& out) const;
 

@@ -40,7 +40,7 @@ void store_multirange(const Multirange& ranges, std::string& out) {
 Multirange make_multirange(const RangeTypeInfo& facts, std::vector<Range> ranges) {
     std::erase_if(ranges, [](const Range& range) { return range.is_empty; });
     const auto less = [](const Range& a, const Range& b) { return compare_ranges(a, b) < 0; };
-    if (is_user_ordered_range(facts.range)) {
+    if (contains_user_order(facts.range)) {
         // Unlike stable_sort(), merging lists stays within bounds if the function contradicts itself.
         std::list<Range> sorted(ranges.begin(), ranges.end());
         sorted.sort(less);

@@ -4,6 +4,7 @@
 #include "types/range/multirange.h"
 #include "types/range/user_range.h"
 #include "types/type_parts.h"
+#include "types/user_defined/class_calls.h"
 
 namespace aerolith {
 namespace {
@@ -236,6 +237,7 @@ std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array, 
     type->alignment = element && element->alignment == 'd' ? 'd' : 'i';
     (oid == facts.range ? describe_range : describe_multirange)(*type);
     if (ordering.is_user_defined) {
+        note_user_order();
         type->compare = nullptr;
         type->hash = nullptr;
         type->encode_key = nullptr;

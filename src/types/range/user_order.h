@@ -1,27 +1,23 @@
 #pragma once
 
-#include <functional>
-#include <memory>
 #include "common/result.h"
 #include "common/statement_boundary.h"
 #include "types/type_info.h"
 
-// Range types whose subtype_opclass has a user-defined comparison function. Only a session can call that function, so
-// the TypeInfo of such a type has no comparison, hash or key encoding.
+// Types whose order a user-defined operator class defines. Only a session can call such a class (class_calls.h), so
+// values are compared with ValueOrder. The TypeInfo of a range with such a subtype_opclass has no comparison, hash or
+// key encoding. The TypeInfo of a composite type keeps those of record_ops.
 namespace aerolith {
 
-class StatementMeter;
-
-/// Calls the comparison function of the range type `range` for two values of its subtype.
-using BoundComparator = std::function<Result<int>(Oid range, Datum left, Datum right)>;
-
-/// Makes `comparator` serve the fiber that runs under `meter`. Pass null before the meter is destroyed. Thread-safe.
-void set_bound_comparator(const StatementMeter& meter, std::shared_ptr<BoundComparator> comparator);
-/// Returns the comparator of the calling fiber. Returns null in parallel workers and outside of sessions.
-std::shared_ptr<BoundComparator> running_bound_comparator();
-
-/// Carries the error of a comparison function through range algorithms, which cannot return one.
+/// Carries the error of a comparison function through algorithms that cannot return one.
 struct BoundOrderFailure : StatementFailure {};
+
+/// Returns the value of `result`, or throws its error as a BoundOrderFailure.
+template <class T>
+T value_or_throw(Result<T> result) {
+    if (!result.ok()) throw BoundOrderFailure{{result.take_error()}};
+    return std::move(*result);
+}
 
 /// Compares two values of the subtype of `range`. Throws BoundOrderFailure if the function fails or cannot be called.
 int compare_by_user_order(Oid range, Datum left, Datum right);
@@ -38,7 +34,8 @@ auto catch_bound_failure(Body&& body) -> decltype(body()) {
 
 /// Returns whether `type` is a range or multirange with a user-defined order, or a domain over one.
 bool is_user_ordered_range(Oid type);
-/// Returns whether `type` is or contains such a range type.
+/// Returns whether `type` is or contains such a range type, or a type whose order or equality is that of a user-defined
+/// default class.
 bool contains_user_order(Oid type);
 /// Returns the error (0A000) for an `operation` that needs a sort key or hash of such a type.
 Error user_order_unsupported(std::string_view operation, Oid type);

@@ -23,7 +23,7 @@ struct UserRangeType final : UserDefinedType {
 };
 
 /// Creates the type `oid`, which is `facts.range` or `facts.multirange`. Its ranges are continuous: they are not
-/// converted to a canonical form. REQUIRES: the subtype has an order, a hash and a key encoding.
+/// converted to a canonical form. REQUIRES: the order is user-defined, or the subtype has a key encoding.
 std::unique_ptr<TypeInfo> make_range_type(Oid oid, std::string name, Oid array, RangeTypeInfo facts,
                                           RangeOrdering ordering);
 

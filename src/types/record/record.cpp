@@ -4,10 +4,10 @@
 #include <optional>
 
 #include "types/behaviours.h"
-#include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/type_parts.h"
 #include "types/user_defined/user_defined_type.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -210,12 +210,6 @@ Result<Datum> receive_row(const TypeInfo& type, std::string_view wire, std::int3
     return Datum();
 }
 
-/// Aborts the statement, because ignoring such a field would give a wrong order.
-void reject_user_ordered_field(Oid type) {
-    if (contains_user_order(type) && can_end_statement())
-        throw BoundOrderFailure{{user_order_unsupported("a comparison within a row", type)}};
-}
-
 int compare_record(Datum left, Datum right) {
     Result<int> order = compare_records(left.as<std::string_view>(), right.as<std::string_view>());
     return order.ok() ? *order : left.as<std::string_view>().compare(right.as<std::string_view>());
@@ -230,17 +224,27 @@ std::uint64_t hash_record(Datum value) {
     return hash;
 }
 
+void encode_field_key(Oid type, Datum value, std::string& out) {
+    if (const auto encode = type_info(type).encode_key) return encode(value, out);
+    // Ignoring such a field would give a wrong order.
+    if (contains_user_order(type) && can_end_statement())
+        throw BoundOrderFailure{{user_order_unsupported("a stored key", type)}};
+}
+
 void encode_record_key(Datum value, std::string& out) {
-    for (const RecordField& field : read_record(value.as<std::string_view>())) {
-        out += field.is_null ? '\2' : '\1';
-        const TypeInfo& info = type_info(field.type);
-        if (!field.is_null && !info.encode_key) reject_user_ordered_field(info.oid);
-        if (!field.is_null && info.encode_key) info.encode_key(field.value, out);
-    }
-    out += '\0';
+    append_record_key(value, encode_field_key, out);
 }
 
 }  // namespace
+
+void append_record_key(Datum record, void (*append_field)(Oid, Datum, std::string&),
+                       std::string& out) {
+    for (const RecordField& field : read_record(record.as<std::string_view>())) {
+        out += field.is_null ? '\2' : '\1';
+        if (!field.is_null) append_field(field.type, field.value, out);
+    }
+    out += '\0';
+}
 
 std::vector<RecordField> read_record(std::string_view bytes) {
     std::vector<RecordField> fields(take<std::uint32_t>(bytes));
@@ -345,13 +349,13 @@ Result<int> compare_records(std::string_view left, std::string_view right, Recor
             if (int order = compare_images(info.physical, a[i].value, b[i].value)) return order;
             continue;
         }
-        if (!info.compare) {
-            reject_user_ordered_field(info.oid);
-            return error(SqlState::kUndefinedFunction,
-                         "could not identify a comparison function for type {}",
-                         format_type({a[i].type}));
-        }
-        if (int order = info.compare(a[i].value, b[i].value)) return order;
+        const bool is_equality = by == RecordComparison::kEquality;
+        if (!info.compare && !contains_user_order(info.oid))
+            return no_comparison_for(info.oid, is_equality);
+        const ValueOrder field(info.oid);
+        if (const int order = is_equality ? !field.equals(a[i].value, b[i].value)
+                                          : field.compare(a[i].value, b[i].value))
+            return order;
     }
     if (a.size() != b.size())
         return Error(SqlState::kDatatypeMismatch,

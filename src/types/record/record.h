@@ -40,11 +40,15 @@ class RecordBuilder {
 };
 
 /// How compare_records() compares fields. kValues uses each type's ordering. kImages compares the stored bytes, so 1.0
-/// differs from 1.00, and works for every type.
-enum class RecordComparison : std::uint8_t { kValues, kImages };
+/// differs from 1.00, and works for every type. kEquality needs no order, and the sign of its result is meaningless.
+enum class RecordComparison : std::uint8_t { kValues, kImages, kEquality };
 /// Compares two records field by field, returning <0, 0 or >0. NULLs sort last and equal each other. Fails with 42804
 /// if the field types or counts differ, and with 42883 if a type has no ordering.
 Result<int> compare_records(std::string_view left, std::string_view right,
                             RecordComparison by = RecordComparison::kValues);
+
+/// Appends the order-preserving key of a record. `append_field` encodes each field that is not NULL.
+void append_record_key(Datum record, void (*append_field)(Oid, Datum, std::string&),
+                       std::string& out);
 
 }  // namespace aerolith

@@ -5,6 +5,7 @@
 #include "types/range/bound_order.h"
 #include "types/range/user_order.h"
 #include "types/text/collation.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -47,7 +48,16 @@ std::string range_collation_versions(Oid type) {
 }
 
 bool contains_user_order(Oid type) {
-    return type >= kFirstUserOid && any_nested_type(type, is_user_ordered_range);
+    if (!may_have_user_orders()) return false;
+    return any_nested_type(type, [](Oid nested) {
+        if (nested < kFirstCatalogType) {
+            const TypeInfo* built_in = find_type(nested);
+            if (!built_in || built_in->compare) return false;
+            if (built_in->is_array() && contains_user_order(built_in->element)) return true;
+        }
+        return is_user_ordered_range(nested) || default_class_of(nested) ||
+               equality_class_of(nested);
+    });
 }
 
 }  // namespace aerolith

@@ -12,6 +12,7 @@
 #include "planner/logical/make.h"
 #include "types/range/range_type_info.h"
 #include "types/text/utf8.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -69,6 +70,12 @@ Sensitivity sensitivity_of_name(std::string_view name) {
 Sensitivity sensitivity_of(const Expr& call, const ScalarFunction& function,
                            const OperatorSpec* op) {
     if (call.children.empty() || !has_collatable_values(call.children[0]->type.oid))
+        return Sensitivity::kNone;
+    // Only the functions of `record` compare the fields of a type that has a user-defined default class.
+    if (std::ranges::count(function.signature.arguments, type_oid::kRecord) == 0 &&
+        std::ranges::any_of(call.children, [](const ExprPtr& each) {
+            return default_class_of(each->type.oid) != kInvalidOid;
+        }))
         return Sensitivity::kNone;
     // In `element <@ range`, the range type applies its own collation.
     if (call.children.size() == 2 && find_range_type(base_type(call.children[1]->type).oid))
@@ -186,6 +193,7 @@ const Routine* collated_routine(const Routine* routine, const DerivedCollation& 
 
 Status collate_extreme(ExprPtr& call, const DerivedCollation& arguments,
                        const CollationKeys& keys) {
+    if (default_class_of(call->type.oid)) return {};
     if (TRY(keys.replace(call->children, arguments, KeyUse::kExtreme)))
         call = value_of_key(std::move(call));
     return {};

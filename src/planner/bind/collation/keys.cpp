@@ -2,6 +2,7 @@
 
 #include "functions/registry.h"
 #include "functions/text/collation_list.h"
+#include "types/user_defined/class_calls.h"
 
 namespace aerolith {
 namespace {
@@ -73,6 +74,7 @@ Result<bool> CollationKeys::replace(std::span<ExprPtr> values, const DerivedColl
 Result<bool> CollationKeys::replace_key(ExprPtr& key, const DerivedCollation& derived,
                                         KeyUse use) const {
     TRY(derived.check_no_conflict(catalog_));
+    if (default_class_of(key->type.oid)) return false;
     return replace({&key, 1}, derived, use);
 }
 

@@ -21,6 +21,7 @@
 #include "runtime/stack_depth.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -190,7 +191,7 @@ Result<ExprPtr> bind_min_max(BindContext& context, const ast::MinMaxExpr& minmax
     ExprPtr bound =
         TRY(bind_common(context, ExprKind::kMinMax, minmax.arguments,
                         minmax.greatest ? "GREATEST" : "LEAST", scope, place, minmax.location));
-    if (!type_info(bound->type.oid).compare)
+    if (!has_default_order(bound->type.oid))
         return error(SqlState::kUndefinedFunction,
                      "could not identify a comparison function for type {}",
                      format_type({bound->type.oid}))

@@ -6,7 +6,9 @@
 #include "planner/bind/resolve.h"
 #include "planner/logical/make.h"
 #include "types/type_info.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/user_defined_type.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -52,15 +54,9 @@ SortKey with_nulls_order(SortKey key, const ast::SortItem& item, bool is_reverse
     return key;
 }
 
-Result<SortKey> key_of_type_order(BindContext& context, const ast::SortItem& item, ExprPtr expr,
-                                  bool descending) {
+Result<SortKey> key_of_type_order(const ast::SortItem& item, ExprPtr expr, bool descending) {
     const Oid type = expr->type.oid;
-    if (is_user_ordered_range(type)) {
-        if (!context.recorder.is_on())
-            expr = TRY(operator_order(context, "pg_catalog.<", *expr, item.location));
-    } else if (contains_user_order(type)) {
-        return user_order_unsupported("ORDER BY", type).at(item.expr->location);
-    } else if (!type_info(type).compare) {
+    if (!has_default_order(type)) {
         return error(SqlState::kUndefinedFunction,
                      "could not identify an ordering operator for type {}", format_type({type}))
             .hint("Use an explicit ordering operator or modify the query.")
@@ -73,7 +69,7 @@ Result<SortKey> key_of_type_order(BindContext& context, const ast::SortItem& ite
 
 Result<SortKey> make_sort_key(BindContext& context, const ast::SortItem& item, ExprPtr expr) {
     if (item.direction != ast::SortDirection::kUsing)
-        return key_of_type_order(context, item, std::move(expr),
+        return key_of_type_order(item, std::move(expr),
                                  item.direction == ast::SortDirection::kDescending);
     ExprPtr key =
         TRY(operator_order(context, operator_text(item.using_operator), *expr, item.location));
@@ -86,8 +82,12 @@ Result<SortKey> make_sort_key(BindContext& context, const ast::SortItem& item, E
                                       : call.function->routine && call.function->routine->native;
     const bool is_greater = name.find('>') != name.npos;
     if (is_standard && (name == "<" || name == ">") &&
-        (type.compare || contains_user_order(type.oid)))
-        return key_of_type_order(context, item, std::move(expr), is_greater);
+        (type.compare || type.category == 'R' ||
+         (type.is_array() && has_default_order(type.oid)))) {
+        // The built-in operator of a composite type ignores the type's default class.
+        if (default_class_of(type.oid)) return with_nulls_order({std::move(key)}, item, is_greater);
+        return key_of_type_order(item, std::move(expr), is_greater);
+    }
     const bool by_bytes = name == "~<~" || name == "~>~";
     if (is_standard && by_bytes &&
         (type.oid == type_oid::kText || type.oid == type_oid::kVarchar ||
@@ -117,17 +117,14 @@ Status require_type_equality(BindContext& context, const SortKey& key, std::stri
     const Catalog& catalog = context.environment.catalog;
     for (const int strategy : {kLessStrategy, kGreaterStrategy}) {
         const auto* found = ordering_class(key.expr->children[1]->call(), strategy, catalog);
-        if (found && has_built_in_equality(*found, catalog)) return {};
+        if (found && (found->is_default || has_built_in_equality(*found, catalog))) return {};
     }
     return not_supported(
         fmt::format("{} with an ordering operator whose class has its own equality", construct));
 }
 
 Status check_comparable_type(Oid type, int location) {
-    const TypeInfo& info = type_info(type);
-    if (info.compare && info.hash) return {};
-    if (contains_user_order(type))
-        return user_order_unsupported("grouping or removing duplicates", type).at(location);
+    if (has_default_equality(type)) return {};
     return error(SqlState::kUndefinedFunction,
                  "could not identify an equality operator for type {}", format_type({type}))
         .at(location);

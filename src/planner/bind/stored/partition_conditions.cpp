@@ -1,5 +1,7 @@
 #include "planner/bind/stored/partition_conditions.h"
 
+#include "catalog/class_members.h"
+#include "catalog/class_order.h"
 #include "catalog/tree_codec.h"
 #include "catalog/value_bytes.h"
 #include "planner/bind/call/calls.h"
@@ -9,6 +11,7 @@
 #include "planner/bind/expr/operators.h"
 #include "planner/bind/expr/table_exprs.h"
 #include "planner/bind/resolve.h"
+#include "planner/logical/make.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -117,17 +120,60 @@ class PartitionConditions {
         return make_constant(value_from_bytes({base_type(keys_[at]->type).oid}, value.bytes));
     }
 
+    bool has_own_order(std::size_t at) const {
+        return compares_by_class(parent_.partition_key->columns[at], context_.environment.catalog);
+    }
+
+    /// Calls the comparison function of the key's class. A condition that is shown has the class's operator instead.
+    Result<ExprPtr> compare_by_class(std::size_t at, std::string_view op, const BoundValue& value) {
+        const IndexColumn& column = parent_.partition_key->columns[at];
+        std::vector<ExprPtr> operands = expr_list(keys_[at]->clone(), constant(at, value));
+        if (context_.recorder.is_on())
+            return call_class_operator(column.user_class, op, std::move(operands));
+        operands.push_back(make_constant(
+            Value::of({type_oid::kOid}, static_cast<std::int32_t>(column.user_class))));
+        operands.push_back(make_constant(Value::text(class_collation(column, parent_))));
+        ExprPtr order =
+            TRY(call_builtin(context_, "aerolith_compare_by_class", std::move(operands), -1));
+        return make_comparison(op, std::move(order), make_constant(Value::int4(0)));
+    }
+
+    Result<ExprPtr> call_class_operator(Oid btree_class, std::string_view meaning,
+                                        std::vector<ExprPtr> operands) {
+        constexpr std::string_view kStrategies[] = {"<", "<=", "=", ">=", ">"};
+        const int strategy =
+            static_cast<int>(std::ranges::find(kStrategies, meaning) - kStrategies) + 1;
+        const Catalog& catalog = context_.environment.catalog;
+        const auto chosen = catalog.objects<OperatorClassDescriptor>().find(btree_class);
+        const OperatorSpec* op = class_operator(*chosen, strategy, catalog);
+        const ScalarFunction* function = op ? catalog.function(op->function) : nullptr;
+        if (!function)
+            return error(SqlState::kInvalidObjectDefinition,
+                         "operator class \"{}\" of the partition key is missing operator {}",
+                         chosen->name, strategy);
+        for (ExprPtr& operand : operands)
+            operand = TRY(context_.coercer.coerce_argument(std::move(operand), chosen->type));
+        ExprPtr call = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(operands));
+        call->payload = FunctionCall{function, op};
+        return call;
+    }
+
     Result<ExprPtr> compare(std::size_t at, std::string_view op, const BoundValue& value) {
+        if (has_own_order(at)) return compare_by_class(at, op, value);
         return make_operator(op, keys_[at]->clone(), constant(at, value), context_.coercer, -1);
     }
 
     Result<ExprPtr> in_list(const PartitionBound& bound) {
         std::vector<ExprPtr> listed;
         for (const BoundValue& value : bound.values)
-            if (value.kind == ValueKind::kValue) listed.push_back(constant(0, value));
+            if (value.kind == ValueKind::kValue)
+                listed.push_back(has_own_order(0) ? TRY(compare(0, "=", value))
+                                                  : constant(0, value));
         const bool has_null = listed.size() < bound.values.size();
         ExprPtr among;
-        if (!listed.empty())
+        if (has_own_order(0))
+            among = combined(ExprKind::kOr, std::move(listed));
+        else if (!listed.empty())
             among =
                 TRY(compare_with_list(context_, keys_[0]->clone(), std::move(listed), {}, "=", -1));
         return combined(
