@@ -21,7 +21,8 @@ Result<std::string> LyingMember::called(RaftNode from, std::string_view request,
         forge_outcome(group, outcome.id);
     }
     // The group's leader sends this request just before the true handover.
-    if (kind == ReadHorizon::kKind && lie_ == GroupLie::kFalseHandover && tells_())
+    if (kind == ReadHorizon::kKind && from == honest_.host().find(group)->leadership().leader &&
+        lie_ == GroupLie::kFalseHandover && tells_())
         TRY(forge_handover(group, cancel));
     return honest_.called(from, request, cancel);
 }
@@ -78,7 +79,7 @@ Status LyingMember::forge_handover(GroupId group, CancelToken& cancel) {
     const GroupOwnership state = TRY(GroupOwnership::read(honest_.host().store, group));
     if (!state.outgoing) return {};
     const Timestamp now = honest_.host().system.visible();
-    const AdoptKeys empty{group, state.clock, {now, now}, now, {*state.outgoing, {}}};
+    const AdoptKeys empty{group, state.clock, {now, now}, state.horizon, {*state.outgoing, {}}};
     (void)honest_.client().call_all<AdoptKeys>({{state.recipient, empty}}, cancel);
     return {};
 }

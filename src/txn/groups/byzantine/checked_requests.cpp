@@ -34,7 +34,11 @@ static Result<bool> adopt_verified_keys(CommitGroups& groups, GroupId group,
     if (!leader) return no_leader_error();
     if (groups.host().disabled != GroupGuard::kHandoverCheck)
         TRY(verify_handover(groups, group, request, cancel));
-    return leader->serve(request, cancel);
+    // The confirming members may have collected versions that the sender's horizon claims to include.
+    AdoptKeys verified = request;
+    verified.horizon =
+        std::max(request.horizon, TRY(groups.quorum().common_horizon(request.from, cancel)));
+    return leader->serve(verified, cancel);
 }
 
 template <class Request>

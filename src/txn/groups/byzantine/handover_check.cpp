@@ -101,8 +101,6 @@ Result<bool> confirm_release(CommitGroups& groups, GroupId group, const ConfirmR
             state.clock.counts != handover.clock.counts || newest > groups.host().system.visible())
             return GroupClient::unavailable(group);
         const SpanVersions rows = TRY(read_versions_above(store, span, handover.horizon));
-        // This node may have collected versions that the sender's horizon claims to include.
-        if (handover.horizon < std::max(state.horizon, store.horizon())) return std::string();
         return LoggedWrites::hash(encode_group_fields(rows.versions));
     };
     const auto attempt = [&] { return read_member_rows(groups, group, read_digest); };

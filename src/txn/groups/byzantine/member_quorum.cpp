@@ -99,15 +99,16 @@ Result<bool> MemberQuorum::do_members_confirm(GroupId group, const ConfirmResolv
 }
 
 Result<Timestamp> MemberQuorum::common_horizon(GroupId group, CancelToken& cancel) {
-    const std::set<RaftNode> members = TRY(planned_members(group));
-    std::vector<Timestamp> horizons;
+    std::set<RaftNode> members = TRY(planned_members(group));
+    // A silent node would delay every handover beyond its timeout.
+    const auto system = groups_.host().find(kSystemGroup);
+    std::erase_if(members, [&](RaftNode node) { return !system->is_in_contact(node); });
+    Timestamp highest;
     for (const auto& [node, reply] :
          call(members, encode_group_fields(ReadHorizon::kKind, group), cancel))
         if (const auto horizon = decode_group_fields<Timestamp>(reply); horizon.ok())
-            horizons.push_back(*horizon);
-    std::ranges::sort(horizons, std::greater());
-    horizons.resize(members.size());
-    return horizons[tolerated_member_faults(members)];
+            highest = std::max(highest, *horizon);
+    return std::min(highest, groups_.host().system.visible());
 }
 
 }  // namespace aerolith

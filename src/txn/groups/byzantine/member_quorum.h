@@ -42,7 +42,7 @@ class MemberQuorum {
     /// Returns whether the request succeeds at all planned members; with `tolerates_faults`, at all but f of them.
     Result<bool> do_members_confirm(GroupId group, const ConfirmResolved& request,
                                     bool tolerates_faults, CancelToken& cancel);
-    /// Returns the lowest GC horizon that at most f of the answering members exceed.
+    /// Returns the highest GC horizon of the members that answer.
     Result<Timestamp> common_horizon(GroupId group, CancelToken& cancel);
 
   private:
