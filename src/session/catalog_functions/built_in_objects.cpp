@@ -62,10 +62,7 @@ std::optional<FunctionDescriptor> built_in_descriptor(Oid oid) {
 }
 
 std::string describe_built_in(const ObjectAddress& address, CatalogView& session) {
-    constexpr Oid kPgAm = 2601, kPgLanguage = 2612;
-    if (const Language* language =
-            address.catalog == kPgLanguage ? find_language(address.oid) : nullptr)
-        return fmt::format("language {}", language->name);
+    constexpr Oid kPgAm = 2601;
     if (address.catalog == kRelationClass) {
         const VirtualTable* table = VirtualTables::find(address.oid);
         return table ? describe_system_table(*table, address.column, session) : "";
