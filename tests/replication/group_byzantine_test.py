@@ -82,7 +82,8 @@ def test_schema_changes_and_moves_keep_the_rows(cluster):
 
 def test_few_replicas_cause_a_warning(cluster):
     connection = cluster.connect()
-    connection.cursor().execute("CREATE TABLE pair (n int) WITH (replicas = 2); INSERT INTO pair VALUES (1)")
+    connection.cursor().execute("CREATE TABLE pair (n int) WITH (replicas = 2, placement = 'region=east')")
+    retry(cluster, "DELETE FROM pair; INSERT INTO pair VALUES (1)")
     assert "cannot tolerate a Byzantine node" in connection.notices[0]
     for node in cluster.nodes:
         node.wait_for("SELECT n FROM pair", 1)

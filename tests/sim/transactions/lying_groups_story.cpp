@@ -40,7 +40,9 @@ LyingGroupsStory::LyingGroupsStory(std::uint64_t seed, const GroupFault& fault, 
     world_.locks_parents = liar_node_ == 0;
     world_.uses_point_statements = false;
     if (fault.in_system_group == LeaderLie::kGrantTables) world_.uses_all_requests = true;
-    if (fault.in_system_group == LeaderLie::kLateCommit) part_bytes_ = 4096;
+    if (fault.in_system_group == LeaderLie::kLateCommit ||
+        fault.in_groups == GroupLie::kLowTimestamp)
+        part_bytes_ = 4096;
     if (fault.in_system_group == LeaderLie::kSkipValidation) world_.is_serializable = true;
     // Only the system group's leader guards the reads of a prepared transaction.
     if (fault.in_system_group == LeaderLie::kSkipValidation) world_.uses_all_requests = false;

@@ -68,7 +68,7 @@ void LyingMember::forge_outcome(GroupId group, const CommitId& id) {
         lie_ == GroupLie::kFalseResolve && decision.kind == GroupDecision::Kind::kCommitted;
     GroupCommit entry;
     entry.records.push_back({checked_records::kPrepare + id.name(), {}});
-    entry.commit = drops_writes ? decision.at : commit->time.timestamp;
+    entry.commit = drops_writes ? decision.at : Timestamp{commit->time.timestamp.value - 1};
     if (!drops_writes) entry.logged = LoggedWrites{0, LoggedWrites::hash(commit->share.writes)};
     // Progress under a liar is not promised, and a timestamp in the future would stall the group.
     entry.commit = std::min(entry.commit, host.system.visible());
