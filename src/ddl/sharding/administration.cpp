@@ -2,10 +2,10 @@
 #include "parser/ast/administration.h"
 
 #include "catalog/authority.h"
-#include "cluster/placement/group_plan.h"
 #include "ddl/handlers.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/storage_clauses.h"
+#include "txn/groups/byzantine/fault_tolerance.h"
 #include "txn/node/cluster_node.h"
 
 namespace aerolith {
@@ -84,13 +84,8 @@ Status replicate(const std::string_view mode, ClusterNode& cluster, StatementCon
                        fmt::format("a cluster with {} voting nodes cannot tolerate a Byzantine "
                                    "node: at least four are required",
                                    voters));
-    const GroupDirectory directory = TRY(GroupDirectory::read(context.storage().store()));
-    const auto stays_small = [](const GroupSpec& group) {
-        return group.state == GroupSpec::State::kActive && group.policy != ReplicaPolicy() &&
-               group.members.size() < kByzantineCopies;
-    };
     if (mode == name_of(ReplicationMode::kByzantine) &&
-        std::ranges::any_of(directory.groups, stays_small))
+        TRY(has_small_placed_group(context.storage().store())))
         context.notice(
             Severity::kWarning,
             "some tables cannot tolerate a Byzantine node: at least four replicas are required");

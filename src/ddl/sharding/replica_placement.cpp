@@ -2,13 +2,13 @@
 
 #include <charconv>
 
-#include "cluster/placement/group_plan.h"
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/sharding/sharding.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/incremental_options.h"
 #include "ddl/tables/storage_clauses.h"
 #include "executor/rows/table_format.h"
+#include "txn/groups/byzantine/fault_tolerance.h"
 #include "txn/groups/committed_rules.h"
 #include "txn/node/cluster_node.h"
 #include "txn/transaction_manager.h"
@@ -46,7 +46,7 @@ Status read_places(ast::List<ast::Option> options, RelationDescriptor& table) {
 void warn_of_few_copies(const RelationDescriptor& table, std::size_t copies,
                         StatementContext& context) {
     ClusterNode* cluster = context.storage().cluster();
-    if (copies == 0 || copies >= kByzantineCopies || !cluster ||
+    if (copies == 0 || tolerates_byzantine_node(copies) || !cluster ||
         cluster->replica().replication() != ReplicationMode::kByzantine)
         return;
     context.notice(

@@ -35,7 +35,7 @@ std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
 }
 
 std::string LeaderTerm::take(RaftNode from, const SnapshotRequest&, CancelToken& cancel) {
-    if (uses_commit_groups()) {
+    if (uses_commit_groups() && !parts_.byzantine) {
         const Result<OracleTime> time = issue_timestamps(1, cancel);
         if (!time.ok()) return failure(time.error());
         return done(SnapshotAnswer{time->timestamp, table_leases_.lease_of(from)});

@@ -7,6 +7,8 @@
 namespace aerolith {
 
 Result<OracleTime> LeaderTerm::issue_timestamps(std::uint32_t count, CancelToken& cancel) {
+    // In byzantine mode, the replicas would reject the commits below the oracle's mark.
+    if (parts_.byzantine) return FieldReader::corrupt();
     TRY(create_commit_groups(cancel));
     const Timestamp last = TRY(commits_.issue_timestamps(count, ended_, cancel));
     xids_.note_issued(last);
