@@ -1,23 +1,21 @@
 #include "session/instance.h"
 
-#include "catalog/maintain_privilege.h"
-#include "catalog/published_types.h"
-#include "session/event_triggers/event_triggers.h"
-
-#include "functions/registry.h"
-
 #include <filesystem>
 #include <thread>
 
 #include "catalog/authority.h"
 #include "catalog/class_order.h"
+#include "catalog/maintain_privilege.h"
+#include "catalog/published_types.h"
 #include "common/fast_paths.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
+#include "functions/registry.h"
 #include "jobs/job_scheduler.h"
 #include "replication/stream/stream_host.h"
 #include "security/md5_password.h"
 #include "session/audit/node_audit.h"
+#include "session/event_triggers/event_triggers.h"
 #include "session/instance_parts.h"
 #include "session/jobs/start_scheduler.h"
 #include "session/ledger/checkpoint_scheduler.h"
