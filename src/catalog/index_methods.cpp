@@ -17,7 +17,7 @@ constexpr IndexMethod kIndexMethods[] = {
     {.name = "brin", .can_multi_column = true},
     {.name = "gist", .can_include = true, .can_multi_column = true},
     {.name = "spgist", .can_include = true},
-    {.name = "bloom", .can_multi_column = true},
+    {.name = "bloom", .can_multi_column = true, .extension = "bloom", .oid = 15980},
     {.name = "gin", .kind = IndexKind::kInverted, .can_multi_column = true},
     {.name = "hnsw", .kind = IndexKind::kVector, .extension = "vector", .oid = 15990},
     {.name = "ivfflat", .kind = IndexKind::kVector, .extension = "vector", .oid = 15991},

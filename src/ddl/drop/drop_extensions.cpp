@@ -1,5 +1,6 @@
 // The extensions in a DropPlan. An extension and its members are only dropped together.
 #include "catalog/extension_points.h"
+#include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
 #include "ddl/drop/drop_plan.h"
 #include "ddl/extensions/extension.h"
@@ -27,6 +28,10 @@ void DropPlan::add_extension(const ExtensionDescriptor& extension, const std::st
     for (const OperatorClass* each : extension_operator_classes())
         if (each->extension == extension.name && catalog.catalog_of(each->family()))
             add_object(object_of(each->family(), context_));
+    for (const auto& [oid, family] : catalog.objects<OperatorFamilyDescriptor>())
+        if (const IndexMethod* method = find_index_method(family->method);
+            method && method->extension == extension.name)
+            add_object(object_of(*family, context_));
     std::map<Oid, std::vector<Item>, std::greater<>> by_class;
     for (const auto& [oid, relation] : catalog.relations()) {
         for (const IndexDescriptor& index : relation->indexes) {

@@ -343,7 +343,7 @@ void DropPlan::find_users(const SchemaObject& object, std::vector<Item>& found) 
         find_needing(oid, on, found);
     for (const auto& [number, family] : catalog.objects<OperatorFamilyDescriptor>())
         if (user_access_method(family->method, catalog) == oid)
-            found.push_back(object_item(object_of(*family, context_), on));
+            found.emplace_back(object_item(object_of(*family, context_), "")).named = true;
     for (const RelationPtr& table : tables_with_nested_class(oid, catalog))
         found.push_back({table, 0, table->oid, false, describe(*table), on});
     // A dropped column takes its default with it, so do not list the default separately.

@@ -70,6 +70,7 @@ bool has_terms_counted(std::size_t place) {
 
 /// Returns the column's default inverted-index operator class, or nullptr if its values have no terms.
 const OperatorClass* default_class_of(const ColumnDescriptor& column) {
+    if (contains_user_order(column.type.oid)) return nullptr;
     const Result<const OperatorClass*> found = operator_class_of({.type = column.type});
     return found.ok() && (*found)->extension.empty() ? *found : nullptr;
 }

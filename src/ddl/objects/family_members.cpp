@@ -83,12 +83,12 @@ Status resolve_member_function(const ast::FamilyItem& item, FamilyMember& member
         !item.object.arguments_given && named.size() == 1)
         arguments = named[0]->signature.arguments;
     Result<const ScalarFunction*> callable = exact_function(name, arguments, context);
-    const TypeFunction* listed = name.schema.empty() || name.schema == "pg_catalog"
-                                     ? find_type_function(name.name)
-                                     : nullptr;
-    if (listed && item.object.arguments_given &&
-        listed->arguments != fmt::to_string(fmt::join(arguments, " ")))
-        listed = nullptr;
+    const std::string argument_oids = fmt::to_string(fmt::join(arguments, " "));
+    const TypeFunction* listed = nullptr;
+    for (const TypeFunction& each : type_functions())
+        if ((name.schema.empty() || name.schema == "pg_catalog") && each.name == name.name &&
+            (!item.object.arguments_given || each.arguments == argument_oids))
+            listed = &each;
     if (!callable.ok() && !listed) return callable.take_error();
     member.object = callable.ok() ? (*callable)->spec->oid : listed->oid;
     if (member.number == 1 && (method == "btree" || method == "hash")) {

@@ -21,7 +21,8 @@ namespace aerolith {
 namespace {
 
 Status check_index_method(std::string_view method, StatementContext& context) {
-    if (find_index_method(base_index_method(method, context.catalog()))) return {};
+    const IndexMethod* found = find_index_method(base_index_method(method, context.catalog()));
+    if (found && (found->extension.empty() || find_extension(found->extension, context))) return {};
     return unusable_index_method(method, context.catalog());
 }
 

@@ -1,5 +1,6 @@
 #include "session/backend/constraint_queries.h"
 
+#include "catalog/key_equality.h"
 #include "ddl/access/authorize.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/tables/referencing.h"
@@ -71,6 +72,37 @@ class AsTableOwner {
     const ScopedValue<Oid> viewer_;
     const ScopedValue<std::string_view> pinned_;
 };
+
+/// Returns whether a unique or foreign key of `table` may compare values with a user-defined operator class.
+bool has_key_with_user_class(const RelationDescriptor& table, const Catalog& catalog) {
+    const auto has_class = [](const IndexDescriptor& index) {
+        return has_opaque_unique_key(index) &&
+               std::ranges::any_of(index.columns, &IndexColumn::user_class);
+    };
+    return std::ranges::any_of(table.indexes, has_class) ||
+           std::ranges::any_of(table.constraints, [&](const ConstraintDescriptor& key) {
+               const RelationPtr referenced =
+                   key.kind == 'f' ? catalog.relation(key.referenced_table) : nullptr;
+               return referenced && std::ranges::any_of(referenced->indexes, has_class);
+           });
+}
+
+/// Returns whether the caller could gain the current role's privileges, or hidden keys of `tables`, by choosing the
+/// functions that an operator class calls.
+bool must_guard_user_classes(std::span<const Oid> tables, Backend& backend) {
+    const Catalog& catalog = backend.catalog();
+    const auto& classes = catalog.objects<OperatorClassDescriptor>();
+    if (classes.begin() == classes.end()) return false;
+    return std::ranges::any_of(tables, [&](Oid oid) {
+        const RelationPtr table = catalog.relation(oid);
+        if (!table || !has_key_with_user_class(*table, catalog)) return false;
+        constexpr std::int16_t kWholeRow[] = {0};
+        const Oid caller = backend.roles().viewer();
+        return !backend.roles().may_show(oid, kWholeRow) ||
+               (caller != kInvalidOid &&
+                !authority_of(backend).owns(caller, backend.current_role()));
+    });
+}
 
 Oid changed_table(const DeferredEvent& queued) {
     using enum ConstraintEvent::Kind;
@@ -213,6 +245,12 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
                                                 GeneratedFor generated, std::string_view sql,
                                                 std::vector<Value> parameters,
                                                 std::vector<Value>* first_row) {
+    const bool is_guarded = must_guard_user_classes(generated.tables, backend_);
+    const ScopedValue muted(notices_muted(), notices_muted() || is_guarded);
+    const auto restricted =
+        is_guarded ? std::make_unique<ScopedRoleSwitch>(backend_.current_role(), backend_)
+                   : nullptr;
+    if (restricted) TRY(restricted->use_safe_search_path());
     PreparedPtr prepared = TRY(cached_statement(sql, parameters, std::move(generated)));
     if (PreparedPtr narrow = plan_for_values(*prepared, parameters, backend_))
         prepared = std::move(narrow);

@@ -66,7 +66,7 @@ Status add_family_members(DependencyRows& rows) {
     for (const auto& [oid, family] : rows.catalog.objects<OperatorFamilyDescriptor>())
         if (const Oid method = user_access_method(family->method, rows.catalog))
             TRY(rows.add({kClassOfOperatorFamilies, oid},
-                         {AccessMethodDescriptor::kCatalog, method}));
+                         {AccessMethodDescriptor::kCatalog, method}, 'a'));
     for (const auto& [member, family, operator_class, method] : listed_members(rows.catalog)) {
         const DependencyRows::End self{
             member.is_function ? kClassOfFamilyFunctions : kClassOfFamilyOperators, member.oid};
