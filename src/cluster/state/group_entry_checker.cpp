@@ -188,13 +188,18 @@ class GroupEntryChecker {
                                                                           : fits_abort);
     }
 
-    /// The keys of prepared commits must not move.
+    /// The keys of prepared commits must not move, except for those of parts that are already applied.
     Result<Kind> check_ownership(ByteReader& reader) {
         const Result<ChangeOwnership> change = ChangeOwnership::decode(reader);
         if (!change.ok()) return Kind::kRejected;
-        for (const auto& [name, share] : shares_)
+        for (auto& [name, share] : shares_) {
+            share.staged = {};
+            for (const std::string& part : share.parts)
+                if (const auto summary = TRY(summary_of(part)))
+                    share.staged.add_all(summary->spans);
             if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))
                 return Kind::kRejected;
+        }
         return Kind::kAccepted;
     }
 
