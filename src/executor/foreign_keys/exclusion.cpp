@@ -7,7 +7,6 @@
 #include "catalog/key_forms.h"
 #include "catalog/partitions.h"
 #include "catalog/spatial/extent.h"
-#include "executor/rows/key_columns.h"
 #include "executor/rows/table_format.h"
 #include "functions/text/text_functions.h"
 #include "planner/deparse/catalog_names.h"
@@ -68,9 +67,6 @@ class Exclusion {
     Status check(const std::vector<Value>& row) {
         std::vector<Value> key = TRY(claim_key(row));
         if (key.empty()) return {};
-        if (std::ranges::any_of(index_.columns, &IndexColumn::user_class) &&
-            !TRY(may_conflict_with_another(key)))
-            return {};
         std::string same;
         for (std::size_t i = 0; i < key.size(); ++i) {
             same += key[i].is_null() ? both_null(i) : is_written(i);
@@ -97,18 +93,6 @@ class Exclusion {
     }
 
   private:
-    /// Returns false if no row conflicts with `key`, except for one that has this very key. This is much cheaper than
-    /// find_pair() with the comparison of images in is_written().
-    Result<bool> may_conflict_with_another(const std::vector<Value>& key) const {
-        std::string sql =
-            fmt::format("SELECT * FROM ({}) other WHERE true", keys_of("", only_table()));
-        for (std::size_t i = 0; i < key.size(); ++i) sql += TRY(conflicts_with(i, "$"));
-        std::vector<Value> first;
-        const std::uint64_t rows =
-            TRY(queries_.inspect({table_.oid}, sql + " LIMIT 2", key, &first, embedded_));
-        return rows > 1 || (rows == 1 && !std::ranges::equal(first, key, same_image));
-    }
-
     static std::string both_null(std::size_t column) {
         return fmt::format(" AND one.k{0} IS NULL AND other.k{0} IS NULL", column + 1);
     }

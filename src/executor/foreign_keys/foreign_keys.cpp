@@ -3,16 +3,12 @@
 #include "catalog/key_equality.h"
 #include "catalog/object_lookup.h"
 #include "catalog/partitions.h"
-#include "common/scoped_value.h"
 #include "common/statement_boundary.h"
 #include "executor/context.h"
 #include "executor/foreign_keys/exclusion.h"
-#include "executor/foreign_keys/referenced_rows.h"
 #include "executor/rows/table_format.h"
 #include "executor/triggers/row_triggers.h"
-#include "executor/triggers/trigger_batch.h"
 #include "functions/text/text_functions.h"
-#include "txn/commit/recent_commits.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -372,21 +368,6 @@ struct Check {
     }
 };
 
-/// Returns true if the event is only a check, which a deferred constraint may postpone.
-bool can_wait(const ConstraintEvent& event) {
-    const ConstraintDescriptor& constraint = event.use.constraint();
-    switch (event.kind) {
-        case ConstraintEvent::Kind::kReferencing:
-        case ConstraintEvent::Kind::kUnique:
-            return true;
-        case ConstraintEvent::Kind::kReferencedDelete:
-            return constraint.on_delete == 'a';
-        case ConstraintEvent::Kind::kReferencedUpdate:
-            return constraint.on_update == 'a';
-    }
-    return false;
-}
-
 }  // namespace
 
 std::string qualified_operator(std::string_view name, Type left, Type right,
@@ -423,90 +404,6 @@ Status process_deferred_event(const DeferredEvent& queued, InternalQueries& quer
                        ? check.unique()
                        : check_exclusion(event.use, event.key, queries, settings);
         });
-}
-
-namespace {
-
-/// Locks the tables of each constraint once per statement.
-class HeldKeys {
-  public:
-    explicit HeldKeys(InternalQueries& queries) : queries_(queries) {}
-
-    /// Refreshes the event's descriptors. Returns false if its constraint has been dropped.
-    Result<bool> renew(ConstraintEvent& event) {
-        const auto [held, is_new] = held_.try_emplace(event.use.constraint().oid);
-        if (is_new) {
-            held->second = event.use;
-            if (!TRY(queries_.hold(*held->second))) held->second.reset();
-        }
-        if (!held->second) return false;
-        const ForeignKeyUse& now = *held->second;
-        if (now.table != event.use.table || now.referenced != event.use.referenced) event.use = now;
-        return true;
-    }
-
-  private:
-    InternalQueries& queries_;
-    std::map<Oid, std::optional<ForeignKeyUse>> held_;
-};
-
-/// Returns the number of events of each trigger.
-Result<std::map<Oid, std::int64_t>> count_trigger_events(const EventQueue& events) {
-    std::map<Oid, std::int64_t> counts;
-    for (std::size_t next = 0; next < events.size();) {
-        for (const DeferredEvent& event : TRY(events.read_batch(next))) {
-            if (const TriggerEvent* trigger = as_trigger(event)) ++counts[trigger_of(*trigger).oid];
-            ++next;
-        }
-    }
-    return counts;
-}
-
-Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& context) {
-    InternalQueries& queries = *context.session.internal;
-    auto* check = std::get_if<ConstraintEvent>(&event);
-    if (check && !TRY(held.renew(*check))) return {};
-    const bool waits = check ? can_wait(*check) && queries.is_deferred(check->use.constraint())
-                             : queries.is_deferred(trigger_of(*as_trigger(event)));
-    if (waits) return queries.defer(std::move(event));
-    Status done = process_deferred_event(event, queries, context.eval.format(), false);
-    // A deferrable key has no unique entry for Transaction::check_duplicate(), so any overwritten read counts.
-    if (!done.ok() && done.error().state() == SqlState::kUniqueViolation && check &&
-        check->kind == ConstraintEvent::Kind::kUnique && TRY(context.transaction.precheck_commit()))
-        return no_serial_order();
-    return done;
-}
-
-}  // namespace
-
-Status process_statement_events(ExecContext& context) {
-    std::shared_ptr<StatementChanges> changes =
-        std::exchange(context.statement.trigger_state, nullptr);
-    if (context.statement.events.empty()) return {};
-    const ScopedValue shared(context.session.internal->trigger_state,
-                             changes ? std::move(changes) : std::make_shared<StatementChanges>());
-    EventQueue events = std::move(context.statement.events);
-    context.statement.queued_keys.clear();
-    HeldKeys held(*context.session.internal);
-    TriggerBatch batch;
-    std::map<Oid, std::int64_t> queued;  // events by trigger
-    if (!context.session.internal->trigger_batch && context.transaction.locks_are_remote())
-        queued = TRY(count_trigger_events(events));
-    const ScopedValue batching(context.session.internal->trigger_batch,
-                               queued.empty() ? context.session.internal->trigger_batch : &batch);
-    while (!events.empty()) {
-        std::vector<DeferredEvent> next = TRY(events.pop_batch());
-        prelock_referenced_rows(next, context);
-        for (DeferredEvent& event : next) {
-            TRY(context.eval.check_interrupts());
-            if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())
-                batch.events_left = queued[trigger_of(*trigger).oid]--;
-            TRY(process_or_defer(std::move(event), held, context));
-            TRY(events.append(context.session.internal->take_events(), context.temp,
-                              context.settings.work_mem_bytes));
-        }
-    }
-    return {};
 }
 
 namespace {
