@@ -126,6 +126,18 @@ Result<SpanSet> GroupLeader::serve(const ListOwnedKeys&, CancelToken&) {
     return ownership().owned;
 }
 
+/// Returns the smallest span around `span` whose bounds are keys of stored rows, or bounds of `within`.
+static Result<KeySpan> widen_to_stored_rows(MvccStore& store, const KeySpan& span,
+                                            const KeySpan& within) {
+    KeySpan wide = within;
+    const auto rows = store.engine().iterate(Family::kRows, within.start, within.end);
+    for (rows->seek(within.start); rows->valid() && rows->key() < span.end; rows->next())
+        if (rows->key() <= span.start) wide.start = rows->key();
+    TRY(rows->status());
+    if (rows->valid()) wide.end = rows->key();
+    return wide;
+}
+
 Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
                                          CancelToken& cancel) {
     KeySpan keys = TRY(measure_leading_rows(host_.store, span, kHandoverBytes)).span;
@@ -137,7 +149,9 @@ Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
     // An earlier call may have given up waiting for its entry.
     if (is_changing_ownership_ || ownership_.outgoing || !ownership_.owned.covers(keys))
         return no_leader_error();
-    if (const std::optional<KeySpan> used = keys_in_use(keys).span) {
+    if (std::optional<KeySpan> used = keys_in_use(keys).span) {
+        // A Byzantine node can lock a key that lies between a row and its history.
+        if (is_checked_) used = TRY(widen_to_stored_rows(host_.store, *used, keys));
         if (used->start == keys.start) return used->end;
         keys.end = used->start;
     }
