@@ -10,7 +10,7 @@ bool has_built_in_order(const OperatorClassDescriptor& of, const Catalog& catalo
         Registry::instance().scalar(class_member(of, true, 1, catalog));
     if (!function || function->signature.arguments != std::vector{of.type, of.type}) return false;
     const std::string_view name = function->signature.name;
-    return name.ends_with("cmp") && !name.ends_with("pattern_cmp");
+    return name.ends_with("cmp") && !name.ends_with("pattern_cmp") && !name.ends_with("imagecmp");
 }
 
 bool compares_by_class(const IndexColumn& key, const Catalog& catalog) {

@@ -146,7 +146,9 @@ const OperatorClassDescriptor* default_user_class(std::string_view method, Oid t
 /// A default class changes how arrays, rows and ranges of its type compare, which would corrupt their existing keys.
 Status check_no_nested_keys(const OperatorClassDescriptor& made, const Catalog& catalog) {
     const auto nests = [&](const IndexColumn& key) {
-        return base_type(key.type).oid != made.type && type_contains(key.type.oid, made.type);
+        const Oid type = base_type(key.type).oid, array = type_info(made.type).array;
+        return type != made.type &&
+               (type_contains(type, made.type) || (array && type_contains(type, array)));
     };
     const auto in_use = [&](std::string_view user, std::string_view name) {
         return error(
@@ -174,9 +176,14 @@ Status check_may_be_default(const OperatorClassDescriptor& made, StatementContex
                      type_info(made.type).name)
             .detail(fmt::format("Operator class \"{}\" already is the default.", other->name));
     if (made.method != "btree" && made.method != "hash") return {};
-    // The executor has fast paths for the other types that have an order.
-    if (const TypeInfo& info = type_info(made.type);
-        info.compare && (info.kind != 'c' || info.oid < kFirstUserOid))
+    const TypeInfo& info = type_info(made.type);
+    // As in PostgreSQL, a domain uses the default class of its base type.
+    if (info.kind == 'd') return {};
+    // The executor has fast paths for the other types that have an order, and passes no collation to a default class.
+    const bool is_replaceable = info.kind == 'e' || info.category == 'R' ||
+                                (info.is_array() && !info.collation) ||
+                                (info.kind == 'c' && info.oid >= kFirstUserOid);
+    if (info.kind == 'p' || (info.compare && !is_replaceable))
         return not_supported(fmt::format(
             "replacing the order and equality of type {} with default operator class \"{}\"", type,
             made.name));

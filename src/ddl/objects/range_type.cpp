@@ -83,9 +83,6 @@ Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
     if (!name.schema.empty()) parts.insert(parts.begin(), name.schema);
     TRY(require_schema_usage(name.schema, context));
     if (const auto chosen = find_user_class({parts, option.location}, "btree", context)) {
-        if (type_info(chosen->type).kind == 'p')
-            return not_supported(
-                fmt::format("the polymorphic operator class \"{}\" in a range type", chosen->name));
         range.operator_class = chosen->oid;
         return check_class_accepts(*chosen, {range.subtype});
     }

@@ -34,9 +34,10 @@ Status use_user_class(IndexColumn& column, const OperatorClassDescriptor& chosen
     TRY(check_class_accepts(chosen, column.type));
     column.user_class = chosen.oid;
     const bool is_hash = chosen.method == "hash";
-    if (!is_hash && type_info(chosen.type).kind == 'p')
+    if (!is_hash && type_info(chosen.type).kind == 'p' && type_info(column.type.oid).collation)
         return not_supported(
-            fmt::format("the polymorphic operator class \"{}\" in a partition key", chosen.name));
+            fmt::format("the polymorphic operator class \"{}\" in a partition key with a collation",
+                        chosen.name));
     const int number = is_hash ? 2 : 1;
     const Oid member = class_member(chosen, true, number, catalog);
     const ScalarFunction* function = catalog.function(member);
@@ -71,9 +72,12 @@ Status use_partition_class(IndexColumn& column, const ast::ObjectName& name,
                      method);
     if (name.base() == default_class) return {};
     // Without a collation, all classes for strings compare bytes.
-    if (default_class == "text_ops" && !has_collated_keys(column) &&
-        (name.base() == "varchar_ops" || name.base() == "text_pattern_ops" ||
-         name.base() == "varchar_pattern_ops")) {
+    const bool is_string_class =
+        default_class == "text_ops"
+            ? name.base() == "varchar_ops" || name.base() == "text_pattern_ops" ||
+                  name.base() == "varchar_pattern_ops"
+            : default_class == "bpchar_ops" && name.base() == "bpchar_pattern_ops";
+    if (is_string_class && !has_collated_keys(column)) {
         column.operator_class = name.base();
         return {};
     }

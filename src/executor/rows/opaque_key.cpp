@@ -14,9 +14,10 @@
 namespace aerolith {
 namespace {
 
-const ScalarFunction* container_comparison(const TypeInfo& type) {
+const ScalarFunction* built_in_key_comparison(const TypeInfo& type) {
     return Registry::instance()
         .scalars(type.is_array()    ? "btarraycmp"
+                 : type.kind == 'e' ? "enum_cmp"
                  : type.kind == 'r' ? "range_cmp"
                  : type.kind == 'm' ? "multirange_cmp"
                                     : "btrecordcmp")
@@ -81,7 +82,7 @@ Result<OpaqueKeyOrder> OpaqueKeyOrder::of(const IndexDescriptor& index, ExecCont
         if (!is_opaque(column)) continue;
         const Type base = base_type(column.type);
         if (!column.user_class) {
-            order.columns_.push_back({container_comparison(type_info(base.oid)), base});
+            order.columns_.push_back({built_in_key_comparison(type_info(base.oid)), base});
             continue;
         }
         const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);

@@ -86,7 +86,9 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
         return Lookup3::of(database_bytes(text, buffer));
     }
     const TypeInfo& info = type_info(type);
-    if (contains_user_order(type)) return extended_hash_of(type, value, kPartitionHashSeed);
+    // The key's class is the built-in one, so a default class of the type itself must not change the hash.
+    if (info.kind != 'e' && contains_user_order(info.is_array() ? info.element : type))
+        return extended_hash_of(type, value, kPartitionHashSeed);
     if (!info.encode_key)
         return error(SqlState::kUndefinedFunction,
                      "could not identify an extended hash function for type {}",

@@ -3,6 +3,7 @@
 #include "catalog/key_equality.h"
 #include "planner/logical/operators.h"
 #include "types/array/array.h"
+#include "types/range/user_order.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -21,7 +22,8 @@ const Expr& unconverted_array(const Expr& list) {
 bool equality_implies_identity(Type type) {
     using namespace type_oid;
     const Oid base = base_type(type).oid;
-    return is_integer_type(base) || is_datetime_type(base) || type_info(base).kind == 'e' ||
+    return is_integer_type(base) || is_datetime_type(base) ||
+           (type_info(base).kind == 'e' && !contains_user_order(base)) ||
            std::ranges::count(std::array{kBool, kText, kVarchar, kName, kOid, kUuid, kBytea},
                               base) > 0;
 }

@@ -97,12 +97,13 @@ std::string index_column_options(CatalogView& session, const IndexDescriptor& in
     if (const OperatorClass* added =
             options.empty() ? nullptr : find_extension_class(column, index.method))
         column.operator_class = added->name;
-    // Otherwise a restore would choose the user-defined default class of a composite type.
+    // Otherwise a restore would choose the user-defined default class of the type.
     const TypeInfo& type = type_info(base_type(column.type).oid);
     for (const auto& [oid, each] : session.catalog().objects<OperatorClassDescriptor>())
-        if (type.kind == 'c' && !column.user_class && each->is_default && each->type == type.oid &&
+        if ((index.method == "btree" || index.method == "hash") && column.operator_class.empty() &&
+            !column.user_class && each->is_default && each->type == type.oid &&
             each->method == index.method)
-            column.operator_class = "record_ops";
+            column.operator_class = default_class_name(column.type);
     return index_column_options(session, column, options);
 }
 

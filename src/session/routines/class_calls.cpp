@@ -4,6 +4,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "session/backend/backend.h"
 #include "types/text/collation.h"
+#include "types/user_defined/user_defined_type.h"
 #include "types/user_defined/value_order.h"
 
 namespace aerolith {
@@ -25,10 +26,7 @@ class SessionClassCalls final : public ClassCalls {
 
     Result<int> compare(Oid btree_class, const Collation* collation, Datum left,
                         Datum right) override {
-        const Member member = TRY(find_member(btree_class, true, 1));
-        return TRY(call(member, {member.type, member.type}, {left, right}, type_oid::kInt4,
-                        collation))
-            .as<std::int32_t>();
+        return call_comparison(TRY(find_member(btree_class, true, 1)), collation, left, right);
     }
 
     Result<int> compare_bounds(Oid range, Datum left, Datum right) override {
@@ -36,7 +34,10 @@ class SessionClassCalls final : public ClassCalls {
         if (!type) return no_comparison_for(range, false);
         if (!type->range->operator_class)
             return ValueOrder(type->range->subtype).compare(left, right);
-        return compare(type->range->operator_class, find_collation(type->collation), left, right);
+        Member member = TRY(find_member(type->range->operator_class, true, 1));
+        if (type_info(member.type).kind == 'p')
+            member.operand = base_type({type->range->subtype}).oid;
+        return call_comparison(member, find_collation(type->collation), left, right);
     }
 
     Result<bool> equals(Oid hash_class, Datum left, Datum right) override {
@@ -59,8 +60,16 @@ class SessionClassCalls final : public ClassCalls {
   private:
     struct Member {
         const ScalarFunction* function;
-        Oid type;  // of the class
+        Oid type;     // of the class
+        Oid operand;  // the type of the values, which differs if the class is polymorphic
     };
+
+    Result<int> call_comparison(const Member& member, const Collation* collation, Datum left,
+                                Datum right) {
+        return TRY(call(member, {member.type, member.type}, {left, right}, type_oid::kInt4,
+                        collation))
+            .as<std::int32_t>();
+    }
 
     Result<Member> find_member(Oid of, bool is_function, int number) {
         const Catalog& catalog = *TRY(retained_catalog());
@@ -73,7 +82,7 @@ class SessionClassCalls final : public ClassCalls {
                         : op        ? op->function
                                     : kInvalidOid;
         if (const ScalarFunction* function = catalog.function(oid))
-            return Member{function, chosen->type};
+            return Member{function, chosen->type, chosen->type};
         return error(SqlState::kUndefinedFunction,
                      "operator class \"{}\" of access method {} is missing {} {} for type {}",
                      chosen->name, chosen->method, is_function ? "support function" : "operator",
@@ -95,7 +104,7 @@ class SessionClassCalls final : public ClassCalls {
         if (const Routine* routine = function->routine) {
             if (!authority_of(session_).owns(routine->descriptor.owner, role))
                 role = routine->descriptor.owner;
-            if (collation && type_info(member.type).collation && !routine->native &&
+            if (collation && type_info(member.operand).collation && !routine->native &&
                 !routine->descriptor.standard_body)
                 function = &routine->with_collation(*collation).scalar;
         }
@@ -103,8 +112,11 @@ class SessionClassCalls final : public ClassCalls {
                                           ScopedRoleSwitch::SearchPath::kKept);
         TRY(restricted.use_safe_search_path());
         std::vector<Vector> operands;
-        for (const Datum value : values)
-            operands.emplace_back(Type{types[operands.size()]}, 1).set(0, value);
+        for (const Datum value : values) {
+            const Oid declared = types[operands.size()];
+            operands.emplace_back(Type{declared == member.type ? member.operand : declared}, 1)
+                .set(0, value);
+        }
         Vector out({result}, 1);
         TRY(call_function(*function, session_.eval(), operands, 1, out));
         if (out.is_null(0))

@@ -28,6 +28,12 @@ std::string binary_image(Physical physical, Datum value) {
     });
 }
 
+/// Equivalent to contains_user_order() for enums and ordered built-in types, but cheaper.
+bool has_replaced_order(const TypeInfo& type) {
+    if (type.kind == 'e' || type.category == 'R') return default_class_of(type.oid) != kInvalidOid;
+    return type.category == 'A' && contains_user_order(type.oid);
+}
+
 /// The keys that one fiber has given to the values of one type.
 class TypeDictionary {
   public:
@@ -99,7 +105,8 @@ TypeDictionary& running_dictionary(Oid type) {
 
 void append_transient_key(Oid oid, Datum value, std::string& out) {
     const TypeInfo& given = type_info(oid);
-    if (given.encode_key && (oid < kFirstUserOid ? given.category != 'P' : given.kind == 'e'))
+    if (given.encode_key && (oid < kFirstUserOid ? given.category != 'P' : given.kind == 'e') &&
+        !has_replaced_order(given))
         return given.encode_key(value, out);
     const TypeInfo& type = type_info(base_type({oid}).oid);
     if (default_class_of(type.oid) || equality_class_of(type.oid) ||

@@ -52,7 +52,9 @@ bool contains_user_order(Oid type) {
     return any_nested_type(type, [](Oid nested) {
         if (nested < kFirstCatalogType) {
             const TypeInfo* built_in = find_type(nested);
-            if (!built_in || built_in->compare) return false;
+            if (!built_in ||
+                (built_in->compare && !built_in->is_array() && built_in->category != 'R'))
+                return false;
             if (built_in->is_array() && contains_user_order(built_in->element)) return true;
         }
         return is_user_ordered_range(nested) || default_class_of(nested) ||

@@ -13,6 +13,7 @@
 #include "planner/bind/resolve.h"
 #include "planner/logical/make.h"
 #include "types/user_defined/user_defined_type.h"
+#include "types/user_defined/value_order.h"
 
 namespace aerolith {
 namespace {
@@ -130,12 +131,34 @@ class PartitionConditions {
         std::vector<ExprPtr> operands = expr_list(keys_[at]->clone(), constant(at, value));
         if (context_.recorder.is_on())
             return call_class_operator(column.user_class, op, std::move(operands));
+        const auto chosen =
+            context_.environment.catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+        if (type_info(chosen->type).kind == 'p')
+            return compare_polymorphic(*chosen, op, std::move(operands));
         operands.push_back(make_constant(
             Value::of({type_oid::kOid}, static_cast<std::int32_t>(column.user_class))));
         operands.push_back(make_constant(Value::text(class_collation(column, parent_))));
         ExprPtr order =
             TRY(call_builtin(context_, "aerolith_compare_by_class", std::move(operands), -1));
         return make_comparison(op, std::move(order), make_constant(Value::int4(0)));
+    }
+
+    /// Calls the comparison function directly, because it needs the type of its operands. A NULL result matches no bound.
+    Result<ExprPtr> compare_polymorphic(const OperatorClassDescriptor& chosen, std::string_view op,
+                                        std::vector<ExprPtr> operands) {
+        const Catalog& catalog = context_.environment.catalog;
+        const Oid type = operands[1]->type.oid;
+        const ScalarFunction* function = catalog.function(class_member(chosen, true, 1, catalog));
+        if (!function) return no_comparison_for(type, false);
+        operands[0] = TRY(context_.coercer.coerce_argument(std::move(operands[0]), type));
+        const auto unchecked = context_.uses.without_calls();
+        if (function->routine) TRY(context_.uses.use_routine(*function->routine));
+        ExprPtr order = make_expr(ExprKind::kFunction, {type_oid::kInt4}, std::move(operands));
+        order->payload = FunctionCall{function, nullptr};
+        return make_expr(
+            ExprKind::kCoalesce, {type_oid::kBool},
+            expr_list(make_comparison(op, std::move(order), make_constant(Value::int4(0))),
+                      make_constant(Value::boolean(false))));
     }
 
     Result<ExprPtr> call_class_operator(Oid btree_class, std::string_view meaning,
@@ -152,7 +175,8 @@ class PartitionConditions {
                          "operator class \"{}\" of the partition key is missing operator {}",
                          chosen->name, strategy);
         for (ExprPtr& operand : operands)
-            operand = TRY(context_.coercer.coerce_argument(std::move(operand), chosen->type));
+            if (type_info(chosen->type).kind != 'p')
+                operand = TRY(context_.coercer.coerce_argument(std::move(operand), chosen->type));
         ExprPtr call = make_expr(ExprKind::kFunction, {type_oid::kBool}, std::move(operands));
         call->payload = FunctionCall{function, op};
         return call;
