@@ -24,14 +24,11 @@ CALL emit('default_classes.def', $$
     SELECT format('{"%s", "%s", %s},', opcname, amname, opcintype)
     FROM pg_opclass c JOIN pg_am m ON m.oid = opcmethod WHERE opcdefault ORDER BY c.oid $$);
 
--- The index support functions that SQL cannot call in AerolithDB, as TypeFunction initializers.
+-- The index support functions that SQL cannot call, as TypeFunction initializers.
 CALL emit('index_support_functions.def', $$
     SELECT format('{%s, "%s", %s, "%s", Volatility{%L}, %s},', oid, proname, prorettype, proargtypes, provolatile,
                   proisstrict::text)
-    FROM pg_proc WHERE oid IN (SELECT amproc FROM pg_amproc)
-        AND ('internal'::regtype = ANY (proargtypes) OR proname ~ '^(gin_|spg_|hash_aclitem|in_range)|_cmp_|_pattern_cmp'
-             OR proname ~ '^bt(char|float48|float84|nametext|textname|oidvector|recordimage|tid)cmp')
-    ORDER BY oid $$);
+    FROM pg_proc WHERE oid IN (SELECT amproc FROM pg_amproc) AND 'internal'::regtype = ANY (proargtypes) ORDER BY oid $$);
 
 -- KEY(oid, name, table, 'p' for primary or 'u' for unique, column numbers): the keys of the system tables.
 CALL emit('keys.def', $$
