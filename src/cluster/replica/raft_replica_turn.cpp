@@ -20,6 +20,11 @@ void RaftReplica::begin_turn() {
     notify_leader_awake();
     end_handover();
     if (lacks_state() && core_->leads() && !lease_.released()) take(begin_handover(0));
+    // A leader's messages normally trigger the snapshot, but there are none if all voters lack the rows.
+    if (lacks_group_rows() && !is_spare() &&
+        (core_->leads() || runtime_.clock.monotonic_nanos() >= timers_.next_tick()) &&
+        is_voter(core_->status().configuration, self()))
+        ask_for_state();
     if (is_witness()) hand_over_as_witness();
     compact();
 }

@@ -10,6 +10,8 @@ namespace aerolith::sim {
 bool run_guard_scenarios(std::uint64_t seeds);
 /// Counts the calls to the system group for each kind of transaction, and takes the quorum from one of two groups.
 bool run_scale_scenarios();
+/// Checks that groups become available again after scripted faults.
+bool run_recovery_scenarios();
 /// Gives each node of two clusters the same load, and compares their busiest nodes apart from the oracle.
 bool compare_group_load(std::uint64_t few_nodes, std::uint64_t many_nodes);
 
