@@ -10,7 +10,8 @@ namespace aerolith {
 
 // Multiplexes the frames of several Raft groups into one message between two nodes:
 //   message = { group(u64) frame(u32 size, bytes) }*
-// A frame is a RaftFrame (raft_frame.h), except for kHeartbeatGroup (node_liveness.h) and kLeaderAnnouncementGroup (leader_announcer.h).
+// A frame is a RaftFrame (raft_frame.h), except for kLeaderAnnouncementGroup (leader_announcer.h) and kHeartbeatGroup.
+// The latter is empty, and keeps nodes in contact that share no group.
 
 inline constexpr std::uint64_t kHeartbeatGroup = 0;
 inline constexpr std::uint64_t kLeaderAnnouncementGroup = UINT64_MAX;

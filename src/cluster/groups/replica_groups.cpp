@@ -25,7 +25,7 @@ ReplicaGroups::ReplicaGroups(ReplicaGroupsOptions options, MvccStore& store, Log
       send_(std::move(send)),
       fetch_(std::move(fetch)),
       exports_(runtime.clock),
-      pulse_(runtime.random.next(), options_.replica.raft.election_timeout) {}
+      liveness_(options_.replica.raft.election_timeout) {}
 
 ReplicaGroups::~ReplicaGroups() {
     stop();
@@ -49,9 +49,7 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     RaftReplicaOptions options = options_.replica;
     options.raft.group = group;
     options.founder = options.founder && group == kSystemGroup;
-    // Reads need the leader lease.
-    if (group != kSystemGroup || !options_.system_quiesces) options.quiesce_after = 0;
-    options.last_contact = [this](RaftNode node) { return pulse_.part_at(node); };
+    options.last_contact = [this](RaftNode node) { return liveness_.last_contact(node); };
     if (group == kSystemGroup)  // a GroupCopy polls instead
         options.need_state = [this] { takeover_->begin(); };
     options.on_conviction = [this, group](const Evidence& evidence) { share(group, evidence); };
@@ -161,14 +159,10 @@ void ReplicaGroups::start(Report report) {
 void ReplicaGroups::beat() {
     if (!stepper_->is_alive()) return;
     std::string message;
-    append_group_frame(message, kHeartbeatGroup, pulse_.beat());
+    append_group_frame(message, kHeartbeatGroup, {});
     for (const RaftMember& member : system_->status().configuration) {
         if (member.id != system_->self()) send_(member.id, message);
     }
-}
-
-void ReplicaGroups::lose(RaftNode node) {
-    for (const auto& replica : all()) replica->lost(node);
 }
 
 void ReplicaGroups::disconnected(RaftNode node) {
@@ -176,8 +170,8 @@ void ReplicaGroups::disconnected(RaftNode node) {
 }
 
 void ReplicaGroups::keep_alive() {
-    for (RaftNode node : pulse_.newly_timed_out(runtime_.clock.monotonic_nanos())) lose(node);
-    if (options_.system_quiesces || list().size() > 1) beat();
+    liveness_.tick(runtime_.clock.monotonic_nanos());
+    if (list().size() > 1) beat();
     for (const auto& replica : all()) {
         // A former member of a commit group would take a heartbeat for its promotion, and fetch the rows again.
         const bool skips_spares = replica.get() != system_;
@@ -237,8 +231,6 @@ void ReplicaGroups::receive(RaftNode from, std::string_view message) {
         if (group == kLeaderAnnouncementGroup)
             (void)LeaderAnnouncer::hear(from, frame,
                                         [this](std::uint64_t told) { return find(told); });
-        if (group == kHeartbeatGroup && pulse_.beats(from, frame, runtime_.clock.monotonic_nanos()))
-            lose(from);
     });
 }
 

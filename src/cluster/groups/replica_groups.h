@@ -19,8 +19,6 @@ struct ReplicaGroupsOptions {
     std::function<void(const std::vector<Shard>&)> on_map;
     /// Called before a snapshot replaces the node's data. No reads may be running when it returns.
     std::function<void()> before_install;
-    /// Whether the system group is also quiesced when idle. A quiesced leader has no lease.
-    bool system_quiesces = false;
     /// Returns whether the node has the only copy of some rows.
     std::function<bool(RaftNode)> has_only_copy = [](RaftNode) { return false; };
     /// Returns the nodes that can be asked for a snapshot.
@@ -64,7 +62,9 @@ class ReplicaGroups {
     /// Dispatches the frames of a message from another node to the replicas.
     void receive(RaftNode from, std::string_view message);
     /// Records that a fragment of a message has arrived from `from`, as a sign that the node is alive.
-    void record_contact(RaftNode from) { pulse_.part(from, runtime_.clock.monotonic_nanos()); }
+    void record_contact(RaftNode from) {
+        liveness_.record_contact(from, runtime_.clock.monotonic_nanos());
+    }
     /// Reports that the connection to the node has closed.
     void disconnected(RaftNode node);
     /// Serves another node's request for snapshot data. Callable from any thread.
@@ -82,7 +82,6 @@ class ReplicaGroups {
     std::shared_ptr<RaftReplica> make(std::uint64_t group);
     void keep_alive();
     void beat();
-    void lose(RaftNode node);
     // REQUIRES: create_mutex_ held.
     Status begin(RaftReplica& replica);
     Status create(std::uint64_t group);
@@ -109,7 +108,7 @@ class ReplicaGroups {
     FetchState fetch_;
     Report report_ = [](Severity, const std::string&) {};
     SnapshotExports exports_;
-    NodeLiveness pulse_;
+    NodeLiveness liveness_;
     LeaderAnnouncer lead_news_;
 
     std::mutex create_mutex_;  // serializes creation; lock before mutex_

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 32;
+constexpr std::uint32_t kNewestClusterVersion = 33;
 bool simulates_next_release = false;
 
 }  // namespace

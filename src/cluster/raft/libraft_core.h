@@ -23,9 +23,7 @@ class LibraftCore final : public RaftCore {
     RaftUpdate snapshot_persisted() override;
     RaftUpdate snapshot_taken(RaftSnapshot snapshot, RaftIndex trailing) override;
     RaftUpdate announce_commit() override;
-    bool all_caught_up() const override;
     RaftIndex match_index(RaftNode member) const override;
-    RaftUpdate wake() override;
     void extend_leadership() override {
         if (leads()) raft_.election_timer_start = now();
     }

@@ -122,43 +122,9 @@ RaftUpdate LibraftCore::announce_commit() {
     return finish();
 }
 
-bool LibraftCore::all_caught_up() const {
-    if (!leads() || promoting_ != 0 || installing_ || commit_ != log_.last_index()) return false;
-    const std::pair<RaftTerm, RaftIndex> said(raft_current_term(&raft_), commit_);
-    for (unsigned i = 0; i < raft_.configuration.n; ++i) {
-        const raft_server& member = raft_.configuration.servers[i];
-        if (member.id == options_.self || member.role == RAFT_SPARE) continue;
-        const auto told = sent_commit_.find(member.id);
-        if (told == sent_commit_.end() || told->second < said || match_index(member.id) < commit_)
-            return false;
-    }
-    return true;
-}
-
 RaftIndex LibraftCore::match_index(RaftNode member) const {
     raft_index match = 0;
     return leads() && raft_match_index(&raft_, member, &match) == 0 ? match : 0;
-}
-
-/// Replays each member's last acknowledgement, because libraft steps down if too few have responded recently.
-RaftUpdate LibraftCore::wake() {
-    if (stopped_ || !leads()) return finish();
-    std::vector<RaftMessage> answers;
-    for (unsigned i = 0; i < raft_.configuration.n; ++i) {
-        const raft_server& member = raft_.configuration.servers[i];
-        raft_index match = 0;
-        const auto last = answers_.find(member.id);
-        if (member.id == options_.self || member.role == RAFT_SPARE || last == answers_.end() ||
-            raft_match_index(&raft_, member.id, &match) != 0)
-            continue;
-        answers.push_back({options_.group, member.id, options_.self, raft_current_term(&raft_),
-                           AppendEntriesResult{0, match, last->second.last.features,
-                                               last->second.last.capacity}});
-    }
-    for (const RaftMessage& answer : answers) {
-        if (!stopped_) receive_part(answer);
-    }
-    return finish();
 }
 
 bool LibraftCore::fill_from_log(RaftMessage& out, const raft_message& message) {

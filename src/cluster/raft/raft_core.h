@@ -108,13 +108,8 @@ class RaftCore {
     /// entries or heartbeat. Call after processing a batch of updates.
     virtual RaftUpdate announce_commit() = 0;
 
-    /// Returns whether this replica is the leader, its whole log is committed, and every voter and standby has that log
-    /// and has been sent the commit index.
-    virtual bool all_caught_up() const = 0;
     /// Returns the highest index that `member` has acknowledged, or 0 if this replica is not the leader.
     virtual RaftIndex match_index(RaftNode member) const = 0;
-    /// Resumes a quiesced group. A leader continues as if all members had just responded.
-    virtual RaftUpdate wake() = 0;
     /// Reports to a leader that a majority is known to be alive, so that it does not step down for lack of responses
     /// within the next election timeout.
     virtual void extend_leadership() = 0;

@@ -15,12 +15,8 @@ class ElectionTimers {
         : timeout_(nanos(options.election_timeout)), heartbeat_(nanos(options.heartbeat)) {}
 
     void set_core_deadline(RaftMillis timer) { core_deadline_ = nanos(timer); }
-    /// Returns when the core has asked to be ticked.
-    std::int64_t core_deadline() const { return core_deadline_; }
-    /// Returns core_deadline(), postponed by stagger() or a slow write.
+    /// Returns when the core has asked to be ticked, or later after a slow write.
     std::int64_t next_tick() const { return std::max(core_deadline_, tick_from_); }
-    /// Postpones the next tick by a random fraction of the election timeout.
-    void stagger(std::int64_t now, Random& random) { postpone(now, timeout_, random); }
 
     /// Withholds votes for an election timeout if the replica `may_have_followed` a leader before its restart.
     void start(std::int64_t now, bool may_have_followed) {

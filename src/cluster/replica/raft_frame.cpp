@@ -5,7 +5,7 @@
 namespace aerolith {
 
 namespace {
-constexpr std::uint8_t kVersion = 3;
+constexpr std::uint8_t kVersion = 4;
 }
 
 std::string encode_frame(const RaftFrame& frame) {
@@ -20,7 +20,6 @@ std::string encode_frame(const RaftFrame& frame) {
         encode_attestation(writer.bytes(), statement);
     writer.put(static_cast<std::uint32_t>(frame.evidence.size()));
     for (const std::string& evidence : frame.evidence) writer.put(std::string_view(evidence));
-    writer.put(frame.rest);
     writer.put(std::string_view(frame.backing));
     if (frame.deposed != 0) writer.put(frame.deposed);
     return writer.take();
@@ -46,7 +45,6 @@ Result<RaftFrame> decode_frame(std::string_view bytes) {
     const auto accusations = TRY(reader.get<std::uint32_t>());
     for (std::uint32_t i = 0; i < accusations; ++i)
         frame.evidence.emplace_back(TRY(reader.get_string()));
-    frame.rest = TRY(reader.get<RaftQuiesce>());
     frame.backing = TRY(reader.get_string());
     if (!reader.at_end()) frame.deposed = TRY(reader.get<RaftTerm>());
     return frame;

@@ -9,15 +9,6 @@
 
 namespace aerolith {
 
-/// Handshake for quiescing an idle Raft group. In a quiesced group the leader sends no heartbeats, and followers start
-/// no election as long as the leader's node is alive.
-enum class RaftQuiesce : std::uint8_t {
-    kNone = 0,
-    kProposed = 1,  ///< the leader proposes quiescing to a follower that is fully caught up
-    kAgreed = 2,    ///< the follower's acceptance of kProposed
-    kAwake = 3  ///< an active follower wakes a leader that seems quiesced; the frame has no messages
-};
-
 /// The envelope in which one replica sends Raft messages and related data to another replica of its group.
 struct RaftFrame {
     std::int64_t sent_at = 0;  ///< monotonic nanoseconds on the sender's clock
@@ -34,7 +25,6 @@ struct RaftFrame {
     std::vector<SignedAttestation> statements;
     /// Encoded proofs that nodes are Byzantine; see signing/evidence.h.
     std::vector<std::string> evidence;
-    RaftQuiesce rest = RaftQuiesce::kNone;
     /// The quorum certificates and other proofs for `messages`, as an encoded Backing. Used only in byzantine mode.
     std::string backing;
     /// In byzantine mode: the sender no longer follows the leader of this term. 0: none.
@@ -42,8 +32,8 @@ struct RaftFrame {
 };
 
 /// Encodes the frame as version(u8) sent_at(i64) echo_term(u64) echo(i64) released(u8) count(u32) message(u32 size,
-/// bytes)* certified(u64) count(u32) attestation* count(u32) evidence(u32 size, bytes)* quiesce_signal(u8) backing(u32
-/// size, bytes) [ deposed(u64), omitted if 0 ].
+/// bytes)* certified(u64) count(u32) attestation* count(u32) evidence(u32 size, bytes)* backing(u32 size, bytes)
+/// [ deposed(u64), omitted if 0 ].
 std::string encode_frame(const RaftFrame& frame);
 /// Decodes a frame. Safe for untrusted input: returns an error if it is malformed.
 Result<RaftFrame> decode_frame(std::string_view bytes);

@@ -106,7 +106,7 @@ void RaftReplica::receive(RaftNode from, std::string_view bytes) {
 bool RaftReplica::can_wait(const RaftFrame& frame) const {
     DEBUG_ASSERT(is_held(mutex_));
     if (!announcer_.is_delaying() || gate_.is_byzantine_mode() || frame.messages.size() != 1 ||
-        frame.rest != RaftQuiesce::kNone || !frame.evidence.empty())
+        !frame.evidence.empty())
         return false;
     const RaftMessage& message = frame.messages[0];
     const auto* result = std::get_if<AppendEntriesResult>(&message.body);
@@ -205,6 +205,13 @@ bool RaftReplica::leader_is_sending() const {
            now - options_.last_contact(status.leader) <= nanos(options_.raft.election_timeout);
 }
 
+void RaftReplica::disconnected(RaftNode node) {
+    if (status().leader != node) return;
+    enqueue([this, node] {
+        if (core_->status().leader == node) timers_.clear_leader_contact();
+    });
+}
+
 /// Busy followers respond late. For a while that is no reason to step down, because another leader would not get faster
 /// responses.
 bool RaftReplica::majority_is_alive() const {
@@ -235,7 +242,6 @@ void RaftReplica::take_inbox() {
         std::swap(inbox, inbox_);
         if (is_quiet && inbox.requests.empty()) inbox_.late.swap(inbox.late);
     }
-    if ((!inbox.proposals.empty() && core_->leads()) || !inbox.requests.empty()) stir();
     for (Proposal& proposal : inbox.proposals) waiting_.push_back(std::move(proposal));
     for (auto& [from, frame] : inbox.late) take_frame(from, std::move(frame));
     for (auto& [from, frame] : inbox.frames) take_frame(from, std::move(frame));
@@ -256,7 +262,11 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
     }
     if (frame.deposed != 0)
         take_complaint({frame.deposed, 0, fmt::format("node {} has deposed it", from), from});
-    handle_quiesce_signal(from, frame);
+    // A vote request from the leader means that it has stepped down, although its node keeps sending.
+    if (!frame.messages.empty() &&
+        std::holds_alternative<RequestVote>(frame.messages.back().body) &&
+        core_->status().leader == from)
+        timers_.clear_leader_contact();
     if (lacks_group_rows() && !frame.messages.empty()) {
         ask_for_state();
         if (is_spare()) return;  // it must not be promoted before it has the rows
@@ -327,8 +337,6 @@ void RaftReplica::take(RaftUpdate update) {
         write_first_ = true;
     }
     gate_.set_term(hard_state_.term, core_->leads());
-    if (update.hard_state || update.install || !update.appends.empty())
-        quiescence_.record_activity(runtime_.clock.monotonic_nanos());
     if (update.install) begin_install(std::move(*update.install));
     for (RaftAppend& append : update.appends) {
         // If a leader lost the demotion of the only other voter in a crash, neither could win an election.
@@ -431,7 +439,7 @@ void RaftReplica::publish() {
     is_spare_.store(is_spare);
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     // A voter drops a silent leader by starting an election, which a standby never does.
-    if (is_system_standby(group(), status, self()) && !is_quiesced() &&
+    if (is_system_standby(group(), status, self()) &&
         timers_.leader_contact_at() < now - nanos(options_.raft.election_timeout) &&
         !leader_is_sending())
         status.leader = 0;

@@ -11,7 +11,6 @@
 #include "cluster/replica/leadership.h"
 #include "cluster/replica/log_retention.h"
 #include "cluster/replica/proposal_queue.h"
-#include "cluster/replica/quiescence.h"
 #include "cluster/replica/raft_frame.h"
 #include "cluster/replica/raft_lease.h"
 #include "cluster/replica/raft_proposals.h"
@@ -43,8 +42,6 @@ struct RaftReplicaOptions {
     /// Returns when any bytes were last received from a node, in monotonic nanoseconds. This keeps a node that is
     /// sending a large message from being considered dead.
     std::function<std::int64_t(RaftNode)> last_contact = [](RaftNode) { return INT64_MIN / 2; };
-    /// Idle time after which the group is quiesced; 0 disables quiescing.
-    RaftMillis quiesce_after = 0;
     /// If the node belongs to no group yet, bootstraps a one-member group from its existing data.
     bool founder = false;
     std::chrono::microseconds log_poll{50};
@@ -100,14 +97,9 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void receive(RaftNode from, std::string_view frame);
     /// REQUIRES: called on the replica's thread.
     const SigningGate& gate() const { return gate_; }
-    /// Reports that a node has timed out or restarted. Wakes the group if it was quiesced under that leader.
-    /// Thread-safe.
-    void lost(RaftNode node);
     /// Reports that the connection to a node has closed. Other traffic from that node then no longer counts as a sign
     /// that it is still the leader. Thread-safe.
     void disconnected(RaftNode node);
-    /// Returns whether the group is quiesced.
-    bool is_quiesced() const { return quiescence_.leader() != 0; }
     /// Returns whether this replica is a spare: a group member that receives no log and learns the leader from
     /// on_leader_announcement().
     bool is_spare() const { return is_spare_.load(); }
@@ -326,13 +318,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void end_handover();
     bool may_campaign() const;
     bool is_time_to_tick() const;
-    // Quiescing and waking; see raft_replica_quiesce.cpp.
-    void stir();
-    bool may_quiesce() const;
-    void handle_quiesce_signal(RaftNode from, const RaftFrame& frame);
-    void notify_leader_awake();
-    RaftQuiesce quiesce_signal_for(RaftNode to);
-    bool agrees_to_quiesce(RaftNode with);
 
     void gossip();
     /// On the leader, proposes new evidence so that it becomes part of the replicated state.
@@ -381,7 +366,6 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     // Each of these states which of its methods other threads may call.
     PublishedLease published_lease_;
     SnapshotRecovery recovery_;
-    Quiescence quiescence_{options_.raft.self, options_.quiesce_after};
     LogRetention retention_{options_.kept_bytes};
     CommitAnnouncer announcer_;
 

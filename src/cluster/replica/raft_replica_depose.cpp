@@ -17,7 +17,6 @@ void RaftReplica::take_complaint(Deposition deposition) {
     deposition.leader = core_->status().leader;
     deposed_.depose(deposition, runtime_.clock.monotonic_nanos(), options_.raft.election_timeout);
     timers_.clear_leader_contact();
-    stir();
     if (options_.on_deposition) options_.on_deposition(group(), deposition);
 }
 

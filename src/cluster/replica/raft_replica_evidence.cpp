@@ -51,7 +51,6 @@ void RaftReplica::record_evidence() {
         if (!evidence_.begin_recording(node)) continue;
         if (!convicts(gate_.context(), *options_.signing.signatures, evidence))
             continue;  // found in another group, and verifiable only there
-        stir();
         const std::string bytes = encode_evidence(evidence);
         auto entry = std::make_shared<const std::string>(encode_entry(SetEvidence{node, bytes}));
         waiting_.push_back(

@@ -49,7 +49,7 @@ void RaftReplica::suspend() {
         recovery_.suspend();
         machine_.hide();
     }
-    enqueue([] {});  // wakes a quiesced group
+    look_again();
 }
 
 bool RaftReplica::suspend_unless_past(RaftIndex index) {

@@ -8,8 +8,7 @@ void RaftReplica::keep_alive(const Send& send) {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     std::lock_guard lock(mutex_);
     const std::int64_t silent = now - heartbeats_.sent_at();
-    if (!is_stepped_ || is_quiesced() || silent < 3 * nanos(options_.raft.heartbeat) / 2 ||
-        silent > kBusyNanos)
+    if (!is_stepped_ || silent < 3 * nanos(options_.raft.heartbeat) / 2 || silent > kBusyNanos)
         return;
     heartbeats_.repeat(now, send);
 }
@@ -99,7 +98,6 @@ void RaftReplica::send_messages() {
         frame.certified = gate_.signs() ? gate_.certified() : 0;
         frame.echo = lease_.echo_to(to, term);
         frame.echo_term = frame.echo == 0 ? 0 : term;
-        frame.rest = quiesce_signal_for(to);
         // Split large batches into several frames to respect the network's message size limit.
         std::size_t bytes = 0;
         for (RaftMessage& message : messages) {

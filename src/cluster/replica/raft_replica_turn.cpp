@@ -17,7 +17,6 @@ void RaftReplica::begin_turn() {
         if (core_->leads() && !is_deposed() && majority_is_alive()) core_->extend_leadership();
         take(core_->tick());
     }
-    notify_leader_awake();
     end_handover();
     if (lacks_state() && core_->leads() && !lease_.released()) take(begin_handover(0));
     // A leader's messages normally trigger the snapshot, but there are none if all voters lack the rows.
@@ -31,8 +30,7 @@ void RaftReplica::begin_turn() {
 
 bool RaftReplica::is_time_to_tick() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    return !is_quiesced() && !is_spare() && now >= timers_.next_tick() && !leader_is_sending() &&
-           may_campaign();
+    return !is_spare() && now >= timers_.next_tick() && !leader_is_sending() && may_campaign();
 }
 
 bool RaftReplica::settle() {
@@ -89,14 +87,14 @@ void RaftReplica::end_turn() {
     announce_commit();
     send_messages();
     if (is_deposed()) complain();
-    if (is_quiesced() || is_spare())
+    if (is_spare())
         evidence_.verify_stored();
     else
         gossip();
 }
 
 std::int64_t RaftReplica::next_turn() const {
-    if (failed_ || is_quiesced()) return INT64_MAX;
+    if (failed_) return INT64_MAX;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     std::int64_t due = is_spare() ? INT64_MAX : timers_.next_tick();
     if (lease_.released()) due = std::min(due, handover_until_);

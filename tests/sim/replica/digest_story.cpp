@@ -100,7 +100,6 @@ std::unique_ptr<ReplicaNode> DigestStory::make_node(RaftNode id) {
         std::make_unique<Node>(id, id == 1, clock_, scheduler_, random_, network_, fetch_for(id));
     node->kept_bytes = plain->kept_bytes;
     node->replication = plain->replication;
-    node->quiesce_after = plain->quiesce_after;
     node->others = plain->others;
     auto peers = std::make_shared<Peers>(*this, id);
     node->configure = [this, id, peers, made = node.get()](RaftReplica& replica) {

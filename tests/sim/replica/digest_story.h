@@ -19,7 +19,6 @@ class DigestStory final : public ReplicaStory {
     void propose() override;
     void check_content() override;
     void judge() override;
-    bool comes_to_rest() const override { return false; }
     bool changes_mode() const override { return false; }
 
   private:

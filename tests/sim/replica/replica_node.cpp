@@ -36,8 +36,6 @@ std::string ReplicaNode::start() {
     groups_options.configure = configure;
     groups_options.on_map = on_map;
     if (on_map) on_map(ShardMap::initial());
-    options.quiesce_after = quiesce_after;
-    groups_options.system_quiesces = commit_groups == 0;
     auto groups = std::make_unique<ReplicaGroups>(
         std::move(groups_options), *store_, *log_, *runtime_,
         [this](RaftNode to, std::string message) {

@@ -47,8 +47,6 @@ class ReplicaNode {
     SigningGuards signing_guards;
     /// For a Byzantine member, returns the frame to send instead of `frame`.
     std::function<std::string(RaftNode to, std::string frame, const RaftReplica& honest)> twist;
-    /// See RaftReplicaOptions. Here the system group is also quiesced.
-    RaftMillis quiesce_after = 0;
     std::uint32_t commit_groups = 0;
     /// Called to configure each replica before it starts.
     std::function<void(RaftReplica&)> configure;

@@ -9,7 +9,6 @@ namespace {
 
 constexpr std::uint64_t kFaultsMillis = 20'000;
 constexpr std::uint64_t kRecoveryMillis = 30'000;
-constexpr std::uint64_t kRestMillis = 3'000;
 constexpr std::uint64_t kKeys = 10;
 constexpr std::uint64_t kChangesOfMode = 100;  // one in so many steps
 constexpr std::int64_t kMaxSetOffMicros = 3'600'000'000;
@@ -32,11 +31,10 @@ std::string describe(const RaftReplica& replica) {
     for (const RaftMember& member : status.configuration)
         members += fmt::format("{}{}", member.id, member.role == RaftRole::kVoter ? "" : "?");
     return fmt::format(
-        " group {}: state {} term {} leader {} commit {} last {} applied {} members {}{}{}{}",
+        " group {}: state {} term {} leader {} commit {} last {} applied {} members {}{}{}",
         replica.group(), static_cast<int>(status.state), status.term, status.leader, status.commit,
         status.last_index, replica.applied_index(), members,
-        replica.is_suspended() ? " suspended" : "", replica.needs_state() ? " needs state" : "",
-        replica.is_quiesced() ? " rests" : "");
+        replica.is_suspended() ? " suspended" : "", replica.needs_state() ? " needs state" : "");
 }
 
 std::string entry_of(std::uint64_t id, Timestamp commit) {
@@ -66,7 +64,7 @@ ReplicaStory::ReplicaStory(std::uint64_t seed)
                                           ReplicationMode::kByzantine};
     replication_ = {kModes[random_.below(std::size(kModes))]};
     if (replication_.mode == ReplicationMode::kByzantine && count_ == 3) count_ = 4;
-    rest_after_ = random_.below(2) ? 0 : 20 + random_.below(300);
+    has_pauses_ = random_.below(2) == 0;
     network_.faults.delay_millis = 1 + random_.below(40);
     network_.faults.reorder = random_.below(2) == 0;
 }
@@ -92,7 +90,6 @@ std::unique_ptr<ReplicaNode> ReplicaStory::make_node(RaftNode id) {
                                               fetch_for(id));
     node->kept_bytes = kept_bytes_;
     node->replication = replication_;
-    node->quiesce_after = rest_after_;
     return node;
 }
 
@@ -154,7 +151,7 @@ std::string ReplicaStory::run() {
     const std::int64_t end =
         clock_.monotonic_nanos() + static_cast<std::int64_t>(kFaultsMillis) * 1'000'000;
     while (clock_.monotonic_nanos() < end && failure_.empty()) {
-        const bool pauses = rest_after_ != 0 && random_.below(20) == 0;
+        const bool pauses = has_pauses_ && random_.below(20) == 0;
         run_for(1 + random_.below(pauses ? 2000 : 60));
         if (failure_.empty()) disturb();
         if (changes_mode()) disturb_mode();
@@ -166,27 +163,7 @@ std::string ReplicaStory::run() {
 
 void ReplicaStory::judge() {
     come_together();
-    if (failure_.empty() && comes_to_rest()) rest_and_wake();
     if (failure_.empty()) check_content();
-}
-
-void ReplicaStory::rest_and_wake() {
-    run_for(rest_after_ + kRestMillis);
-    for (auto& node : nodes_) {
-        if (!node->replica().is_quiesced())
-            return fail(fmt::format("node {} never rests:{}", node->id(), where()));
-    }
-    run_for(kRestMillis);
-    const Leadership before = nodes_[0]->replica().leadership();
-    auto done = std::make_shared<bool>(false);
-    node(before.leader)
-        .replica()
-        .propose(entry_of(++last_id_, {++last_commit_}), {},
-                 [done](const Status& status) { *done = status.ok(); });
-    run_for(kRestMillis / 2);
-    if (!*done || !(nodes_[0]->replica().leadership() == before))
-        return fail("the leader of a group that rested leads no longer");
-    run_for(kRestMillis / 2);
 }
 
 void ReplicaStory::run_for(std::uint64_t millis) {

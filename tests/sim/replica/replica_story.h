@@ -42,8 +42,6 @@ class ReplicaStory {
     virtual bool skips_fault() { return false; }
     /// Returns whether the replication mode may change during the run.
     virtual bool changes_mode() const { return true; }
-    /// Returns whether the group is quiesced when there are no proposals.
-    virtual bool comes_to_rest() const { return rest_after_ != 0; }
     /// Returns whether the node's acknowledgement of a write is trusted.
     virtual bool is_believed(RaftNode) const { return true; }
     virtual bool may_fail_to_start(RaftNode) const { return false; }
@@ -111,15 +109,12 @@ class ReplicaStory {
     void check_leases();
     void stop_faults();
     void come_together();
-    /// Checks that all members of an idle group are quiesced, and that the leader is unchanged when the group
-    /// wakes.
-    void rest_and_wake();
     ReplicaNode& some_node() { return *nodes_[random_.below(nodes_.size())]; }
 
     RaftNode count_;
     std::size_t kept_bytes_;
     Replication replication_;
-    RaftMillis rest_after_;
+    bool has_pauses_;
     std::vector<std::unique_ptr<ReplicaNode>> nodes_;
     std::string failure_;
     std::uint64_t last_id_ = 0;

@@ -22,7 +22,6 @@ class TransactionStory : public ReplicaStory {
     void grow() override;
     void grow(ReplicaNode& node, RaftReplica& replica) override;
     bool is_together(RaftReplica& leader) override;
-    bool comes_to_rest() const override { return false; }
     bool changes_mode() const override { return false; }
     void quieten() override { world_.quiet = true; }
     void check_content() override;
