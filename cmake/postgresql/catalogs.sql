@@ -19,6 +19,16 @@ CALL emit('family_members.def', $$
     SELECT format('{%s, true, %s, %s, %s},', amprocfamily, amprocnum, amproclefttype, amprocrighttype) FROM pg_amproc
     ORDER BY 1 $$);
 
+-- {oid, name, access method, type, comparison or 64-bit hash function, {operators}}: the B-tree and hash classes.
+CALL emit('operator_classes.def', $$
+    SELECT format('{%s, "%s", "%s", %s, %s, %s},', c.oid, opcname, amname, opcintype, amproc::oid,
+                  ARRAY(SELECT amopopr FROM pg_amop
+                        WHERE (amopfamily, amoplefttype, amoprighttype) = (opcfamily, opcintype, opcintype)
+                        ORDER BY amopstrategy))
+    FROM pg_opclass c JOIN pg_am m ON m.oid = opcmethod
+    JOIN pg_amproc ON (amprocfamily, amproclefttype, amprocrighttype) = (opcfamily, opcintype, opcintype)
+    WHERE (amname, amprocnum) IN (('btree', 1), ('hash', 2)) ORDER BY c.oid $$);
+
 -- {name, access method, type}: the default operator classes.
 CALL emit('default_classes.def', $$
     SELECT format('{"%s", "%s", %s},', opcname, amname, opcintype)

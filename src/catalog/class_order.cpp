@@ -1,11 +1,13 @@
 #include "catalog/class_order.h"
 
+#include "catalog/built_in_classes.h"
 #include "catalog/class_members.h"
 #include "functions/registry.h"
 
 namespace aerolith {
 
-bool has_built_in_order(const OperatorClassDescriptor& of, const Catalog& catalog) {
+bool has_built_in_order(const OperatorClassDescriptor& of, Oid type, const Catalog& catalog) {
+    if (!shares_built_in_order(type, of.type)) return false;
     const ScalarFunction* function =
         Registry::instance().scalar(class_member(of, true, 1, catalog));
     if (!function || function->signature.arguments != std::vector{of.type, of.type}) return false;
@@ -14,8 +16,8 @@ bool has_built_in_order(const OperatorClassDescriptor& of, const Catalog& catalo
 }
 
 bool compares_by_class(const IndexColumn& key, const Catalog& catalog) {
-    const auto chosen = catalog.objects<OperatorClassDescriptor>().find(key.user_class);
-    return chosen && !has_built_in_order(*chosen, catalog);
+    const auto chosen = operator_class_by_oid(key.user_class, catalog);
+    return chosen && !has_built_in_order(*chosen, key.type.oid, catalog);
 }
 
 std::string class_collation(const IndexColumn& key, const RelationDescriptor& table) {

@@ -5,8 +5,8 @@
 
 namespace aerolith {
 
-/// Returns whether a B-tree class compares with the built-in comparison function of its type.
-bool has_built_in_order(const OperatorClassDescriptor& of, const Catalog& catalog);
+/// Returns whether a B-tree class compares values of `type` with their built-in comparison function.
+bool has_built_in_order(const OperatorClassDescriptor& of, Oid type, const Catalog& catalog);
 /// Returns whether a column of a range or list partition key is compared by the function of a user-defined class.
 bool compares_by_class(const IndexColumn& key, const Catalog& catalog);
 /// Returns the Collation::name with which that function is called for a key of `table`; empty for the default.

@@ -177,7 +177,8 @@ struct IndexColumn {
     Form form = Form::kPlain;
     std::string sort_collation = {}, collation_version = {};
     std::optional<std::int16_t> statistics_target = {};  // of an expression; nullopt: the default
-    /// The user-defined operator class, if any, and for a hash partition key its support function 2.
+    /// The user-defined operator class or a built_in_class() with another order than the type's, if any, and
+    /// for a hash partition key its support function 2.
     Oid user_class = kInvalidOid, hash_function = kInvalidOid;
 };
 

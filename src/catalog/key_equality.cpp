@@ -1,12 +1,13 @@
 #include "catalog/key_equality.h"
 
+#include "catalog/built_in_classes.h"
 #include "catalog/class_members.h"
 #include "catalog/user_index_methods.h"
 
 namespace aerolith {
 
 const OperatorSpec* class_equality(const IndexColumn& column, const Catalog& catalog) {
-    const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+    const auto chosen = operator_class_by_oid(column.user_class, catalog);
     if (!chosen) return nullptr;
     const std::string_view method = base_index_method(chosen->method, catalog);
     if (method != "btree" && method != "hash") return nullptr;
@@ -15,8 +16,10 @@ const OperatorSpec* class_equality(const IndexColumn& column, const Catalog& cat
 
 bool have_same_equality(const IndexColumn& left, const IndexColumn& right, const Catalog& catalog) {
     const auto identity = [&](const IndexColumn& column) {
-        const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
-        if (!chosen || has_built_in_equality(*chosen, catalog)) return kInvalidOid;
+        const auto chosen = operator_class_by_oid(column.user_class, catalog);
+        if (!chosen || (has_built_in_equality(*chosen, catalog) &&
+                        shares_built_in_order(column.type.oid, chosen->type)))
+            return kInvalidOid;
         const OperatorSpec* equals = class_equality(column, catalog);
         return equals ? equals->function : chosen->oid;
     };

@@ -39,7 +39,9 @@ References references_of(Oid object, const Catalog& catalog) {
         for (const OwnedTree& owned : trees_of(*relation)) add_tree_uses(owned.tree, found);
         for (const IndexDescriptor& index : relation->indexes)
             for (const IndexColumn& key : index.columns)
-                found.required.insert({user_collation_oid(key.collation), key.user_class});
+                found.required.insert(
+                    {user_collation_oid(key.collation),
+                     key.user_class < kFirstUserOid ? kInvalidOid : key.user_class});
         if (relation->partition_key)
             for (const IndexColumn& key : relation->partition_key->columns)
                 found.others.insert({key.user_class, key.hash_function});

@@ -43,3 +43,9 @@ dump() { pg_dump "$1" | grep -v 'restrict '; }
 dump classes | sql -d classes_restored >/dev/null
 diff <(dump classes) <(dump classes_restored)
 diff <(sql -d classes_restored -c 'TABLE m') <(echo '2|1')
+
+# Classes of other types, and classes with collations.
+sql -c 'CREATE DATABASE keys' -c 'CREATE DATABASE keys_restored'
+sed '1,/^statement ok/d' "$(dirname "$0")/../sql/pg/catalog/key_classes.inc" | sql -d keys
+dump keys | sql -d keys_restored >/dev/null
+diff <(dump keys | sort) <(dump keys_restored | sort)

@@ -1,3 +1,4 @@
+#include "catalog/built_in_classes.h"
 #include "catalog/index_methods.h"
 #include "catalog/partitions.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -59,8 +60,7 @@ Status check_may_be_key(const IndexDescriptor& index, const RelationDescriptor& 
         return refuse(fmt::format("index \"{}\" contains expressions", index.name));
     if (index.predicate) return refuse(fmt::format("\"{}\" is a partial index", index.name));
     for (std::size_t i = 0; i < index.columns.size(); ++i) {
-        const auto chosen =
-            catalog.objects<OperatorClassDescriptor>().find(index.columns[i].user_class);
+        const auto chosen = operator_class_by_oid(index.columns[i].user_class, catalog);
         if ((chosen && !(chosen->is_default && chosen->method == "btree")) ||
             index.columns[i].descending || index.columns[i].nulls_first ||
             (!index.columns[i].collation.empty() &&

@@ -1,5 +1,6 @@
 #include "ddl/indexes/exclusion_operators.h"
 
+#include "catalog/built_in_classes.h"
 #include "catalog/class_members.h"
 #include "catalog/native_code.h"
 #include "catalog/operator_classes/operator_class.h"
@@ -36,7 +37,7 @@ Status check_commutative_name(std::string_view name) {
 Result<std::string> class_entry(const ast::ObjectName& written, const IndexColumn& column,
                                 StatementContext& context) {
     const Catalog& catalog = context.catalog();
-    const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+    const auto chosen = operator_class_by_oid(column.user_class, catalog);
     const OperatorSpec* op =
         exact_operator(QualifiedName(written), chosen->type, chosen->type, context);
     if (!op) TRY(resolve_excluding(operator_text(written), column.type, context));

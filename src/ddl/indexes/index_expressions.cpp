@@ -1,3 +1,5 @@
+#include "catalog/built_in_classes.h"
+#include "catalog/class_order.h"
 #include "catalog/column_type.h"
 #include "catalog/index_methods.h"
 #include "catalog/key_equality.h"
@@ -41,7 +43,7 @@ Status check_immutable(const Expr& expr, std::string_view part) {
 /// Gives a retyped column the default class of its new type, unless the index names another class.
 Status renew_default_class(IndexColumn& column, std::string_view method,
                            StatementContext& context) {
-    const auto old = context.catalog().objects<OperatorClassDescriptor>().find(column.user_class);
+    const auto old = operator_class_by_oid(column.user_class, context.catalog());
     if (old ? old->is_default : column.operator_class.empty())
         column.user_class = TRY(user_class_of_column({}, method, column.type, context));
     return {};
@@ -92,13 +94,11 @@ Status TableBuilder::choose_forms(IndexDescriptor& index, std::span<const std::s
     refresh_collation_versions(index);
     if (kind_of(index) != IndexKind::kOrdered) return {};
     for (IndexColumn& column : index.columns) {
-        if (is_opaque(column) && index.unique && is_collatable_string(column.type.oid))
+        if (is_opaque(column) && index.unique) {
             column.sort_collation = TRY(key_rules(column)).order;
-        if (is_opaque(column) && index.unique && !column.user_class &&
-            !TRY(key_rules(column)).equality.empty())
-            return not_supported(
-                "a unique key over a type with both a user-defined order and a nondeterministic "
-                "collation");
+            if (column.sort_collation.empty())
+                column.sort_collation = class_collation(column, table_);
+        }
         if (column.form != IndexColumn::Form::kPlain) continue;
         const KeyRules rules = TRY(key_rules(column));
         if (!rules.equality.empty() && column.operator_class.ends_with("_pattern_ops"))

@@ -1,6 +1,7 @@
 // Keys and other indexes of a table.
 #include <fmt/ranges.h>
 
+#include "catalog/built_in_classes.h"
 #include "catalog/index_methods.h"
 #include "catalog/index_names.h"
 #include "catalog/key_equality.h"
@@ -45,7 +46,7 @@ bool is_brin_class_option(std::string_view option, std::string_view name) {
 std::string_view name_for_options(const IndexColumn& column, std::string_view name,
                                   const Catalog& catalog) {
     constexpr int kBrinOptionsFunction = 5;
-    const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+    const auto chosen = operator_class_by_oid(column.user_class, catalog);
     const TypeFunction* options =
         chosen ? find_type_function(class_member(*chosen, true, kBrinOptionsFunction, catalog))
                : nullptr;
@@ -406,9 +407,8 @@ Status TableBuilder::check_exclusion_operators(const IndexDescriptor& index) {
 Status TableBuilder::accept_column(IndexColumn& part, const IndexDescriptor& index,
                                    std::string_view name) {
     if (part.user_class)
-        return check_class_accepts(
-            *context_.catalog().objects<OperatorClassDescriptor>().find(part.user_class),
-            part.type);
+        return check_class_accepts(*operator_class_by_oid(part.user_class, context_.catalog()),
+                                   part.type, context_.catalog());
     if (is_vector_index(index)) return accept_vector_column(part, index, name);
     const OperatorClass* added = find_extension_class(
         {.type = part.type, .operator_class = std::string(name)}, index.method);

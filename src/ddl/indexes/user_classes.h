@@ -6,10 +6,14 @@
 // User-defined operator classes in index and partition keys.
 namespace aerolith {
 
-/// Returns whether the class can index values of `type`.
-bool class_accepts(const OperatorClassDescriptor& chosen, Type type);
-/// Fails with 42804 unless the class is defined for `type`.
-Status check_class_accepts(const OperatorClassDescriptor& chosen, Type type);
+/// Fails with 42804 unless the class can read values of `type`.
+Status check_class_accepts(const OperatorClassDescriptor& chosen, Type type,
+                           const Catalog& catalog);
+/// Resolves the name of a B-tree or hash class that is not user-defined. Returns null for the class of an extension's type.
+/// Fails with 42704 if the class does not exist, and with 42804 if it does not accept `type`.
+Result<const OperatorClassDescriptor*> built_in_class_for(const ast::ObjectName& name,
+                                                          std::string_view method, Type type,
+                                                          const Catalog& catalog);
 
 /// Gives the form kOpaque to the columns of a new index whose built-in keys are missing or would have the wrong equality.
 /// Call it after choose_key_forms(). `excludes` is true for an exclusion constraint or a temporal key.

@@ -1,5 +1,6 @@
 #include "ddl/objects/operator_family.h"
 
+#include "catalog/built_in_classes.h"
 #include "catalog/built_in_families.h"
 #include "catalog/extension_points.h"
 #include "catalog/index_methods.h"
@@ -14,6 +15,8 @@
 #include "ddl/objects/family_members.h"
 #include "ddl/objects/object_kind.h"
 #include "functions/text/text_functions.h"
+#include "planner/bind/coerce.h"
+#include "types/user_defined/class_calls.h"
 #include "types/user_defined/type_nesting.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -168,7 +171,6 @@ Status check_no_nested_keys(const OperatorClassDescriptor& made, const Catalog& 
 }
 
 Status check_may_be_default(const OperatorClassDescriptor& made, StatementContext& context) {
-    const std::string type = display_type_name(made.type, context);
     if (const OperatorClassDescriptor* other =
             default_user_class(made.method, made.type, context.catalog()))
         return error(SqlState::kDuplicateObject,
@@ -179,21 +181,18 @@ Status check_may_be_default(const OperatorClassDescriptor& made, StatementContex
     const TypeInfo& info = type_info(made.type);
     // As in PostgreSQL, a domain uses the default class of its base type.
     if (info.kind == 'd') return {};
-    // The executor has fast paths for the other types that have an order, and passes no collation to a default class.
-    const bool is_replaceable = info.kind == 'e' || info.category == 'R' ||
-                                (info.is_array() && !info.collation) ||
-                                (info.kind == 'c' && info.oid >= kFirstUserOid);
-    if (info.kind == 'p' || (info.compare && !is_replaceable))
-        return not_supported(fmt::format(
-            "replacing the order and equality of type {} with default operator class \"{}\"", type,
-            made.name));
     return check_no_nested_keys(made, context.catalog());
 }
 
-/// Fails with 42710 if the type has a built-in default class for a method other than B-tree and hash.
+/// Fails with 42710 if the type has a built-in default class for the method.
 Status check_no_built_in_default(const OperatorClassDescriptor& made) {
-    const std::string_view other = built_in_default_class(made.method, made.type);
-    if (other.empty() || made.method == "btree" || made.method == "hash") return {};
+    std::string_view other = built_in_default_class(made.method, made.type);
+    if (const TypeInfo& type = type_info(made.type);
+        type.oid >= kFirstUserOid && type.kind == 'b' && !type.is_array())
+        if (const OperatorClass* added = find_extension_class({.type = {made.type}}, made.method);
+            added && !added->native_type.empty())
+            other = added->name;
+    if (other.empty()) return {};
     return error(SqlState::kDuplicateObject,
                  "could not make operator class \"{}\" be default for type {}", made.name,
                  type_info(made.type).name)
@@ -238,6 +237,8 @@ std::shared_ptr<const OperatorClassDescriptor> find_user_class(const ast::Object
 std::string default_class_name(Type type) {
     const TypeInfo& base = type_info(base_type(type).oid);
     if (base.oid == type_oid::kVarchar) return "text_ops";
+    if (base.oid < kFirstUserOid && base.name == "cidr") return "inet_ops";
+    if (base.oid < kFirstUserOid && base.name.starts_with("reg")) return "oid_ops";
     if (base.is_array()) return "array_ops";
     if (base.kind == 'e') return "enum_ops";
     if (base.kind == 'c') return "record_ops";
@@ -252,12 +253,20 @@ Result<Oid> user_class_of_column(const ast::ObjectName& name, std::string_view m
     const Oid base = base_type(type).oid;
     if (!name.empty()) {
         if (const auto named = find_user_class(name, method, context)) return named->oid;
+        const OperatorClassDescriptor* built_in = built_in_class(name.base(), method);
+        if (built_in && !built_in->name.ends_with("_pattern_ops") &&
+            is_class_operand(base, built_in->type, catalog) &&
+            replaces_built_in_order(*built_in, base))
+            return built_in->oid;
     } else if (const OperatorClassDescriptor* exact = default_user_class(method, base, catalog)) {
         return exact->oid;
-    } else if (method != "btree" && method != "hash" &&
-               built_in_default_class(method, base).empty()) {
+    } else if (method == "btree" || method == "hash") {
+        return default_class_of(base, method == "hash" ? ClassMethod::kHash : ClassMethod::kBtree);
+    } else if (built_in_default_class(method, base).empty()) {
         for (const auto& [oid, each] : catalog.objects<OperatorClassDescriptor>())
-            if (each->is_default && each->method == method && class_accepts(*each, {base}))
+            if (each->is_default && each->method == method &&
+                is_class_operand(base, each->type, catalog) &&
+                shares_built_in_order(base, each->type))
                 return oid;
     }
     if (!user_access_method(method, catalog)) return kInvalidOid;

@@ -1,5 +1,6 @@
 #include "ddl/objects/range_type.h"
 
+#include "catalog/built_in_classes.h"
 #include "catalog/class_order.h"
 #include "catalog/range_constructors.h"
 #include "common/clip_text.h"
@@ -84,25 +85,15 @@ Status apply_subtype_class(const ast::Option& option, RangeDefinition& range,
     TRY(require_schema_usage(name.schema, context));
     if (const auto chosen = find_user_class({parts, option.location}, "btree", context)) {
         range.operator_class = chosen->oid;
-        return check_class_accepts(*chosen, {range.subtype});
+        return check_class_accepts(*chosen, {range.subtype}, context.catalog());
     }
-    const TypeInfo& subtype = type_info(range.subtype);
-    if ((name.schema.empty() || name.schema == "pg_catalog") &&
-        (subtype.encode_key || subtype.category == 'R' || subtype.category == 'A')) {
-        const std::string own = default_class_name({range.subtype});
-        const bool is_text = own == "text_ops";
-        if (name.name == own || (is_text && name.name == "varchar_ops") ||
-            (own == "cidr_ops" && name.name == "inet_ops"))
-            return {};
-        if ((is_text && (name.name == "text_pattern_ops" || name.name == "varchar_pattern_ops")) ||
-            (own == "bpchar_ops" && name.name == "bpchar_pattern_ops")) {
-            collation = find_collation("C");
-            return {};
-        }
-    }
-    return not_supported(fmt::format("the operator class \"{}\" in a range over {}", name.text(),
-                                     display_type_name(range.subtype, context)),
-                         option.location);
+    const OperatorClassDescriptor* built_in = TRY(
+        built_in_class_for({parts, option.location}, "btree", {range.subtype}, context.catalog()));
+    if (built_in && replaces_built_in_order(*built_in, range.subtype))
+        range.operator_class = built_in->oid;
+    else if (name.name.ends_with("_pattern_ops"))
+        collation = find_collation("C");
+    return {};
 }
 
 /// Returns the TypeDescriptor::collation of a range type. `declared` is null if the definition has no collation. The
@@ -214,9 +205,8 @@ Status create_range_type(const ast::CreateTypeStatement& statement, StatementCon
         definition.operator_class = default_class_of(definition.subtype);
     definition.collation = collation ? collation->oid : type_info(definition.subtype).collation;
     range.collation = stored_range_collation(collation, definition.subtype, context.catalog());
-    if (const auto chosen =
-            context.catalog().objects<OperatorClassDescriptor>().find(definition.operator_class);
-        (chosen && !has_built_in_order(*chosen, context.catalog())) ||
+    if (const auto chosen = operator_class_by_oid(definition.operator_class, context.catalog());
+        (chosen && !has_built_in_order(*chosen, definition.subtype, context.catalog())) ||
         !type_info(definition.subtype).encode_key)
         range.implementation = kUserDefinedOrder;
     if (const ast::Option* option = options["subtype_diff"])

@@ -173,24 +173,6 @@ class BoundReader {
         return PartitionBound{.modulus = syntax.modulus, .remainder = syntax.remainder};
     }
 
-    /// Calls the comparison function with typed values, as the partition constraint does.
-    Result<bool> precedes_in_polymorphic_class(const OperatorClassDescriptor& chosen,
-                                               const Value& left, const Value& right) const {
-        const Catalog& catalog = context_.catalog();
-        const ScalarFunction* function = catalog.function(class_member(chosen, true, 1, catalog));
-        if (!function) return no_comparison_for(left.type().oid, false);
-        std::vector<Vector> operands;
-        for (const Value* value : {&left, &right})
-            operands.emplace_back(base_type(value->type()), 1).set(0, value->datum());
-        Vector order({type_oid::kInt4}, 1);
-        TRY(call_function(*function, context_.eval(), operands, 1, order));
-        if (order.is_null(0))
-            return error(SqlState::kNullValueNotAllowed,
-                         "function {} of an operator class returned NULL",
-                         function->signature.name);
-        return order.at(0).as<std::int32_t>() < 0;
-    }
-
     /// Returns the key of a value of a column with a user-defined order.
     Result<std::string> dictionary_key(std::size_t position, Value value) const {
         const IndexColumn& column = key_.columns[position];
@@ -205,13 +187,10 @@ class BoundReader {
         }
         const std::shared_ptr<ClassCalls> calls = TRY(class_calls_for(type));
         const Collation* collation = find_collation(class_collation(column, parent_));
-        const auto chosen =
-            context_.catalog().objects<OperatorClassDescriptor>().find(column.user_class);
         const auto precedes = [&](const Value& a, const Value& b) -> Result<bool> {
-            if (by_class && type_info(chosen->type).kind == 'p')
-                return precedes_in_polymorphic_class(*chosen, a, b);
             if (by_class)
-                return TRY(calls->compare(column.user_class, collation, a.datum(), b.datum())) < 0;
+                return TRY(calls->compare(column.user_class, type, collation, a.datum(),
+                                          b.datum())) < 0;
             const auto compare = TRY(comparison_of(type_info(type), false));
             return compare(a.datum(), b.datum()) < 0;
         };

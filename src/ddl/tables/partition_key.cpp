@@ -1,4 +1,5 @@
 // The PARTITION BY clause.
+#include "catalog/built_in_classes.h"
 #include "catalog/system_columns.h"
 #include "ddl/access/authorize.h"
 #include "ddl/indexes/user_classes.h"
@@ -7,6 +8,7 @@
 #include "ddl/tables/partition_parts.h"
 #include "ddl/tables/table_builder.h"
 #include "functions/registry.h"
+#include "planner/bind/coerce.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"
 #include "types/user_defined/class_calls.h"
@@ -31,30 +33,24 @@ Result<IndexColumn> partition_column(const ast::PartitionElement& element,
 
 Status use_user_class(IndexColumn& column, const OperatorClassDescriptor& chosen,
                       const Catalog& catalog) {
-    TRY(check_class_accepts(chosen, column.type));
+    TRY(check_class_accepts(chosen, column.type, catalog));
     column.user_class = chosen.oid;
     const bool is_hash = chosen.method == "hash";
-    if (!is_hash && type_info(chosen.type).kind == 'p' && type_info(column.type.oid).collation)
-        return not_supported(
-            fmt::format("the polymorphic operator class \"{}\" in a partition key with a collation",
-                        chosen.name));
     const int number = is_hash ? 2 : 1;
     const Oid member = class_member(chosen, true, number, catalog);
     const ScalarFunction* function = catalog.function(member);
+    const auto fits = [&](Oid type, Oid declared) {
+        return is_class_operand(type, declared, catalog);
+    };
+    const Oid operands[] = {column.type.oid, is_hash ? type_oid::kInt8 : column.type.oid};
     if (!function || function->signature.returns_set ||
         function->signature.result != (is_hash ? type_oid::kInt8 : type_oid::kInt4) ||
-        function->signature.arguments !=
-            std::vector<Oid>{chosen.type, is_hash ? type_oid::kInt8 : chosen.type})
+        !std::ranges::equal(operands, function->signature.arguments, fits))
         return error(
             SqlState::kInvalidObjectDefinition,
             "operator class \"{}\" of access method {} is missing support function {} for type {}",
             chosen.name, chosen.method, number, format_type({chosen.type}));
-    if (!is_hash) return {};
-    column.hash_function = member;
-    if (has_collated_keys(column))
-        return not_supported(
-            "a user-defined hash operator class with a nondeterministic collation in a partition "
-            "key");
+    if (is_hash) column.hash_function = member;
     return {};
 }
 
@@ -63,26 +59,20 @@ Status use_partition_class(IndexColumn& column, const ast::ObjectName& name,
     if (name.qualified()) TRY(require_schema_usage(QualifiedName(name).schema, context));
     const auto chosen = find_user_class(name, method, context);
     if (chosen) return use_user_class(column, *chosen, context.catalog());
-    const TypeInfo& type = type_info(base_type(column.type).oid);
-    const std::string default_class = default_class_name(column.type);
-    if ((!type.encode_key && type.category != 'R' && !type.is_array()) ||
-        !name.base().ends_with("_ops"))
-        return error(SqlState::kUndefinedObject,
-                     "operator class \"{}\" does not exist for access method \"{}\"", name.base(),
-                     method);
-    if (name.base() == default_class) return {};
-    // Without a collation, all classes for strings compare bytes.
-    const bool is_string_class =
-        default_class == "text_ops"
-            ? name.base() == "varchar_ops" || name.base() == "text_pattern_ops" ||
-                  name.base() == "varchar_pattern_ops"
-            : default_class == "bpchar_ops" && name.base() == "bpchar_pattern_ops";
-    if (is_string_class && !has_collated_keys(column)) {
-        column.operator_class = name.base();
-        return {};
-    }
-    return not_supported(
-        fmt::format("the operator class \"{}\" in this partition key", name.base()), name.location);
+    const OperatorClassDescriptor* built_in =
+        TRY(built_in_class_for(name, method, column.type, context.catalog()));
+    const bool ignores_collation =
+        method == "btree" && name.base().ends_with("_pattern_ops") && has_collated_keys(column);
+    if (built_in && (ignores_collation || replaces_built_in_order(*built_in, column.type.oid)))
+        return use_user_class(column, *built_in, context.catalog());
+    // The pattern class of an extension has the order of the collation "C".
+    if (ignores_collation)
+        column = {.number = column.number,
+                  .expression = column.expression,
+                  .type = column.type,
+                  .collation = "C"};
+    if (name.base() != default_class_name(column.type)) column.operator_class = name.base();
+    return {};
 }
 
 }  // namespace

@@ -2,6 +2,7 @@
 
 #include <fmt/ranges.h>
 
+#include "catalog/built_in_classes.h"
 #include "catalog/class_members.h"
 #include "catalog/key_equality.h"
 #include "catalog/key_forms.h"
@@ -264,7 +265,7 @@ Status verify_exclusion(const ForeignKeyUse& use, InternalQueries& queries,
 
 Result<const OperatorSpec*> strategy_operator(std::string_view entry, const IndexColumn& column,
                                               const Catalog& catalog) {
-    const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+    const auto chosen = operator_class_by_oid(column.user_class, catalog);
     ASSERT(chosen);
     const int strategy = std::stoi(std::string(entry.substr(kClassStrategy.size())));
     if (const OperatorSpec* op = class_operator(*chosen, strategy, catalog)) return op;

@@ -1,8 +1,10 @@
 #include "executor/rows/opaque_key.h"
 
 #include <numeric>
+#include "catalog/built_in_classes.h"
 #include "catalog/class_members.h"
 #include "catalog/key_equality.h"
+#include "catalog/support_call.h"
 #include "catalog/value_bytes.h"
 #include "executor/rows/entry_value.h"
 #include "functions/registry.h"
@@ -29,17 +31,13 @@ Result<const ScalarFunction*> opaque_class_comparison(const OperatorClassDescrip
                                                       const Catalog& catalog) {
     const ScalarFunction* function = catalog.function(class_member(of, true, 1, catalog));
     const auto accepts = [&](Oid argument) {
-        return is_binary_coercible(of.type, argument, catalog);
+        return is_class_operand(column.type.oid, argument, catalog);
     };
     if (!function || !std::ranges::all_of(function->signature.arguments, accepts))
         return error(SqlState::kUndefinedFunction,
                      "operator class \"{}\" has no comparison function for type {}", of.name,
                      format_type({of.type}));
-    const Routine* routine = function->routine;
-    const Collation* collation = find_collation(column.sort_collation);
-    if (!collation || !routine || routine->native || routine->descriptor.standard_body)
-        return function;
-    return &routine->with_collation(*collation).scalar;
+    return function;
 }
 
 }  // namespace
@@ -81,24 +79,24 @@ Result<OpaqueKeyOrder> OpaqueKeyOrder::of(const IndexDescriptor& index, ExecCont
     for (const IndexColumn& column : index.columns) {
         if (!is_opaque(column)) continue;
         const Type base = base_type(column.type);
+        const KeyRule rule = KeyRule::parse(column.sort_collation);
         if (!column.user_class) {
-            order.columns_.push_back({built_in_key_comparison(type_info(base.oid)), base});
+            order.columns_.push_back({built_in_key_comparison(type_info(base.oid)), base, rule});
             continue;
         }
-        const auto chosen = catalog.objects<OperatorClassDescriptor>().find(column.user_class);
+        const auto chosen = operator_class_by_oid(column.user_class, catalog);
         if (!chosen)
             return error(SqlState::kUndefinedObject,
                          "an operator class of index \"{}\" does not exist", index.name);
         const ScalarFunction* function = TRY(opaque_class_comparison(*chosen, column, catalog));
-        order.columns_.push_back(
-            {function, type_info(chosen->type).kind == 'p' ? base : Type{chosen->type}});
+        order.columns_.push_back({function, support_operand_type(*function, base.oid), rule});
     }
     return order;
 }
 
 Vector OpaqueKeyOrder::compare(std::size_t column, std::span<const OpaqueKey> others,
                                std::span<const std::size_t> positions, const OpaqueKey& key) const {
-    const auto& [function, type] = columns_[column];
+    const auto& [function, type, rule] = columns_[column];
     const std::size_t count = positions.size();
     Vector operands[] = {Vector(type, count), Vector(type, count)};
     for (std::size_t i = 0; i < count; ++i) {
@@ -107,7 +105,8 @@ Vector OpaqueKeyOrder::compare(std::size_t column, std::span<const OpaqueKey> ot
     }
     Vector signs({type_oid::kInt4}, count);
     Status called = eval_->check_interrupts();
-    if (called.ok()) called = call_function(*function, *eval_, operands, count, signs);
+    if (called.ok())
+        called = call_support_function(*function, rule, *eval_, operands, count, signs);
     for (std::size_t i = 0; called.ok() && i < count; ++i)
         if (signs.is_null(i))
             called = error(SqlState::kNullValueNotAllowed, "comparison function {} returned NULL",

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "executor/context.h"
+#include "functions/text/collation_key.h"
 
 // The keys of unique indexes that a user-defined function compares; see IndexColumn::Form::kOpaque.
 namespace aerolith {
@@ -42,6 +43,7 @@ class OpaqueKeyOrder {
     struct Column {
         const ScalarFunction* function;
         Type operand;
+        KeyRule rule;
     };
     /// Returns the function's results for the keys at `positions`, each compared with `key`.
     Vector compare(std::size_t column, std::span<const OpaqueKey> others,

@@ -191,7 +191,7 @@ struct SeededHasher {
         if (!chosen && default_class_of(type)) return unhashable(type_info(type));
         if (!chosen) return of(type, value);
         return TRY(class_calls_for(type))
-            ->hash(chosen, value, is_extended ? std::optional(seed) : std::nullopt);
+            ->hash(chosen, type, value, is_extended ? std::optional(seed) : std::nullopt);
     }
 
     Error unhashable(const TypeInfo& type) const {

@@ -75,10 +75,10 @@ Status compare_by_class(EvalContext&, std::span<const Vector> arguments, std::si
     for (std::size_t row = 0; row < count; ++row) {
         out.data<std::int32_t>()[row] = 0;
         if (out.is_null(row)) continue;
-        out.data<std::int32_t>()[row] =
-            TRY(calls->compare(static_cast<Oid>(arguments[2].at(row).as<std::int32_t>()),
-                               find_collation(arguments[3].at(row).as<std::string_view>()),
-                               arguments[0].at(row), arguments[1].at(row)));
+        out.data<std::int32_t>()[row] = TRY(calls->compare(
+            static_cast<Oid>(arguments[2].at(row).as<std::int32_t>()), arguments[0].type().oid,
+            find_collation(arguments[3].at(row).as<std::string_view>()), arguments[0].at(row),
+            arguments[1].at(row)));
     }
     return {};
 }

@@ -4,6 +4,7 @@
 #include "types/array/array.h"
 #include "types/record/record.h"
 #include "types/user_defined/class_calls.h"
+#include "types/user_defined/collation_tag.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -27,12 +28,21 @@ KeyRule read_key_rule(std::string_view& text) {
     return rule;
 }
 
+/// Maps an element or field. A user-defined operator class must receive the original strings.
+Status map_member_strings(Oid type, std::string_view value, const KeyRule& rule,
+                          const StringMapper& map, std::string& out) {
+    if (!default_class_of(type)) return map_strings(type, value, rule, map, out);
+    if (takes_collation_tag(type))
+        append_with_collation_tag(type, value, rule.collation, out);
+    else
+        out += value;
+    return {};
+}
+
 Status map_array_strings(std::string_view value, const KeyRule& rule, const StringMapper& map,
                          std::string& out) {
     const ArrayView array(value);
-    // A user-defined operator class must receive the original strings.
-    if (array.element_info().physical != Physical::kBytes ||
-        default_class_of(array.element_type())) {
+    if (array.element_info().physical != Physical::kBytes) {
         out += value;
         return {};
     }
@@ -44,8 +54,8 @@ Status map_array_strings(std::string_view value, const KeyRule& rule, const Stri
             continue;
         }
         element.clear();
-        TRY(map_strings(array.element_type(), at.datum().as<std::string_view>(), rule, map,
-                        element));
+        TRY(map_member_strings(array.element_type(), at.datum().as<std::string_view>(), rule, map,
+                               element));
         mapped.add(Datum::of<std::string_view>(element));
         if (mapped.bytes() > kMaxArrayBytes) return array_too_large();
     }
@@ -62,10 +72,10 @@ Status map_record_strings(std::string_view value, const KeyRule& rule, const Str
         const RecordField& field = fields[i];
         const Physical physical = physical_of_type(field.type);
         Datum datum = field.value;
-        if (!field.is_null && physical == Physical::kBytes && !default_class_of(field.type)) {
+        if (!field.is_null && physical == Physical::kBytes) {
             bytes.clear();
-            TRY(map_strings(field.type, datum.as<std::string_view>(),
-                            i < rule.fields.size() ? rule.fields[i] : rule, map, bytes));
+            TRY(map_member_strings(field.type, datum.as<std::string_view>(),
+                                   i < rule.fields.size() ? rule.fields[i] : rule, map, bytes));
             datum = Datum::of<std::string_view>(bytes);
         }
         const Value one =
@@ -138,6 +148,15 @@ Status append_reversible_key(Oid type, std::string_view text, const Collation* c
                              std::string& out) {
     TRY(append_key_letters(type, text, collation, out));
     (out += kEndOfKey) += text;
+    return {};
+}
+
+Status append_hash_key(Oid type, std::string_view text, const Collation* collation,
+                       std::string& out) {
+    if (std::string buffer;
+        collation && !collation->is_deterministic && !is_case_insensitive_string(type))
+        return append_binary_sort_key(*collation, sorted_text(type, text, buffer), out);
+    out += text;
     return {};
 }
 

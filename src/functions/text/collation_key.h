@@ -46,6 +46,9 @@ Status append_comparison_key(Oid type, std::string_view text, const Collation* c
 /// The StringMapper for keys that end with the string, whose bytes break ties even under a nondeterministic collation.
 Status append_reversible_key(Oid type, std::string_view text, const Collation* collation,
                              std::string& out);
+/// The StringMapper for the bytes that PostgreSQL hashes, which need not be valid text.
+Status append_hash_key(Oid type, std::string_view text, const Collation* collation,
+                       std::string& out);
 /// The StringMapper that undoes append_reversible_key().
 Status append_text_of_key(Oid type, std::string_view key, const Collation* collation,
                           std::string& out);

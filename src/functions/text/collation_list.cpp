@@ -4,6 +4,7 @@
 #include "functions/spec.h"
 #include "functions/text/collated_case.h"
 #include "functions/text/collation_key.h"
+#include "types/user_defined/collation_tag.h"
 
 namespace aerolith {
 namespace {
@@ -33,6 +34,22 @@ Status with_mapped_strings(EvalContext& context, std::span<const Vector> argumen
         TRY(map_strings(arguments[0].type().oid, arguments[0].at(row).as<std::string_view>(), rule,
                         mapper, mapped));
         out.set(row, Datum::of<std::string_view>(mapped));
+    }
+    return {};
+}
+
+Status with_collation_tags(EvalContext&, std::span<const Vector> arguments, std::size_t count,
+                           Vector& out) {
+    for (std::size_t row = 0; row < count; ++row) {
+        if (arguments[0].is_null(row)) {
+            out.set_null(row);
+            continue;
+        }
+        std::string tagged;
+        append_with_collation_tag(
+            arguments[0].type().oid, arguments[0].at(row).as<std::string_view>(),
+            find_collation(arguments[1].at(row).as<std::string_view>()), tagged);
+        out.set(row, Datum::of<std::string_view>(tagged));
     }
     return {};
 }
@@ -73,6 +90,8 @@ constexpr FunctionSpec kCollationFunctions[] = {
     internal(collation_function::kComparisonKey,
              "aerolith.comparison_key(anyelement, text) -> anyelement",
              with_mapped_strings<append_comparison_key>),
+    internal(collation_function::kClassKey, "aerolith.class_key(anyelement, text) -> anyelement",
+             with_collation_tags),
     internal(collation_function::kOfKey, "aerolith.of_collation_key(anyelement) -> anyelement",
              with_mapped_strings<append_text_of_key>),
     on_null(stable(function(collation_function::kCollationFor, "pg_collation_for(\"any\") -> text",

@@ -12,6 +12,8 @@ inline constexpr Oid kKey = 15951;
 inline constexpr Oid kOfKey = 15952;  // (key): returns the value that kKey encoded
 // (value, rule): returns the value's comparison key, for a rule with a nondeterministic collation
 inline constexpr Oid kComparisonKey = 15953;
+// (value, collation): returns the key of a value that a user-defined class compares; see collation_tag.h
+inline constexpr Oid kClassKey = 16000;
 // pg_collation_for(), which the binder replaces with its result
 inline constexpr Oid kCollationFor = 3162;
 // (text, collation): lower(), upper() and initcap() under the collation

@@ -189,6 +189,35 @@ bool is_binary_coercible(Oid from, Oid to, const Catalog& catalog) {
             find_pathway(from, to, CastContext::kImplicit, catalog).pathway == Pathway::kRelabel);
 }
 
+bool is_class_operand(Oid type, Oid declared, const Catalog& catalog) {
+    const TypeInfo& base = type_info(base_type({type}).oid);
+    if (type == declared || base.oid == declared) return true;
+    switch (declared) {
+        case type_oid::kAny:
+        case type_oid::kAnyElement:
+        case type_oid::kAnyCompatible:
+            return true;
+        case type_oid::kAnyArray:
+        case type_oid::kAnyCompatibleArray:
+            return base.is_array();
+        case type_oid::kAnyNonArray:
+        case type_oid::kAnyCompatibleNonArray:
+            return !base.is_array();
+        case type_oid::kRecord:
+            return base.kind == 'c';
+        case kAnyEnum:
+            return base.kind == 'e';
+        case kAnyRange:
+        case kAnyCompatibleRange:
+            return base.kind == 'r';
+        case kAnyMultirange:
+        case kAnyCompatibleMultirange:
+            return base.kind == 'm';
+        default:
+            return is_binary_coercible(base.oid, declared, catalog);
+    }
+}
+
 bool is_string_type(Oid oid) {
     const TypeInfo* info = find_type(oid);
     return info && info->category == 'S';

@@ -120,6 +120,9 @@ class Coercer {
 
 /// Returns whether a value of type `from` can be used as type `to` without any conversion.
 bool is_binary_coercible(Oid from, Oid to, const Catalog& catalog);
+/// Returns whether an operator class or support function for the possibly polymorphic type `declared` can read values of
+/// `type` without converting them.
+bool is_class_operand(Oid type, Oid declared, const Catalog& catalog);
 bool is_string_type(Oid oid);
 /// The result of resolving a function or operator call.
 struct ResolvedScalar {

@@ -8,6 +8,7 @@
 #include "planner/bind/collation/collated_calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "runtime/stack_depth.h"
+#include "types/user_defined/type_nesting.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -91,8 +92,10 @@ std::string Collations::name_of(ColumnId column, Type type) const {
 
 Result<KeyRules> Collations::key_rules(ExprPtr key) {
     const Derived derived = TRY(derive(key));
-    return KeyRules{TRY(keys_.rule(derived, KeyUse::kOrder)),
-                    TRY(keys_.rule(derived, KeyUse::kEquality))};
+    return KeyRules{
+        TRY(keys_.rule(derived,
+                       contains_collation_tag(key->type.oid) ? KeyUse::kClass : KeyUse::kOrder)),
+        TRY(keys_.rule(derived, KeyUse::kEquality))};
 }
 
 Collations::Derived Collations::of_column(ColumnId column, Oid type) const {
@@ -211,11 +214,9 @@ Result<Collations::Derived> Collations::derive_operation(ExprPtr& expr) {
             return operands[0].fields[field.position];
         return Derived::of_declaration(field.collation, expr->type.oid);
     }
-    if (is_call_of(*expr, kSatisfiesHashPartition) || is_call_of(*expr, kInHashPartition)) {
-        for (std::size_t i = 0; i < operands.size(); ++i)
-            TRY(keys_.replace_key(expr->children[i], operands[i], KeyUse::kEquality));
+    // The collations of the partition key apply, rather than those of the arguments.
+    if (is_call_of(*expr, kSatisfiesHashPartition) || is_call_of(*expr, kInHashPartition))
         return Derived();
-    }
     // Each column of a hypothetical row has its own collation.
     const bool is_hypothetical = expr->kind == ExprKind::kAggregate &&
                                  is_hypothetical_set(*expr->get<AggregateCall>().function);

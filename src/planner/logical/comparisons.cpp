@@ -22,8 +22,8 @@ const Expr& unconverted_array(const Expr& list) {
 bool equality_implies_identity(Type type) {
     using namespace type_oid;
     const Oid base = base_type(type).oid;
-    return is_integer_type(base) || is_datetime_type(base) ||
-           (type_info(base).kind == 'e' && !contains_user_order(base)) ||
+    if (contains_user_order(base)) return false;
+    return is_integer_type(base) || is_datetime_type(base) || type_info(base).kind == 'e' ||
            std::ranges::count(std::array{kBool, kText, kVarchar, kName, kOid, kUuid, kBytea},
                               base) > 0;
 }

@@ -5,6 +5,7 @@
 #include "planner/logical/make.h"
 #include "planner/nodes/sort.h"
 #include "planner/rules/total_plan.h"
+#include "types/range/user_order.h"
 
 namespace aerolith {
 namespace {
@@ -15,7 +16,7 @@ constexpr Type kKeyType{type_oid::kInt8};
 bool equal_values_are_identical(const OutputColumn& column) {
     const Oid type = column.type.oid;
     return compare_as_integers(type, type) || type == type_oid::kBool || type == type_oid::kUuid ||
-           type == type_oid::kText || type == type_oid::kVarchar;
+           type == type_oid::kText || (type == type_oid::kVarchar && !contains_user_order(type));
 }
 
 /// `function` must be a window function or aggregate without arguments.

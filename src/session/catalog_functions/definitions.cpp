@@ -1,6 +1,7 @@
 #include "session/catalog_functions/definitions.h"
 
 #include <fmt/ranges.h>
+#include "catalog/built_in_classes.h"
 #include "catalog/extension_points.h"
 #include "catalog/index_methods.h"
 #include "catalog/operator_classes/operator_class.h"
@@ -56,7 +57,7 @@ Result<std::string> index_column_text(CatalogView& session, const RelationDescri
 
 std::string operator_class_text(CatalogView& session, const IndexColumn& column, bool has_options) {
     const Catalog& catalog = session.catalog();
-    if (const auto own = catalog.objects<OperatorClassDescriptor>().find(column.user_class)) {
+    if (const auto own = operator_class_by_oid(column.user_class, catalog)) {
         if (std::ranges::count(session.search_path(), own->schema) > 0)
             return quoted(session, own->name);
         return quoted(session, catalog.schema(own->schema)->name) + "." +
@@ -77,8 +78,7 @@ std::string index_column_options(CatalogView& session, const IndexColumn& column
     std::string text = column.collation.empty()
                            ? ""
                            : " COLLATE " + shown_names(session).collation(column.collation);
-    const auto chosen =
-        session.catalog().objects<OperatorClassDescriptor>().find(column.user_class);
+    const auto chosen = operator_class_by_oid(column.user_class, session.catalog());
     const bool is_implied =
         chosen && chosen->is_default && chosen->type == base_type(column.type).oid;
     if (chosen ? !is_implied || !class_options.empty() : !column.operator_class.empty()) {
@@ -421,7 +421,7 @@ Result<std::string> partition_key_definition(CatalogView& session,
             column.type.oid, strategy == 'h' ? ClassMethod::kHash : ClassMethod::kBtree);
         if (column.user_class == by_default)
             column.user_class = kInvalidOid;
-        else if (!column.user_class)
+        else if (!column.user_class && column.operator_class.empty())
             column.operator_class = default_class_name(column.type);
         columns += (columns.empty() ? "" : ", ") +
                    TRY(index_column_text(session, table, column, false)) +

@@ -1,6 +1,8 @@
 // Functions on the partition trees of tables and indexes.
 #include "catalog/partitions.h"
 
+#include "catalog/class_order.h"
+#include "catalog/support_call.h"
 #include "ddl/catalog/catalog_view.h"
 #include "functions/misc/hash_partition.h"
 #include "session/catalog_functions/list.h"
@@ -74,17 +76,36 @@ Result<Value> root(CatalogView& session, const std::vector<Value>& arguments) {
     return regclass(nodes.empty() ? kInvalidOid : nodes.back().oid);
 }
 
-Result<std::uint64_t> key_column_hash(const IndexColumn& column, const Value& key,
-                                      CatalogView& session) {
-    if (!column.hash_function) return partition_column_hash(base_type(key.type()).oid, key.datum());
+Result<std::uint64_t> built_in_key_hash(const IndexColumn& column, const Value& key) {
+    const Oid type = base_type(column.type).oid;
+    if (column.form != IndexColumn::Form::kComparisonKey)
+        return partition_column_hash(type, key.datum());
+    std::string hashed;
+    TRY(map_strings(type, key.as<std::string_view>(), KeyRule::parse(column.sort_collation),
+                    append_hash_key, hashed));
+    const bool is_sort_key = is_collatable_string(type) && !is_case_insensitive_string(type);
+    return partition_column_hash(is_sort_key ? type_oid::kBytea : type,
+                                 Datum::of<std::string_view>(hashed));
+}
+
+Result<std::uint64_t> key_column_hash(const RelationDescriptor& table, std::size_t position,
+                                      const Value& key, CatalogView& session) {
+    const IndexColumn& column = table.partition_key->columns[position];
+    if (!column.hash_function) return built_in_key_hash(column, key);
     const ScalarFunction* function = session.catalog().function(column.hash_function);
     if (!function)
         return error(SqlState::kUndefinedFunction, "function with OID {} does not exist",
                      column.hash_function);
-    const Vector arguments[] = {Vector::constant(key),
-                                Vector::constant(Value::int8(kPartitionHashSeed))};
+    Vector arguments[] = {Vector(support_operand_type(*function, column.type.oid), 1),
+                          Vector::constant(Value::int8(kPartitionHashSeed))};
+    arguments[0].set(0, key.datum());
+    const KeyRule rule =
+        column.sort_collation.empty()
+            ? support_key_rule(column.type.oid, find_collation(class_collation(column, table)),
+                               session.catalog())
+            : KeyRule::parse(column.sort_collation);
     Vector hash(Type{type_oid::kInt8});
-    TRY(call_function(*function, session.eval(), arguments, 1, hash));
+    TRY(call_support_function(*function, rule, session.eval(), arguments, 1, hash));
     if (hash.is_null(0))
         return error(SqlState::kNullValueNotAllowed, "hash function {} returned NULL",
                      function->signature.name);
@@ -103,10 +124,7 @@ Status check_hashed_values(const PartitionKey& key, std::span<const Value> value
         const Oid wanted = base_type(key.columns[i].type).oid,
                   given = base_type(values[i].type()).oid;
         const CastSpec* cast = catalog.cast(given, wanted);
-        // Under a nondeterministic collation, the binder has replaced the value with its comparison key.
-        if (given == wanted || (cast && cast->method == CastMethod::kBinary) ||
-            key.columns[i].form == IndexColumn::Form::kComparisonKey)
-            continue;
+        if (given == wanted || (cast && cast->method == CastMethod::kBinary)) continue;
         return error(kInvalid,
                      "column {} of the partition key has type {}, but supplied value is of type {}",
                      i + 1, format_type({wanted}), format_type({given}));
@@ -131,8 +149,7 @@ Result<Value> satisfies_hash_partition(CatalogView& session, const std::vector<V
     std::uint64_t hash = 0;
     for (std::size_t i = 0; i < keys.size(); ++i)
         if (!keys[i].is_null())
-            hash = combine_key_hashes(
-                hash, TRY(key_column_hash(table->partition_key->columns[i], keys[i], session)));
+            hash = combine_key_hashes(hash, TRY(key_column_hash(*table, i, keys[i], session)));
     return Value::boolean(std::cmp_equal(hash % static_cast<std::uint64_t>(modulus), remainder));
 }
 

@@ -10,6 +10,7 @@
 #include "types/text/collation.h"
 #include "types/type_parts.h"
 #include "types/user_defined/class_calls.h"
+#include "types/user_defined/collation_tag.h"
 #include "types/user_defined/transient_key.h"
 
 namespace aerolith {
@@ -110,6 +111,11 @@ void BoundOrder::append_key(Oid oid, Datum value, const Collation* collation,
     // Indexes do not store the keys of types that contain a user-defined order.
     if (oid != element_.oid &&
         (default_class_of(oid) || (type.category == 'R' && contains_user_order(oid)))) {
+        std::string tagged;
+        if (takes_collation_tag(oid)) {
+            append_with_collation_tag(oid, value.as<std::string_view>(), collation, tagged);
+            value = Datum::of<std::string_view>(tagged);
+        }
         append_transient_key(oid, value, out);
     } else if (type.is_array()) {
         const ArrayView array(value.as<std::string_view>());

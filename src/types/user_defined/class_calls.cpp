@@ -32,6 +32,18 @@ std::atomic<bool>& may_have_default_class(Oid type) {
     return slots[type % slots.size()];
 }
 
+Oid exact_default_class(Oid type, ClassMethod method) {
+    if (!may_have_default_class(type)) return kInvalidOid;
+    if (const auto calls = running_class_calls()) return calls->default_class(type, method);
+    if (type < kFirstUserOid) return kInvalidOid;
+    ClassRegistry& all = class_registry();
+    const std::lock_guard lock(all.mutex);
+    for (const auto& [database, known] : all.by_database)
+        if (const auto found = known.classes.find({type, method}); found != known.classes.end())
+            return found->second;
+    return kInvalidOid;
+}
+
 }  // namespace
 
 void set_class_calls(const StatementMeter& meter, std::shared_ptr<ClassCalls> calls) {
@@ -69,14 +81,13 @@ void publish_default_classes(Oid database, DefaultClasses classes,
 Oid default_class_of(Oid type, ClassMethod method) {
     if (!may_have_user_orders()) return kInvalidOid;
     type = base_type({type}).oid;
-    if (!may_have_default_class(type)) return kInvalidOid;
-    if (const auto calls = running_class_calls()) return calls->default_class(type, method);
-    if (type < kFirstUserOid) return kInvalidOid;
-    ClassRegistry& all = class_registry();
-    const std::lock_guard lock(all.mutex);
-    for (const auto& [database, known] : all.by_database)
-        if (const auto found = known.classes.find({type, method}); found != known.classes.end())
-            return found->second;
+    if (const Oid exact = exact_default_class(type, method)) return exact;
+    const TypeInfo* info = find_type(type);
+    if (!info || info->compare || info->kind != 'b' || info->is_array()) return kInvalidOid;
+    using namespace type_oid;
+    for (const Oid pseudo :
+         {kAnyElement, kAnyNonArray, kAnyCompatible, kAnyCompatibleNonArray, kAny})
+        if (const Oid found = exact_default_class(pseudo, method)) return found;
     return kInvalidOid;
 }
 

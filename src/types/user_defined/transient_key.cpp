@@ -30,8 +30,8 @@ std::string binary_image(Physical physical, Datum value) {
 
 /// Equivalent to contains_user_order() for enums and ordered built-in types, but cheaper.
 bool has_replaced_order(const TypeInfo& type) {
-    if (type.kind == 'e' || type.category == 'R') return default_class_of(type.oid) != kInvalidOid;
-    return type.category == 'A' && contains_user_order(type.oid);
+    return type.category == 'A' ? contains_user_order(type.oid)
+                                : default_class_of(type.oid) != kInvalidOid;
 }
 
 /// The keys that one fiber has given to the values of one type.
@@ -66,11 +66,13 @@ class TypeDictionary {
     /// Returns the hash, followed by the position among the distinct values with that hash.
     Result<std::string> hashed_key(Oid hash_class, Value value) {
         const std::shared_ptr<ClassCalls> calls = TRY(class_calls_for(value.type().oid));
-        const std::uint64_t hash = TRY(calls->hash(hash_class, value.datum(), std::nullopt));
+        const std::uint64_t hash =
+            TRY(calls->hash(hash_class, value.type().oid, value.datum(), std::nullopt));
         std::vector<Value>& bucket = by_hash_[hash];
         std::uint32_t at = 0;
         for (; at < bucket.size(); ++at)
-            if (TRY(calls->equals(hash_class, bucket[at].datum(), value.datum()))) break;
+            if (TRY(calls->equals(hash_class, value.type().oid, bucket[at].datum(), value.datum())))
+                break;
         if (at == bucket.size()) bucket.push_back(std::move(value));
         std::string key;
         append_big(key, hash << 32 | at);

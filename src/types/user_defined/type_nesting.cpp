@@ -6,6 +6,7 @@
 #include "types/range/user_order.h"
 #include "types/text/collation.h"
 #include "types/user_defined/class_calls.h"
+#include "types/user_defined/collation_tag.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -52,13 +53,21 @@ bool contains_user_order(Oid type) {
     return any_nested_type(type, [](Oid nested) {
         if (nested < kFirstCatalogType) {
             const TypeInfo* built_in = find_type(nested);
-            if (!built_in ||
-                (built_in->compare && !built_in->is_array() && built_in->category != 'R'))
-                return false;
+            if (!built_in) return false;
             if (built_in->is_array() && contains_user_order(built_in->element)) return true;
         }
         return is_user_ordered_range(nested) || default_class_of(nested) ||
                equality_class_of(nested);
+    });
+}
+
+bool contains_collation_tag(Oid type) {
+    if (!may_have_user_orders()) return false;
+    const Oid outer = base_type({type}).oid;
+    return any_nested_type(outer, [&](Oid nested) {
+        const TypeInfo* info = find_type(nested);
+        return (nested != outer && takes_collation_tag(nested)) ||
+               (info && info->is_array() && takes_collation_tag(info->element));
     });
 }
 

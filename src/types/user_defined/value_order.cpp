@@ -53,8 +53,8 @@ ValueOrder::ValueOrder(Oid type)
 int ValueOrder::user_compare(Datum left, Datum right) const {
     const TypeInfo& type = type_info(base_type({type_}).oid);
     if (const Oid chosen = default_class_of(type.oid))
-        return value_or_throw(
-            value_or_throw(class_calls_for(type_))->compare(chosen, nullptr, left, right));
+        return value_or_throw(value_or_throw(class_calls_for(type_))
+                                  ->compare(chosen, type.oid, nullptr, left, right));
     if (type.physical == Physical::kBytes) {
         const auto a = left.as<std::string_view>(), b = right.as<std::string_view>();
         if (type.is_array()) return compare_arrays(a, b);
@@ -69,7 +69,8 @@ bool ValueOrder::user_equals(Datum left, Datum right) const {
     if (default_class_of(type.oid) || find_range_type(type.oid))
         return user_compare(left, right) == 0;
     if (const Oid chosen = equality_class_of(type.oid))
-        return value_or_throw(value_or_throw(class_calls_for(type_))->equals(chosen, left, right));
+        return value_or_throw(
+            value_or_throw(class_calls_for(type_))->equals(chosen, type.oid, left, right));
     if (!type.is_array() && type.kind != 'c')
         throw BoundOrderFailure{{no_comparison_for(type_, true)}};
     const auto a = left.as<std::string_view>(), b = right.as<std::string_view>();

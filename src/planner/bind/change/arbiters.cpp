@@ -1,5 +1,6 @@
 #include "planner/bind/change/arbiters.h"
 
+#include "catalog/built_in_classes.h"
 #include "planner/bind/collations.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/table_exprs.h"
@@ -29,8 +30,8 @@ Result<bool> has_named_collations(BindContext& context, const ast::OnConflict& s
     return true;
 }
 
-/// Returns whether the index has the operator classes that the conflict target names. Built-in classes are
-/// interchangeable.
+/// Returns whether the index has the operator classes that the conflict target names. Built-in classes with the same
+/// order are interchangeable.
 bool has_named_classes(const ast::OnConflict& syntax, const IndexDescriptor& index,
                        const RelationDescriptor& table, const Catalog& catalog) {
     const auto& classes = catalog.objects<OperatorClassDescriptor>();
@@ -43,10 +44,12 @@ bool has_named_classes(const ast::OnConflict& syntax, const IndexDescriptor& ind
                 (!name.qualified() ||
                  catalog.schema(each->schema)->name == name.parts[name.parts.size() - 2]))
                 named.insert(oid);
+        const auto* built_in = named.empty() ? built_in_class(name.base(), "btree") : nullptr;
         const int number = element.expr ? 0 : table.find_column(element.column)->number;
         return std::ranges::any_of(index.columns, [&](const IndexColumn& column) {
-            return column.number == number &&
-                   (column.user_class ? named.contains(column.user_class) : named.empty());
+            if (column.number != number) return false;
+            if (built_in && column.user_class == built_in->oid) return true;
+            return column.user_class ? named.contains(column.user_class) : named.empty();
         });
     });
 }

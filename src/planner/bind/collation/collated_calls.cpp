@@ -13,6 +13,7 @@
 #include "types/range/range_type_info.h"
 #include "types/text/utf8.h"
 #include "types/user_defined/class_calls.h"
+#include "types/user_defined/collation_tag.h"
 #include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
@@ -74,7 +75,7 @@ Sensitivity sensitivity_of(const Expr& call, const ScalarFunction& function,
     // Only the functions of `record` compare the fields of a type that has a user-defined default class.
     if (std::ranges::count(function.signature.arguments, type_oid::kRecord) == 0 &&
         std::ranges::any_of(call.children, [](const ExprPtr& each) {
-            return default_class_of(each->type.oid) != kInvalidOid;
+            return default_class_of(each->type.oid) && !takes_collation_tag(each->type.oid);
         }))
         return Sensitivity::kNone;
     // In `element <@ range`, the range type applies its own collation.
@@ -193,7 +194,14 @@ const Routine* collated_routine(const Routine* routine, const DerivedCollation& 
 
 Status collate_extreme(ExprPtr& call, const DerivedCollation& arguments,
                        const CollationKeys& keys) {
-    if (default_class_of(call->type.oid)) return {};
+    const bool is_tagged = takes_collation_tag(call->type.oid);
+    if (is_tagged && call->kind == ExprKind::kMinMax) {
+        for (ExprPtr& value : call->children)
+            value = class_key_of(std::move(value), arguments.collation);
+        call = class_key_of(std::move(call), nullptr);
+        return {};
+    }
+    if (!is_tagged && default_class_of(call->type.oid)) return {};
     if (TRY(keys.replace(call->children, arguments, KeyUse::kExtreme)))
         call = value_of_key(std::move(call));
     return {};

@@ -73,9 +73,9 @@ Status collate_groups(LogicalPtr& plan, std::span<const DerivedCollation> groups
     auto& aggregate = static_cast<LogicalAggregate&>(*plan);
     std::vector<ProjectItem> outputs;
     for (std::size_t i = 0; i < groups.size(); ++i) {
-        TRY(groups[i].check_no_conflict(keys.catalog()));
-        if (TRY(keys.rule(groups[i], KeyUse::kEquality)).empty()) continue;
         ProjectItem& group = aggregate.groups[i];
+        ExprPtr key = group.expr->clone();
+        if (!TRY(keys.replace_key(key, groups[i], KeyUse::kEquality))) continue;
         if (volatility_of(*group.expr) == Volatility::kVolatile)
             return not_supported("GROUP BY a volatile expression with a nondeterministic collation",
                                  group.expr->location);
@@ -87,7 +87,7 @@ Status collate_groups(LogicalPtr& plan, std::span<const DerivedCollation> groups
         member->payload = AggregateCall{Registry::instance().aggregates("any_value").front()};
         aggregate.aggregates.push_back({context.new_output("", type), std::move(member)});
         outputs[i].expr = make_column(aggregate.aggregates.back().column);
-        TRY(keys.replace_key(group.expr, groups[i], KeyUse::kEquality));
+        group.expr = std::move(key);
         group.column = context.new_output("", group.expr->type);
     }
     if (outputs.empty()) return {};

@@ -13,6 +13,7 @@ enum class KeyUse : std::uint8_t {
     kEquality,  ///< only a nondeterministic collation needs a key
     kOrder,
     kExtreme,  ///< like kOrder, but value_of_key() can recover the value
+    kClass,    ///< every collation needs a key, because a user-defined class receives it
 };
 
 /// Replaces expressions with their collation keys in one database.
@@ -45,5 +46,8 @@ class CollationKeys {
 ExprPtr call_collation_function(Oid function, ExprPtr value, std::string_view rule = {});
 /// Returns the value whose key for KeyUse::kExtreme is `key`.
 ExprPtr value_of_key(ExprPtr key);
+
+/// Returns `value` tagged with `collation` (collation_tag.h). Null removes the tag.
+ExprPtr class_key_of(ExprPtr value, const Collation* collation);
 
 }  // namespace aerolith

@@ -89,7 +89,7 @@ Result<SortKey> make_sort_key(BindContext& context, const ast::SortItem& item, E
         return key_of_type_order(item, std::move(expr), is_greater);
     }
     const bool by_bytes = name == "~<~" || name == "~>~";
-    if (is_standard && by_bytes &&
+    if (is_standard && by_bytes && !default_class_of(type.oid) &&
         (type.oid == type_oid::kText || type.oid == type_oid::kVarchar ||
          type.oid == type_oid::kBpchar))
         return with_nulls_order({std::move(expr), is_greater, false, true}, item, is_greater);

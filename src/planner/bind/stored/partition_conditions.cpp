@@ -13,7 +13,9 @@
 #include "planner/bind/resolve.h"
 #include "planner/logical/make.h"
 #include "types/user_defined/user_defined_type.h"
-#include "types/user_defined/value_order.h"
+
+#include "catalog/built_in_classes.h"
+#include "catalog/key_forms.h"
 
 namespace aerolith {
 namespace {
@@ -131,10 +133,6 @@ class PartitionConditions {
         std::vector<ExprPtr> operands = expr_list(keys_[at]->clone(), constant(at, value));
         if (context_.recorder.is_on())
             return call_class_operator(column.user_class, op, std::move(operands));
-        const auto chosen =
-            context_.environment.catalog.objects<OperatorClassDescriptor>().find(column.user_class);
-        if (type_info(chosen->type).kind == 'p')
-            return compare_polymorphic(*chosen, op, std::move(operands));
         operands.push_back(make_constant(
             Value::of({type_oid::kOid}, static_cast<std::int32_t>(column.user_class))));
         operands.push_back(make_constant(Value::text(class_collation(column, parent_))));
@@ -143,31 +141,13 @@ class PartitionConditions {
         return make_comparison(op, std::move(order), make_constant(Value::int4(0)));
     }
 
-    /// Calls the comparison function directly, because it needs the type of its operands. A NULL result matches no bound.
-    Result<ExprPtr> compare_polymorphic(const OperatorClassDescriptor& chosen, std::string_view op,
-                                        std::vector<ExprPtr> operands) {
-        const Catalog& catalog = context_.environment.catalog;
-        const Oid type = operands[1]->type.oid;
-        const ScalarFunction* function = catalog.function(class_member(chosen, true, 1, catalog));
-        if (!function) return no_comparison_for(type, false);
-        operands[0] = TRY(context_.coercer.coerce_argument(std::move(operands[0]), type));
-        const auto unchecked = context_.uses.without_calls();
-        if (function->routine) TRY(context_.uses.use_routine(*function->routine));
-        ExprPtr order = make_expr(ExprKind::kFunction, {type_oid::kInt4}, std::move(operands));
-        order->payload = FunctionCall{function, nullptr};
-        return make_expr(
-            ExprKind::kCoalesce, {type_oid::kBool},
-            expr_list(make_comparison(op, std::move(order), make_constant(Value::int4(0))),
-                      make_constant(Value::boolean(false))));
-    }
-
     Result<ExprPtr> call_class_operator(Oid btree_class, std::string_view meaning,
                                         std::vector<ExprPtr> operands) {
         constexpr std::string_view kStrategies[] = {"<", "<=", "=", ">=", ">"};
         const int strategy =
             static_cast<int>(std::ranges::find(kStrategies, meaning) - kStrategies) + 1;
         const Catalog& catalog = context_.environment.catalog;
-        const auto chosen = catalog.objects<OperatorClassDescriptor>().find(btree_class);
+        const auto chosen = operator_class_by_oid(btree_class, catalog);
         const OperatorSpec* op = class_operator(*chosen, strategy, catalog);
         const ScalarFunction* function = op ? catalog.function(op->function) : nullptr;
         if (!function)
@@ -254,7 +234,8 @@ class PartitionConditions {
         for (const ExprPtr& key : keys_) arguments.push_back(key->clone());
         const bool is_general =
             context_.recorder.is_on() ||
-            std::ranges::any_of(parent_.partition_key->columns, &IndexColumn::user_class);
+            std::ranges::any_of(parent_.partition_key->columns, &IndexColumn::user_class) ||
+            std::ranges::any_of(parent_.partition_key->columns, has_collated_keys);
         return call_builtin(context_,
                             is_general ? "satisfies_hash_partition" : "aerolith_in_hash_partition",
                             std::move(arguments), -1);

@@ -1,0 +1,58 @@
+# Partition keys, ranges and indexes whose class is for another type or receives a collation.
+statement ok
+CREATE COLLATION ci (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE COLLATION en (provider = icu, locale = 'en');
+CREATE TYPE reading AS (i int, n numeric);
+CREATE VIEW letters AS SELECT unnest('{a,A,b,B,c,C,d,D,e,f,g,h}'::text[]) v;
+CREATE OPERATOR CLASS element_ops FOR TYPE anyarray USING btree
+AS OPERATOR 1 <, OPERATOR 3 =, OPERATOR 4 >=, FUNCTION 1 btarraycmp(anyarray, anyarray);
+CREATE FUNCTION half(text, int8) RETURNS int8 IMMUTABLE LANGUAGE plpgsql AS $$BEGIN RETURN ($1 < 'c')::int; END$$;
+CREATE OPERATOR CLASS half_ops FOR TYPE text USING hash AS OPERATOR 1 =, FUNCTION 2 half(text, int8);
+CREATE OPERATOR CLASS reused_ops FOR TYPE text USING hash AS OPERATOR 1 =, FUNCTION 2 hashtextextended(text, int8);
+CREATE TYPE imagerange AS RANGE (subtype = reading, subtype_opclass = record_image_ops);
+CREATE TABLE spans AS SELECT imagerange('(1,0)', '(-1,0)') r;
+CREATE TABLE unsigned (k int) PARTITION BY RANGE (k oid_ops);
+CREATE TABLE unsigned1 PARTITION OF unsigned FOR VALUES FROM (5) TO (-5);
+CREATE TABLE unsigned2 PARTITION OF unsigned DEFAULT;
+INSERT INTO unsigned VALUES (1), (7), (-7), (-1);
+CREATE TABLE unsigned_hash (k int) PARTITION BY HASH (k oid_ops);
+CREATE TABLE unsigned_hash1 PARTITION OF unsigned_hash FOR VALUES WITH (modulus 2, remainder 0);
+CREATE TABLE unsigned_hash2 PARTITION OF unsigned_hash FOR VALUES WITH (modulus 2, remainder 1);
+INSERT INTO unsigned_hash SELECT generate_series(-4, 4);
+CREATE TABLE padded (k text COLLATE en) PARTITION BY RANGE (k bpchar_ops);
+CREATE TABLE padded1 PARTITION OF padded FOR VALUES FROM ('a ') TO ('C');
+CREATE TABLE padded2 PARTITION OF padded DEFAULT;
+INSERT INTO padded SELECT v FROM letters;
+CREATE TABLE padded_hash (k text) PARTITION BY HASH (k bpchar_ops);
+CREATE TABLE padded_hash1 PARTITION OF padded_hash FOR VALUES WITH (modulus 2, remainder 0);
+CREATE TABLE padded_hash2 PARTITION OF padded_hash FOR VALUES WITH (modulus 2, remainder 1);
+INSERT INTO padded_hash SELECT v || ' ' FROM letters;
+CREATE TABLE image (k reading) PARTITION BY LIST (k record_image_ops);
+CREATE TABLE image1 PARTITION OF image FOR VALUES IN ('(1,1.0)');
+CREATE TABLE image2 PARTITION OF image FOR VALUES IN ('(1,1.00)');
+INSERT INTO image VALUES ('(1,1.0)'), ('(1,1.00)');
+CREATE TABLE pattern (k varchar COLLATE en) PARTITION BY RANGE (k text_pattern_ops);
+CREATE TABLE pattern1 PARTITION OF pattern FOR VALUES FROM ('B') TO ('b');
+CREATE TABLE pattern2 PARTITION OF pattern DEFAULT;
+INSERT INTO pattern SELECT v FROM letters;
+CREATE TABLE pattern_hash (k text COLLATE ci) PARTITION BY HASH (k text_pattern_ops);
+CREATE TABLE pattern_hash1 PARTITION OF pattern_hash FOR VALUES WITH (modulus 2, remainder 0);
+CREATE TABLE pattern_hash2 PARTITION OF pattern_hash FOR VALUES WITH (modulus 2, remainder 1);
+INSERT INTO pattern_hash SELECT v FROM letters;
+CREATE TABLE array_hash (k text[] COLLATE ci) PARTITION BY HASH (k);
+CREATE TABLE array_hash1 PARTITION OF array_hash FOR VALUES WITH (modulus 2, remainder 0);
+CREATE TABLE array_hash2 PARTITION OF array_hash FOR VALUES WITH (modulus 2, remainder 1);
+INSERT INTO array_hash SELECT ARRAY[v] FROM letters;
+CREATE TABLE polymorphic (k text[] COLLATE en) PARTITION BY RANGE (k element_ops);
+CREATE TABLE polymorphic1 PARTITION OF polymorphic FOR VALUES FROM ('{a}') TO ('{C}');
+CREATE TABLE polymorphic2 PARTITION OF polymorphic DEFAULT;
+INSERT INTO polymorphic SELECT ARRAY[v] FROM letters;
+CREATE TABLE own_hash (k text COLLATE ci) PARTITION BY HASH (k half_ops);
+CREATE TABLE own_hash1 PARTITION OF own_hash FOR VALUES WITH (modulus 2, remainder 0);
+CREATE TABLE own_hash2 PARTITION OF own_hash FOR VALUES WITH (modulus 2, remainder 1);
+INSERT INTO own_hash SELECT v FROM letters;
+CREATE TABLE reused_hash (k text COLLATE ci) PARTITION BY HASH (k reused_ops);
+CREATE TABLE reused_hash1 PARTITION OF reused_hash FOR VALUES WITH (modulus 2, remainder 0);
+CREATE TABLE reused_hash2 PARTITION OF reused_hash FOR VALUES WITH (modulus 2, remainder 1);
+INSERT INTO reused_hash SELECT v FROM letters;
+CREATE UNIQUE INDEX ON image (k record_image_ops)
