@@ -17,7 +17,7 @@ constexpr Language kLanguages[] = {
     {"nepali", 13186, 13185},   {"norwegian", 13188, 13187}, {"portuguese", 13190, 13189},
     {"romanian", 13192, 13191}, {"russian", 13194, 13193},   {"serbian", 13196, 13195},
     {"spanish", 13198, 13197},  {"swedish", 13200, 13199},   {"tamil", 13202, 13201},
-    {"turkish", 13204, 13203},  {"yiddish", 13206, 13205},
+    {"turkish", 13204, 13203},  {"yiddish", 13206, 13205},   {"estonian", 16021, 16020},
 };
 
 std::string name_in(const Language& language, bool of_dictionary) {

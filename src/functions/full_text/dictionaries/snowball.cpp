@@ -3,6 +3,7 @@
 
 #include <map>
 
+#include "functions/full_text/dictionaries/estonian.h"
 #include "functions/full_text/dictionaries/templates.h"
 
 namespace aerolith::fts {
@@ -24,6 +25,7 @@ struct SnowballDictionary final : Dictionary {
         std::string lower = in_lower_case(word);
         if (word.size() > kLongestStemmed) return std::optional(Stems{{std::move(lower)}});
         if (lower.empty() || stop_words.contains(lower)) return std::optional(Stems());
+        if (language == "estonian") return std::optional(Stems{{estonian_stem(std::move(lower))}});
         sb_stemmer* stemmer = stemmer_of(language);
         const sb_symbol* stem =
             stemmer ? sb_stemmer_stem(stemmer, reinterpret_cast<const sb_symbol*>(lower.data()),
@@ -42,7 +44,7 @@ Result<DictionaryPtr> make_snowball(const DictionaryParts& parts) {
     auto dictionary = std::make_shared<SnowballDictionary>();
     const std::string& language = parts.option("language")->value;
     dictionary->language = in_lower_case(language);
-    bool is_known = false;
+    bool is_known = dictionary->language == "estonian";
     for (const char** name = sb_stemmer_list(); *name; ++name)
         is_known |= dictionary->language == *name;
     if (!is_known)
