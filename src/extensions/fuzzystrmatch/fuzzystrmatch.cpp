@@ -1,6 +1,7 @@
 // The fuzzystrmatch extension (PostgreSQL manual, F.17): edit distances and phonetic codes.
 #include "extensions/fuzzystrmatch/phonetic.h"
 #include "extensions/support/definitions.h"
+#include "types/array/array.h"
 #include "types/text/utf8.h"
 
 namespace aerolith {
@@ -105,6 +106,14 @@ void double_metaphone(std::string_view word, std::string& out) {
     out += phonetic::double_metaphone(word, is_alternate);
 }
 
+bool daitch_mokotoff(std::string_view name, std::string& out) {
+    ArrayBuilder codes(type_oid::kText);
+    for (const std::string& code : phonetic::daitch_mokotoff(name))
+        codes.add(Datum::of<std::string_view>(code));
+    codes.finish(out);
+    return codes.size() > 0;
+}
+
 }  // namespace
 }  // namespace fuzzystrmatch
 
@@ -123,6 +132,7 @@ BuiltInExtension fuzzystrmatch_extension() {
         {"difference(text, text) -> int4", vectorise<soundex_agreement>},
         {"dmetaphone(text) -> text", vectorise<double_metaphone<false>>},
         {"dmetaphone_alt(text) -> text", vectorise<double_metaphone<true>>},
+        {"daitch_mokotoff(text) -> text[]", vectorise<daitch_mokotoff>},
     };
     return extension;
 }

@@ -2,8 +2,9 @@
 
 #include <string>
 #include <string_view>
+#include <vector>
 
-// Phonetic codes for English words. They treat only ASCII characters as letters.
+// Phonetic codes. The Metaphone codes are for English words, and treat only ASCII characters as letters.
 namespace aerolith::phonetic {
 
 /// A word in upper case, and a position in it. Offsets are relative to that position.
@@ -30,5 +31,8 @@ class Letters {
 std::string metaphone(std::string_view word, std::size_t max_length);
 /// Returns the primary or alternate Double Metaphone code (Lawrence Philips, C/C++ Users Journal, June 2000).
 std::string double_metaphone(std::string_view word, bool is_alternate);
+/// Returns the Daitch-Mokotoff Soundex codes (https://www.jewishgen.org/InfoFiles/Soundex.html) of a UTF-8 name, in
+/// PostgreSQL's variant. The result is empty if the name has no Latin letter.
+std::vector<std::string> daitch_mokotoff(std::string_view name);
 
 }  // namespace aerolith::phonetic
