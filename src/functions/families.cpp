@@ -8,6 +8,8 @@ Families all_families() {
         integer_arithmetic_functions(),
         float_arithmetic_functions(),
         comparison_functions(),
+        three_way_functions(),
+        in_range_functions(),
         number_cast_functions(),
         text_cast_functions(),
         numeric_functions(),

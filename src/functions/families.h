@@ -10,6 +10,8 @@ namespace aerolith {
 std::span<const FunctionSpec> integer_arithmetic_functions();
 std::span<const FunctionSpec> float_arithmetic_functions();
 std::span<const FunctionSpec> comparison_functions();
+std::span<const FunctionSpec> three_way_functions();
+std::span<const FunctionSpec> in_range_functions();
 std::span<const FunctionSpec> number_cast_functions();
 std::span<const FunctionSpec> text_cast_functions();
 std::span<const FunctionSpec> numeric_functions();

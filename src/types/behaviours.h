@@ -41,7 +41,8 @@ void describe_xml(TypeInfo& type);
 void describe_record(TypeInfo& type);
 void describe_row(TypeInfo& type);  // a record whose fields are known
 void describe_array(TypeInfo& type, const TypeInfo& element);
-void describe_number_vector(TypeInfo& type);  // int2vector, oidvector
+void describe_number_vector(TypeInfo& type);  // int2vector
+void describe_oid_vector(TypeInfo& type);
 void describe_date(TypeInfo& type);
 void describe_time(TypeInfo& type);
 void describe_timetz(TypeInfo& type);

@@ -70,7 +70,7 @@ constexpr Behaviour kBehaviours[] = {
     {"xml", describe_xml},
     {"record", describe_record},
     {"int2vector", describe_number_vector},
-    {"oidvector", describe_number_vector},
+    {"oidvector", describe_oid_vector},
     {"date", describe_date},
     {"time", describe_time},
     {"timetz", describe_timetz},

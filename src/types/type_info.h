@@ -64,7 +64,7 @@ struct TypeInfo {
     char alignment = 'i';       // pg_type.typalign
     char storage = 'p';         // pg_type.typstorage
     Oid element = kInvalidOid;  // element type, if this is an array type
-    Oid array = kInvalidOid;  // array type whose elements have this type
+    Oid array = kInvalidOid;    // array type whose elements have this type
     Oid collation = kInvalidOid;  // default collation: 100 for collatable types
     Physical physical = Physical::kBytes;
 
@@ -86,6 +86,8 @@ struct TypeInfo {
     int (*compare)(Datum left, Datum right) = nullptr;
     /// Hashes a value. Values that compare equal have the same hash.
     std::uint64_t (*hash)(Datum value) = nullptr;
+    /// PostgreSQL's extended hash function of an extension's type, which assigns rows to hash partitions. May be nullptr.
+    std::int64_t (*extended_hash)(std::string_view value, std::int64_t seed) = nullptr;
 
     /// Appends an order-preserving key encoding of the value: memcmp() orders the encodings as `compare` orders the
     /// values.

@@ -31,6 +31,7 @@ CREATE INDEX ON t USING spgist (s trie_ops);
 CREATE INDEX ON t USING gin (ids);
 CREATE EXTENSION bloom;
 CREATE OPERATOR CLASS bits_ops FOR TYPE int USING bloom AS OPERATOR 1 =, FUNCTION 1 hashint4;
+ALTER OPERATOR FAMILY abs_ops USING btree ADD FUNCTION 3 (int, int) in_range(int, int, int, bool, bool);
 CREATE INDEX ON t USING bloom (k bits_ops);
 CREATE INDEX ON t USING brin (k span_ops);
 ALTER TABLE t ADD FOREIGN KEY (parent) REFERENCES t (k);

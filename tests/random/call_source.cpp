@@ -149,7 +149,7 @@ std::string CallSource::value(const std::string& type, int depth) {
 
 std::string CallSource::written(const Catalog::Callable& callable, const Texts& arguments) {
     // Only the sign of an order means something.
-    if (callable.name.find("cmp") != std::string::npos)
+    if (callable.name.find("cmp") != std::string::npos || callable.name == "gin_compare_jsonb")
         return fmt::format("sign({}({}))::integer", callable.name, fmt::join(arguments, ", "));
     if (callable.kind != Catalog::Kind::kOperator)
         return fmt::format("\"{}\"({})", callable.name, fmt::join(arguments, ", "));

@@ -102,6 +102,14 @@ Status resolve_member_function(const ast::FamilyItem& item, FamilyMember& member
         if (member.left == kInvalidOid)
             std::tie(member.left, member.right) = std::pair(arguments.front(), arguments.back());
     }
+    if (member.number == 3 && method == "btree") {
+        if (arguments.size() != 5)
+            return invalid_member("btree in_range functions must have five arguments");
+        if ((callable.ok() ? (*callable)->signature.result : listed->result) != type_oid::kBool)
+            return invalid_member("btree in_range functions must return boolean");
+        if (member.left == kInvalidOid)
+            std::tie(member.left, member.right) = std::pair(arguments[0], arguments[2]);
+    }
     if (member.left == kInvalidOid) member.left = member.right = class_type;
     if (member.left != kInvalidOid) return {};
     return invalid_member("associated data types must be specified for index support function");

@@ -4,6 +4,7 @@
 #include "functions/text/text_functions.h"
 #include "functions/typed_order.h"
 #include "types/behaviours.h"
+#include "types/text/database_encoding.h"
 #include "types/type_parts.h"
 
 namespace aerolith {
@@ -27,6 +28,10 @@ void describe_citext(TypeInfo& type) {
     type.collation = text.collation;
     type.compare = compare;
     type.hash = [](Datum value) { return hash_bytes(lowered(value)); };
+    type.extended_hash = [](std::string_view value, std::int64_t seed) {
+        std::string buffer;
+        return hash_text_extended(database_bytes(lowered(Datum::of(value)), buffer), seed);
+    };
     type.encode_key = [](Datum value, std::string& out) { (out += lowered(value)) += '\0'; };
 }
 

@@ -4,15 +4,32 @@
 #include "common/stop_point.h"
 #include "extensions/ltree/patterns.h"
 #include "extensions/support/query_types.h"
+#include "functions/text/text_functions.h"
 #include "types/behaviours.h"
+#include "types/text/database_encoding.h"
 
 namespace aerolith {
 namespace ltree {
 namespace {
 
+std::int64_t extended_path_hash(std::string_view path, std::int64_t seed) {
+    std::uint64_t hash = path.empty() ? 1 + static_cast<std::uint64_t>(seed) : 1;
+    for (const std::string_view label : labels_of(path)) {
+        std::string buffer;
+        hash = hash * 31 +
+               static_cast<std::uint64_t>(hash_text_extended(database_bytes(label, buffer), seed));
+    }
+    return static_cast<std::int64_t>(hash);
+}
+
+std::int32_t path_hash(std::string_view path) {
+    return static_cast<std::int32_t>(extended_path_hash(path, 0));
+}
+
 void describe_ltree(TypeInfo& type) {
     describe_text(type);
     describe_parsed_text<Path>(type);
+    type.extended_hash = extended_path_hash;
 }
 
 std::int32_t level_count(std::string_view path) {
@@ -203,6 +220,8 @@ BuiltInExtension ltree_extension() {
         {"ltree_addltree(ltree, ltree) -> ltree", vectorise<concatenate>, {{"||"}}},
         {"ltree_addtext(ltree, text) -> ltree", vectorise<concatenate>, {{"||"}}},
         {"ltree_textadd(text, ltree) -> ltree", vectorise<concatenate>, {{"||"}}},
+        {"hash_ltree(ltree) -> int4", vectorise<path_hash>},
+        {"hash_ltree_extended(ltree, int8) -> int8", vectorise<extended_path_hash>},
         {"ltree_send(ltree) -> bytea", send_kernel},
         {"lquery_send(lquery) -> bytea", send_kernel},
         {"ltxtq_send(ltxtquery) -> bytea", send_kernel},

@@ -16,6 +16,10 @@ constexpr int kMaxBlowfishCost = 12;
 constexpr long kMaxDesRounds = 1 << 20;
 constexpr unsigned long kMaxShaBlocks = 1 << 20;  // rounds times 64-byte blocks of the password
 
+bool is_fips_mode() {
+    return EVP_default_properties_is_fips_enabled(nullptr) != 0;
+}
+
 Error no_such_hash(std::string_view name) {
     return error(SqlState::kInvalidParameterValue, "Cannot use \"{}\": No such hash algorithm",
                  name);
@@ -123,6 +127,7 @@ BuiltInExtension pgcrypto_extension() {
         {"gen_salt(text) -> text", vectorise<default_salt>, {}, kVolatile},
         {"gen_salt(text, int4) -> text", vectorise<password_salt>, {}, kVolatile},
         {"gen_random_bytes(int4) -> bytea", vectorise<strong_random_bytes>, {}, kVolatile},
+        {"fips_mode() -> bool", vectorise<is_fips_mode>, {}, kVolatile},
         {"gen_random_uuid() -> uuid", built_in_kernel(kRandomUuid), {}, kVolatile},
     };
     for (const auto group :

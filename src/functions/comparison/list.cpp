@@ -390,6 +390,8 @@ constexpr FunctionSpec kComparisons[] = {
     internal(356, "btoidcmp(oid, oid) -> integer", compare_typed),
     internal(1693, "btboolcmp(boolean, boolean) -> integer", compare_typed),
     internal(359, "btnamecmp(name, name) -> integer", compare_typed),
+    internal(358, "btcharcmp(\"char\", \"char\") -> integer", compare_typed),
+    internal(2794, "bttidcmp(tid, tid) -> integer", compare_typed),
     internal(5050, "btvarstrequalimage(oid) -> boolean", vectorise<string_equal_image>),
     internal(5051, "btequalimage(oid) -> boolean", vectorise<equal_image>),
 };

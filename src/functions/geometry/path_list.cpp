@@ -163,6 +163,7 @@ constexpr FunctionSpec kPathFunctions[] = {
     internal(1448, "polygon(box) -> polygon", kOverShapes<polygon_of_box>),
     internal(1449, "polygon(path) -> polygon", kOverShapes<polygon_of_path>),
     internal(1447, "path(polygon) -> path", kOverShapes<path_of_polygon>),
+    internal(5011, "spg_poly_quad_compress(polygon) -> box", kOverShapes<box_of_polygon>),
     internal(1446, "box(polygon) -> box", kOverShapes<box_of_polygon>),
     internal(1540, "point(polygon) -> point", kOverShapes<center_of_polygon>),
     internal(227, "poly_center(polygon) -> point", kOverShapes<center_of_polygon>),

@@ -93,8 +93,9 @@ Result<std::uint64_t> hash_value(Oid type, Datum value) {
         return error(SqlState::kUndefinedFunction,
                      "could not identify an extended hash function for type {}",
                      format_type({type}));
-    const char kind = info.is_array() ? type_info(info.element).kind : info.kind;
-    if (type < kFirstUserOid || kind == 'r' || kind == 'm' || kind == 'c') {
+    const TypeInfo& scalar = info.is_array() ? type_info(info.element) : info;
+    const char kind = scalar.kind;
+    if (type < kFirstUserOid || scalar.extended_hash || kind == 'r' || kind == 'm' || kind == 'c') {
         Result<std::uint64_t> hash = extended_hash_of(type, value, kPartitionHashSeed);
         // The key of a collated range is no substitute, because it depends on the ICU version.
         if (hash.ok() || hash.error().state() != SqlState::kUndefinedFunction ||

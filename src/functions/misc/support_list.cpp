@@ -158,6 +158,8 @@ constexpr FunctionSpec kSupportFunctions[] = {
     internal(516, "array_smaller(anyarray, anyarray) -> anyarray", extreme_of_two<IsLess>),
     internal(1063, "bpchar_larger(character, character) -> character", extreme_of_two<IsGreater>),
     internal(1064, "bpchar_smaller(character, character) -> character", extreme_of_two<IsLess>),
+    internal(6393, "bytea_larger(bytea, bytea) -> bytea", extreme_of_two<IsGreater>),
+    internal(6394, "bytea_smaller(bytea, bytea) -> bytea", extreme_of_two<IsLess>),
     internal(1138, "date_larger(date, date) -> date", extreme_of_two<IsGreater>),
     internal(1139, "date_smaller(date, date) -> date", extreme_of_two<IsLess>),
     internal(209, "float4larger(real, real) -> real", extreme_of_two<IsGreater>),

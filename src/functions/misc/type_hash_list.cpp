@@ -6,6 +6,7 @@
 #include "common/bytes.h"
 #include "common/stop_point.h"
 #include "functions/families.h"
+#include "functions/misc/acl_item.h"
 #include "functions/misc/extended_hash.h"
 #include "functions/spec.h"
 #include "functions/text/text_functions.h"
@@ -155,6 +156,7 @@ std::optional<std::int64_t> hash_scalar_value(const TypeInfo& type, Datum value,
         case kHashedMacaddr8:
             return hash_text_extended(value.as<std::string_view>(), seed);
         default:
+            if (type.extended_hash) return type.extended_hash(value.as<std::string_view>(), seed);
             if (type.physical == Physical::kInt32)
                 return hash_whole_number(value.as<std::int32_t>(), seed);
             if (type.physical == Physical::kInt64)
@@ -305,6 +307,18 @@ Status hash_by_type(EvalContext&, std::span<const Vector> arguments, std::size_t
     return {};
 }
 
+Result<std::int64_t> hash_acl_item_extended(EvalContext& context, std::string_view text,
+                                            std::int64_t seed) {
+    const ParsedAclItem item = TRY(parse_acl_item_text(text, context));
+    const auto sum = static_cast<std::uint32_t>(std::int64_t{item.grantee} + item.grantor +
+                                                (item.grantable << 16 | item.granted));
+    return seed == 0 ? sum : hash_representation(sum, seed);
+}
+
+Result<std::int32_t> hash_acl_item(EvalContext& context, std::string_view text) {
+    return static_cast<std::int32_t>(TRY(hash_acl_item_extended(context, text, 0)));
+}
+
 #define TYPE_HASH(oid, extended_oid, name, extended, type)                                 \
     function(oid, name "(" type ") -> integer", hash_by_type, "32-bit hash of a value."),  \
         function(extended_oid, name extended "(" type ", bigint) -> bigint", hash_by_type, \
@@ -338,6 +352,18 @@ constexpr FunctionSpec kTypeHashFunctions[] = {
     TYPE_HASH(3902, 3417, "hash_range", "_extended", "anyrange"),
     TYPE_HASH(4278, 4279, "hash_multirange", "_extended", "anymultirange"),
     TYPE_HASH(6192, 6193, "hash_record", "_extended", "record"),
+    // An aclitem holds the names of its roles, so their OIDs come from the catalog.
+    stable(internal(329, "hash_aclitem(aclitem) -> integer", vectorise<hash_acl_item>)),
+    stable(internal(777, "hash_aclitem_extended(aclitem, bigint) -> bigint",
+                    vectorise<hash_acl_item_extended>)),
+    // Added in PostgreSQL 18.
+    TYPE_HASH(6413, 6414, "hashbytea", "extended", "bytea"),
+    TYPE_HASH(6415, 6416, "hashdate", "extended", "date"),
+    TYPE_HASH(6417, 6418, "hashbool", "extended", "boolean"),
+    TYPE_HASH(6419, 6420, "hashxid", "extended", "xid"),
+    TYPE_HASH(6421, 6422, "hashxid8", "extended", "xid8"),
+    TYPE_HASH(6423, 6424, "hashcid", "extended", "cid"),
+    TYPE_HASH(6425, 6426, "timestamptz_hash", "_extended", "timestamptz"),
 };
 
 #undef TYPE_HASH

@@ -1,36 +1,12 @@
 // Set-returning catalog functions used by the information_schema views and by clients that run similar queries.
 #include "functions/families.h"
+#include "functions/misc/acl_item.h"
 #include "functions/set/session_rows.h"
 #include "types/array/array.h"
 #include "types/type_info.h"
 
 namespace aerolith {
 namespace {
-
-struct PrivilegeWord {
-    char letter;
-    std::string_view word;
-};
-/// In PostgreSQL's order.
-constexpr PrivilegeWord kPrivileges[] = {
-    {'a', "INSERT"},   {'r', "SELECT"},       {'w', "UPDATE"},    {'d', "DELETE"},
-    {'D', "TRUNCATE"}, {'x', "REFERENCES"},   {'t', "TRIGGER"},   {'X', "EXECUTE"},
-    {'U', "USAGE"},    {'C', "CREATE"},       {'T', "TEMPORARY"}, {'c', "CONNECT"},
-    {'s', "SET"},      {'A', "ALTER SYSTEM"}, {'m', "MAINTAIN"},
-};
-
-/// Removes the leading role name, quoted or not, from an aclitem and returns it.
-std::string take_name(std::string_view& item) {
-    std::string name;
-    bool quoted = false;
-    while (!item.empty() && (quoted || (item[0] != '=' && item[0] != '/'))) {
-        const bool twice = quoted && item.starts_with("\"\"");
-        if (item[0] != '"' || twice) name += item[0];
-        if (item[0] == '"' && !twice) quoted = !quoted;
-        item.remove_prefix(twice ? 2 : 1);
-    }
-    return name;
-}
 
 class AclRows final : public SetSource {
   public:
@@ -68,24 +44,12 @@ class AclRows final : public SetSource {
         bool grantable;
     };
 
-    static Result<std::int32_t> role(const std::string& name, EvalContext& context) {
-        if (name.empty()) return 0;  // PUBLIC
-        const Value found = TRY(context.catalog_function("aerolith_role", {Value::text(name)}));
-        return found.is_null() ? 0 : found.as<std::int32_t>();
-    }
-
-    /// Parses an aclitem of the form grantee=letters/grantor. An asterisk after a letter marks the grant option.
-    Status add(std::string_view item, EvalContext& context) {
-        const std::int32_t grantee = TRY(role(take_name(item), context));
-        const std::size_t slash = std::min(item.find('/'), item.size());
-        const std::string_view letters = item.substr(0, slash);
-        item.remove_prefix(std::min(slash + 1, item.size()));
-        const std::int32_t grantor = TRY(role(take_name(item), context));
-        for (const auto& [letter, word] : kPrivileges) {
-            const std::size_t at = letters.find(letter);
-            if (at == letters.npos) continue;
-            grants_.push_back({grantor, grantee, word, letters.substr(at + 1).starts_with('*')});
-        }
+    Status add(std::string_view text, EvalContext& context) {
+        const ParsedAclItem item = TRY(parse_acl_item_text(text, context));
+        for (std::size_t bit = 0; bit < std::size(kAclPrivileges); ++bit)
+            if (item.granted >> bit & 1)
+                grants_.push_back({item.grantor, item.grantee, kAclPrivileges[bit].second,
+                                   (item.grantable >> bit & 1) != 0});
         return {};
     }
 

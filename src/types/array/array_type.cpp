@@ -219,6 +219,22 @@ void describe_number_vector(TypeInfo& type) {
     type.encode_key = encode_array_key;
 }
 
+/// Unlike arrays, oidvectors are ordered by their length first.
+void describe_oid_vector(TypeInfo& type) {
+    describe_number_vector(type);
+    static constexpr auto kLengthOf = [](Datum vector) {
+        return static_cast<std::uint32_t>(ArrayView(vector.as<std::string_view>()).size());
+    };
+    type.compare = [](Datum left, Datum right) {
+        if (kLengthOf(left) == kLengthOf(right)) return compare_array_datums(left, right);
+        return kLengthOf(left) < kLengthOf(right) ? -1 : 1;
+    };
+    type.encode_key = [](Datum vector, std::string& out) {
+        append_big(out, kLengthOf(vector));
+        encode_array_key(vector, out);
+    };
+}
+
 /// Key format: 02 and the element's key for each element, 03 for a NULL, and 01 as terminator. The dimensions follow to
 /// distinguish arrays with equal elements.
 void append_array_key(Datum value, void (*append_element)(Oid, Datum, std::string&),

@@ -2,6 +2,7 @@
 
 #include "planner/bind/aggregate_types.h"
 #include "planner/bind/call/arguments.h"
+#include "planner/bind/call/calls.h"
 #include "planner/bind/context/bind_context.h"
 #include "planner/bind/expr/expr.h"
 #include "planner/bind/json/user_casts.h"
@@ -98,6 +99,17 @@ Status bind_range_bound(BindContext& context, WindowFrameBound& bound,
     if (key_type == type_oid::kFloat4)
         key = TRY(
             context.coercer.coerce(std::move(key), {type_oid::kFloat8}, CastContext::kImplicit));
+    if (key_type == type_oid::kTime)
+        key = TRY(
+            context.coercer.coerce(std::move(key), {type_oid::kInterval}, CastContext::kImplicit));
+    if (key_type == type_oid::kTime || key_type == type_oid::kTimetz) {
+        for (ExprPtr* operand : {&key, &moved}) {
+            std::vector<ExprPtr> arguments;
+            arguments.push_back(std::move(*operand));
+            *operand = TRY(call_builtin(context, "aerolith_time_position", std::move(arguments),
+                                        syntax.location));
+        }
+    }
     bool preceding = bound.kind == WindowFrameBound::Kind::kPreceding;
     bound.limit = TRY(make_operator(preceding != order.descending ? "-" : "+", key->clone(),
                                     std::move(moved), context.coercer, syntax.location));
