@@ -61,10 +61,9 @@ bool ReplicaStepper::step() {
         blocked_ = turn;
         return false;
     }
-    for (const EntryPtr& entry : turn) {
-        entry->replica->end_turn();
-        schedule(entry, entry->replica->next_turn());
-    }
+    for (const EntryPtr& entry : turn) entry->replica->end_turn();
+    RaftReplica::send_messages(replicas_of(turn));
+    for (const EntryPtr& entry : turn) schedule(entry, entry->replica->next_turn());
     flush();
     return true;
 }
@@ -74,6 +73,7 @@ void ReplicaStepper::take_turn(const EntryPtr& entry) {
     entry->replica->begin_turn();
     if (!write({entry})) return;  // the enclosing turn retries
     entry->replica->end_turn();
+    RaftReplica::send_messages({entry->replica});
     flush();
 }
 
@@ -104,14 +104,22 @@ std::vector<ReplicaStepper::EntryPtr> ReplicaStepper::take_ready() {
     return turn;
 }
 
+std::vector<RaftReplica*> ReplicaStepper::replicas_of(const std::vector<EntryPtr>& turn) {
+    std::vector<RaftReplica*> replicas;
+    for (const EntryPtr& entry : turn)
+        if (entry->replica) replicas.push_back(entry->replica);
+    return replicas;
+}
+
 bool ReplicaStepper::write(const std::vector<EntryPtr>& turn) {
     std::vector<RaftReplica*> writers;
     std::vector<LogRecord> records;
     for (;;) {
         writers.clear();
         records.clear();
+        RaftReplica::settle(replicas_of(turn));
         for (const EntryPtr& entry : turn) {
-            if (!entry->replica || !entry->replica->settle()) continue;
+            if (!entry->replica || !entry->replica->begin_write()) continue;
             entry->replica->gather(records);
             writers.push_back(entry->replica);
         }

@@ -49,6 +49,7 @@ class ReplicaStepper {
     void take_turn(const EntryPtr& entry);
     bool step();
     std::vector<EntryPtr> take_ready();
+    static std::vector<RaftReplica*> replicas_of(const std::vector<EntryPtr>& turn);
     static void join(EntryPtr entry, std::vector<EntryPtr>& turn);
     /// Writes the replicas' pending records. Returns false if that fails, as on a full disk, and must be retried.
     bool write(const std::vector<EntryPtr>& turn);

@@ -79,11 +79,17 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// again.
     void stop() override;
 
-    // --- A turn is begin_turn(), then a loop of settle(), gather(), a log write and written() until settle() returns
-    // false, then end_turn(). Turns never overlap; "on the replica's thread" means within a turn.
+    // --- A turn is begin_turn(), then a loop of settle(), gather(), a log write and written() until begin_write()
+    // returns false, then end_turn() and send_messages(). Turns never overlap; "on the replica's thread" means within a
+    // turn.
     void begin_turn();
-    /// Does all work that needs no log write. Returns whether there are records to write.
-    bool settle();
+    /// Does all work of a node's `replicas` that needs no log write.
+    static void settle(std::vector<RaftReplica*> replicas);
+    /// Sends the queued messages of a node's `replicas`, which share one signature. Skips the replicas that must write
+    /// their log first.
+    static void send_messages(std::vector<RaftReplica*> replicas);
+    /// Returns whether there are records to write.
+    bool begin_write();
     void gather(std::vector<LogRecord>& records) const { storage_.gather(records); }
     void written();
     void end_turn();
@@ -290,7 +296,9 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void take(RaftUpdate update);
     /// Proposes the no-op entry with which a new leader starts its term.
     void begin_lead();
-    void send_messages();
+    /// Queues the attestations for the messages in the outbox.
+    void prepare_messages();
+    void send_signed_messages();
     void take_late();
     void announce_commit();
     void send_news();
@@ -318,6 +326,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void end_handover();
     bool may_campaign() const;
     bool is_time_to_tick() const;
+    bool is_settled() const;
 
     void gossip();
     /// On the leader, proposes new evidence so that it becomes part of the replicated state.

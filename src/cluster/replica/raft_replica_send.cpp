@@ -57,9 +57,20 @@ void RaftReplica::hold_back_appends() {
     thrifty_.hold_back(outbox_, quorum - is_voter(members, self()), now);
 }
 
-void RaftReplica::send_messages() {
+void RaftReplica::send_messages(std::vector<RaftReplica*> replicas) {
+    std::erase_if(replicas,
+                  [](const RaftReplica* each) { return each->failed_ || each->write_first_; });
+    std::vector<SigningGate*> gates;
+    for (RaftReplica* each : replicas) {
+        each->prepare_messages();
+        gates.push_back(&each->gate_);
+    }
+    SigningGate::sign(std::move(gates));
+    for (RaftReplica* each : replicas) each->send_signed_messages();
+}
+
+void RaftReplica::prepare_messages() {
     hold_back_appends();
-    const RaftTerm term = hard_state_.term;
     // The commit index is capped at the leader's applied index, so that no follower is ahead of its leader. Messages
     // with entries carry no new commit index: the follower would have to verify a certificate before each write.
     const RaftIndex applied = machine_.applied().index;
@@ -82,7 +93,10 @@ void RaftReplica::send_messages() {
         }
     }
     gate_.sender().prepare_own();
-    gate_.sign();
+}
+
+void RaftReplica::send_signed_messages() {
+    const RaftTerm term = hard_state_.term;
     // Before a confirmation leaves: ReadQuorum relies on it.
     if (gate_.is_byzantine_mode()) certified_index_.store(gate_.certificates().highest_certified());
     std::erase_if(outbox_, [](const auto& each) { return each.second.empty(); });

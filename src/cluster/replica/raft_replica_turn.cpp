@@ -33,16 +33,28 @@ bool RaftReplica::is_time_to_tick() const {
     return !is_spare() && now >= timers_.next_tick() && !leader_is_sending() && may_campaign();
 }
 
-bool RaftReplica::settle() {
-    if (failed_) return false;
-    begin_lead();
-    do {
-        take_released();
-        if (core_->leads()) apply_committed();
-        if (!write_first_) send_messages();
-        if (gate_.certificates().wants_stored()) store_hard_state();
-    } while ((core_->leads() && appliable() > 0) ||
-             (!write_first_ && (!outbox_.empty() || gate_.is_busy())));
+void RaftReplica::settle(std::vector<RaftReplica*> replicas) {
+    std::erase_if(replicas, [](const RaftReplica* each) { return each->failed_; });
+    for (RaftReplica* each : replicas) each->begin_lead();
+    while (!replicas.empty()) {
+        for (RaftReplica* each : replicas) {
+            each->take_released();
+            if (each->core_->leads()) each->apply_committed();
+        }
+        send_messages(replicas);
+        for (RaftReplica* each : replicas)
+            if (each->gate_.certificates().wants_stored()) each->store_hard_state();
+        std::erase_if(replicas, [](const RaftReplica* each) { return each->is_settled(); });
+    }
+}
+
+bool RaftReplica::is_settled() const {
+    if (failed_) return true;
+    if (core_->leads() && appliable() > 0) return false;
+    return write_first_ || (outbox_.empty() && !gate_.is_busy());
+}
+
+bool RaftReplica::begin_write() {
     timers_.begin_write(runtime_.clock.monotonic_nanos());
     return !failed_ && storage_.anything_to_write();
 }
@@ -85,7 +97,6 @@ void RaftReplica::end_turn() {
     retention_.publish_truncation();
     publish();
     announce_commit();
-    send_messages();
     if (is_deposed()) complain();
     if (is_spare())
         evidence_.verify_stored();

@@ -69,21 +69,29 @@ Digest attestation_hash(const Digest& context, const Attestation& statement) {
     return digest_of(bytes);
 }
 
-std::vector<SignedAttestation> sign_attestations(const Digest& context,
-                                                 const Signatures& signatures,
-                                                 const std::vector<Attestation>& statements) {
-    std::vector<SignedAttestation> all;
-    if (statements.empty()) return all;
+std::vector<std::vector<SignedAttestation>> sign_attestations(
+    std::span<const GroupAttestations> groups, const Signatures& signatures) {
+    std::vector<std::vector<SignedAttestation>> all(groups.size());
     std::vector<Digest> leaves;
-    leaves.reserve(statements.size());
-    for (const Attestation& statement : statements)
-        leaves.push_back(attestation_hash(context, statement));
+    for (const auto& [context, statements] : groups)
+        for (const Attestation& statement : statements)
+            leaves.push_back(attestation_hash(context, statement));
+    if (leaves.empty()) return all;
     const MerkleTree tree(leaves);
     const auto count = static_cast<std::uint32_t>(leaves.size());
     const Ed25519Signature signature = signatures.sign(signed_bytes(tree.root(), count));
-    for (std::uint32_t i = 0; i < count; ++i)
-        all.push_back({statements[i], tree.path(i), signature});
+    std::uint32_t leaf = 0;
+    for (std::size_t group = 0; group < groups.size(); ++group)
+        for (const Attestation& statement : groups[group].statements)
+            all[group].push_back({statement, tree.path(leaf++), signature});
     return all;
+}
+
+std::vector<SignedAttestation> sign_attestations(const Digest& context,
+                                                 const Signatures& signatures,
+                                                 const std::vector<Attestation>& statements) {
+    const GroupAttestations group{context, statements};
+    return std::move(sign_attestations({&group, 1}, signatures).front());
 }
 
 bool has_valid_signature(const Digest& context, const Signatures& signatures,

@@ -34,7 +34,7 @@ struct Attestation {
     /// For kAck: the hash of the leader's kSegment attestation at `index`, or zeros. For kCommitted: the result of
     /// name_of_commit().
     Digest about{};
-    RaftNode candidate = 0;  ///< for kVote: the node that the signer votes for
+    RaftNode candidate = 0;       ///< for kVote: the node that the signer votes for
     RaftTerm certified_term = 0;  ///< for kVote: the term of the voter's highest quorum certificate
     /// For kVote: the log index of the voter's highest quorum certificate
     RaftIndex certified_index = 0;
@@ -57,7 +57,17 @@ struct SignedAttestation {
     bool operator==(const SignedAttestation&) const = default;
 };
 
-/// Signs a batch of attestations with a single signature over the root of their Merkle tree.
+/// The attestations that a node makes in one Raft group.
+struct GroupAttestations {
+    Digest context;  ///< see signing_context()
+    std::vector<Attestation> statements;
+};
+
+/// Signs the attestations of all `groups` with a single signature over the root of their Merkle tree. Returns them in
+/// the same order. Each can be verified without the others.
+std::vector<std::vector<SignedAttestation>> sign_attestations(
+    std::span<const GroupAttestations> groups, const Signatures& signatures);
+/// Signs the attestations of one group with a single signature.
 std::vector<SignedAttestation> sign_attestations(const Digest& context,
                                                  const Signatures& signatures,
                                                  const std::vector<Attestation>& statements);

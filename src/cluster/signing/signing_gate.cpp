@@ -97,11 +97,17 @@ bool SigningGate::admit(RaftMessage& message) {
     return true;
 }
 
-void SigningGate::sign() {
-    if (!sender_.has_prepared()) return;
-    attestations_.add_own(
-        sign_attestations(member_.context, *member_.options.signatures, sender_.take_prepared()));
-    certify();
+void SigningGate::sign(std::vector<SigningGate*> gates) {
+    std::erase_if(gates, [](const SigningGate* gate) { return !gate->sender_.has_prepared(); });
+    if (gates.empty()) return;
+    std::vector<GroupAttestations> prepared;
+    for (SigningGate* gate : gates)
+        prepared.push_back({gate->context(), gate->sender_.take_prepared()});
+    auto all = sign_attestations(prepared, *gates.front()->member_.options.signatures);
+    for (std::size_t i = 0; i < gates.size(); ++i) {
+        gates[i]->attestations_.add_own(std::move(all[i]));
+        gates[i]->certify();
+    }
 }
 
 std::optional<Receipt> SigningGate::receipt(RaftIndex index, const RaftEntry& entry) {
@@ -114,7 +120,7 @@ std::optional<Receipt> SigningGate::receipt(RaftIndex index, const RaftEntry& en
     const std::optional<SignedAttestation>& own =
         member_.is_byzantine_mode() ? attestations_.own_certack() : attestations_.own_ack();
     sender_.prepare_for_receipt();
-    sign();
+    sign({this});
     std::vector<const SignedAttestation*> acks =
         said.covering(member_.term, index, member_.self,
                       [this](const Attestation& each) { return log_.agrees(each); });

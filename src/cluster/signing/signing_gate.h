@@ -46,8 +46,8 @@ class SigningGate {
     bool admit(RaftMessage& message);
 
     // --- Outgoing messages
-    /// Signs all queued attestations with a single signature.
-    void sign();
+    /// Signs the queued attestations of all `gates` with a single signature. REQUIRES: they belong to one node.
+    static void sign(std::vector<SigningGate*> gates);
     /// Returns whether there is something to sign, store or release.
     bool is_busy() const {
         return certificates_.wants_stored() || held_.has_released() || sender_.wants_own();

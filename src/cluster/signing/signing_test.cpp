@@ -55,6 +55,22 @@ SignedAttestation say(RaftNode signer, AttestationKind kind, RaftTerm term, Raft
 }  // namespace
 
 TEST_SUITE("signing") {
+    TEST_CASE("groups share one signature, but not their attestations") {
+        const auto& signatures = signatures_of(1);
+        const Attestation statement{.signer = 1, .term = 2, .index = 3};
+        const Digest other = signing_context("test", 99, "crash");
+        const GroupAttestations groups[] = {
+            {kContext, {statement}}, {other, {}}, {other, {statement, statement}}};
+        const auto all = sign_attestations(groups, signatures);
+        CHECK(all.at(1).empty());
+        const SignedAttestation &first = all.at(0).at(0), &last = all.at(2).at(1);
+        CHECK(first.signature == last.signature);
+        CHECK(has_valid_signature(kContext, signatures, first));
+        CHECK(has_valid_signature(other, signatures, last));
+        CHECK_FALSE(has_valid_signature(other, signatures, first));
+        CHECK_FALSE(has_valid_signature(kContext, signatures, last));
+    }
+
     TEST_CASE("a chain's head depends on everything before it") {
         const HashChain chain = chain_of(entries_of(1, {"a", "b", "c"}));
         CHECK(*chain.head_at(3) == *chain_of(entries_of(1, {"a", "b", "c"})).head_at(3));
