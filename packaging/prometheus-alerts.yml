@@ -17,6 +17,11 @@ groups:
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.instance }} reaches only {{ $value }} voters: see aerolith cluster status"}
+      - alert: AerolithCommitGroupDown
+        expr: aerolith_commit_groups_down > 0
+        for: 30s
+        labels: {severity: critical}
+        annotations: {summary: "{{ $value }} commit groups have no quorum, and their rows are unavailable: see the runbook"}
       - alert: AerolithDiskLow
         expr: aerolith_disk_free_bytes / aerolith_disk_bytes < 0.1
         for: 5m

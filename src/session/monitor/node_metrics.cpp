@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "backup/backup.h"
+#include "cluster/shards/group_directory.h"
 #include "common/fast_paths.h"
 #include "common/process_memory.h"
 #include "jobs/job_table.h"
@@ -280,6 +281,32 @@ void add_groups(ClusterNode& cluster, MetricList& list) {
              "Number of committed Raft log entries that this node has not applied yet.");
 }
 
+/// `groups` is nullptr until commit groups are active.
+void add_commit_groups(CommitGroups* groups, MetricList& list) {
+    const std::int64_t resolved = groups ? groups->rows().resolved().wall_micros() : 0;
+    const std::int64_t lag =
+        resolved == 0 ? 0 : groups->host().system.visible().wall_micros() - resolved;
+    list.add("resolved_lag", static_cast<std::uint64_t>(std::max<std::int64_t>(lag, 0)), "us",
+             "Age of the oldest resolved timestamp of the commit groups; 0 until each has reported "
+             "one.");
+    std::uint64_t down = 0;
+    if (groups) {
+        list.count(
+            "point_statements", groups->point_statements().load(), "",
+            "Number of single-row statements that needed no snapshot from the timestamp oracle.");
+        const Result<GroupDirectory> directory = GroupDirectory::read(groups->host().store);
+        for (const GroupId group : groups->host().layout.groups()) {
+            if (!directory.ok() || directory->is_lost(group)) continue;
+            down += directory->is_down(group);
+            list.add("commit_group_up", !directory->is_down(group), "",
+                     "1 if a majority of the voters of this commit group is reachable.",
+                     fmt::format("group {}", group));
+        }
+    }
+    list.add("commit_groups_down", down, "",
+             "Number of commit groups without a reachable majority of voters.");
+}
+
 void add_peers(ClusterNode& cluster, MetricList& list) {
     for (const auto& [node, traffic] : cluster.traffic()) {
         const std::string label = fmt::format("node {}", node);
@@ -322,10 +349,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
                  "1 if this node has been removed from its cluster.");
         add_members(*cluster, list);
         add_groups(*cluster, list);
-        if (CommitGroups* groups = parts.storage->transactions().rows().groups())
-            list.count("point_statements", groups->point_statements().load(), "",
-                       "Number of single-row statements that needed no snapshot from the timestamp "
-                       "oracle.");
+        add_commit_groups(parts.storage->transactions().rows().groups(), list);
         add_peers(*cluster, list);
     }
     return list.take();
