@@ -10,6 +10,7 @@ import ctypes
 import math
 import os
 import random
+import re
 import signal
 import statistics
 import subprocess
@@ -56,17 +57,24 @@ def cpu_micros(pid):
     return time.clock_gettime(clock.value) * 1e6
 
 
+def can_disable_polling(binary):
+    """Busy polling would count as work. Early baselines have no setting for it."""
+    return b"aerolith.disabled_fast_paths" in Path(binary).read_bytes()
+
+
 class Cluster:
-    """The processes of `aerolith demo`. Nodes are numbered from 1."""
+    """The processes of `aerolith demo`, or a standalone node. Nodes are numbered from 1."""
 
     def __init__(self, binary, size, folder):
         self.nodes, self.folder, self.port = range(1, size + 1), folder, random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
+        command = ["start"] if size == 1 else ["demo", f"--nodes={size}"]
+        flags = [] if size == 1 else ["--", "--digest-interval=0"]
+        if can_disable_polling(binary):
+            flags += ["--timeout-scale=5", "-c", "aerolith.disabled_fast_paths=polling"]
         with open(folder / "log", "w") as log:
-            self.demo = subprocess.Popen(
-                [binary, "demo", f"--nodes={size}", f"--data-dir={folder}/data", f"--port={self.port}", "--",
-                 "--timeout-scale=5", "--digest-interval=0", "-c", "aerolith.disabled_fast_paths=polling"],
-                stdout=log, stderr=log)
+            self.demo = subprocess.Popen([binary, *command, f"--data-dir={folder}/data", f"--port={self.port}", *flags],
+                                         stdout=log, stderr=log)
 
     def close(self):
         for session in self.sessions:
@@ -92,7 +100,7 @@ class Cluster:
                     sys.exit(f"scale-out: node {node} did not start\n{(self.folder / 'log').read_text()}")
                 time.sleep(0.3)
             self.sessions.append(subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
-            self.pids.append(int(subprocess.check_output(
+            self.pids.append(self.demo.pid if len(self.nodes) == 1 else int(subprocess.check_output(
                 ["pgrep", "-P", str(self.demo.pid), "-f", "--", f"--port.{self.port + node - 1}"])))
         self.settle(60, quiet_seconds=1.5)
 
@@ -106,7 +114,7 @@ class Cluster:
         return "".join(lines).strip()
 
     def leader(self):
-        return int(self.sql(1, "SELECT node FROM aerolith.nodes WHERE is_leader"))
+        return 1 if len(self.nodes) == 1 else int(self.sql(1, "SELECT node FROM aerolith.nodes WHERE is_leader"))
 
     def settle(self, timeout, quiet_seconds=3):
         """Waits until replicas and leaders stop moving. Returns False after `timeout` seconds."""
@@ -123,7 +131,7 @@ class Cluster:
     def work_during(self, action):
         """Returns the duration of action(), and each node's CPU microseconds, frames, log entries and syncs."""
         def counters():
-            return [[float(value) for value in line.split("|")] for line in self.sql(1, COUNTERS).splitlines()]
+            return [[float(value or 0) for value in line.split("|")] for line in self.sql(1, COUNTERS).splitlines()]
 
         def cpu():
             return [cpu_micros(pid) for pid in self.pids]
@@ -203,8 +211,22 @@ def measure(build, binary, size, options, loads, statements):
                 rounds = [measure_load(cluster, layout, load, options.clients, 1 if options.short else 4)
                           for _ in range(1 if options.short else 5)]
                 loads.setdefault(f"{layout}, {load}", {})[build, size] = sorted(rounds)[len(rounds) // 2]
-            for name, text in STATEMENTS.items():
+            for name, text in STATEMENTS.items() if size > 1 else ():
                 statements.setdefault(f"{layout}, {name}", {})[build, size] = measure_statement(cluster, layout, text)
+
+
+def simulate(simulator):
+    """Prints the results of the simulator's scale scenarios, and returns their main figures by caption."""
+    print("\nsimulated clusters", flush=True)
+    text = ""
+    for arguments in ["--group-scale"], ["--group-load", "12", "48"]:
+        run = subprocess.run([simulator, *arguments], stdout=subprocess.PIPE, text=True)
+        print(run.stdout, end="", flush=True)
+        run.check_returncode()
+        text += run.stdout
+    calls = {f"Calls to the system group: {load}": int(count) for load, count in re.findall(r"(.+): (\d+) calls", text)}
+    return calls | {f"Busiest data node, 48 nodes over 12: {work}": float(ratio)
+                    for ratio, work in re.findall(r"([\d.]+) for (messages|log bytes)", text)}
 
 
 def speedups(clusters):
@@ -231,7 +253,7 @@ def print_statements(statements):
         print(f"{title:44}", *(f"{frames:12.0f}" for frames in clusters.values()))
 
 
-def draw(loads, versions):
+def draw(loads, simulated, versions):
     """Returns an SVG picture with a column of bars for each main figure."""
     columns = {"Projected throughput, relative": speedups,
                "Log entries per node": lambda clusters: {key: row[2] for key, row in clusters.items()},
@@ -252,6 +274,11 @@ def draw(loads, versions):
                           label(x + width + 6, y, f"{value:.2f}", color=color)]
                 if column == 0:
                     marks.append(label(20, y, f"{build}, {size} nodes"))
+    y += 12
+    for caption, value in simulated.items():
+        y += 18
+        marks += [label(8, y, f"{caption} (simulated)"), label(416 + 60 * value, y, f"{value:g}", color=WIN),
+                  f'<rect x="410" y="{y - 11}" width="{60 * value:.1f}" height="13" fill="{WIN}"/>']
     for note in ["Counts are per transaction. Projected throughput is 1 / CPU time of the busiest node.", *versions]:
         y += 22
         marks.append(label(8, y, note))
@@ -264,7 +291,9 @@ def main():
     parser.add_argument("binary")
     parser.add_argument("baseline", nargs="?", help="an earlier binary to compare with")
     parser.add_argument("--short", action="store_true", help="run one short round instead of five long ones")
-    parser.add_argument("--nodes", type=int, nargs="+", default=[3, 9], choices=range(3, 10), help="cluster sizes")
+    parser.add_argument("--nodes", type=int, nargs="+", default=[3, 9, 1], choices=[1, *range(3, 10)],
+                        help="cluster sizes; the first is the reference")
+    parser.add_argument("--simulator", help="the path of transaction_sim, for the simulated figures")
     parser.add_argument("--layouts", nargs="+", default=LAYOUTS, choices=LAYOUTS, help="kinds of tables")
     parser.add_argument("--clients", type=int, default=16, help="clients per node")
     parser.add_argument("--plot", type=Path, default=Path("build/bench/scale-out.svg"), help="file for the picture")
@@ -273,14 +302,19 @@ def main():
     versions = [f"{name}: {subprocess.check_output([path, 'version'], text=True).splitlines()[0]}"
                 for name, path in builds.items()]
     print(*versions, f"{options.clients} clients per node, {ROWS:,} rows per table", sep="\n")
+    if not all(map(can_disable_polling, builds.values())):
+        print("note: the baseline's CPU times include busy polling, unless it was built with polling periods of 0")
     loads, statements = {}, {}
     for size in options.nodes:
         for build, binary in builds.items():
-            measure(build, binary, size, options, loads, statements)
+            if build == "current" or size <= 3 or size == options.nodes[0]:
+                measure(build, binary, size, options, loads, statements)
     print_loads(loads)
-    print_statements(statements)
+    if statements:
+        print_statements(statements)
+    simulated = simulate(options.simulator) if options.simulator else {}
     options.plot.parent.mkdir(parents=True, exist_ok=True)
-    options.plot.write_text(draw(loads, versions), encoding="utf-8")
+    options.plot.write_text(draw(loads, simulated, versions), encoding="utf-8")
     print(f"\nplot: {options.plot}")
 
 

@@ -5,6 +5,7 @@
 // transaction_sim --groups <first seed> <count>, --group-guards <count>: the same for commit groups.
 // transaction_sim --group-liar <first seed> <count>, --group-liar-guards <count>: commit groups in byzantine mode.
 // transaction_sim --group-scenarios <count>: scripted faults and message counts with commit groups.
+// transaction_sim --group-scale: only the message counts and the loss of one quorum.
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
 // transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.
 // transaction_sim --group-ssi <first seed> <count>: serializable transactions with commit groups.
@@ -146,6 +147,8 @@ int run_transaction_sim(int argc, char** argv) {
                        run_guard_scenarios(std::strtoull(argv[2], nullptr, 10))
                    ? 0
                    : 1;
+    if (argc == 2 && std::strcmp(argv[1], "--group-scale") == 0)
+        return run_scale_scenarios() ? 0 : 1;
     if (argc == 4 && std::strcmp(argv[1], "--group-load") == 0)
         return compare_group_load(std::strtoull(argv[2], nullptr, 10),
                                   std::strtoull(argv[3], nullptr, 10))
