@@ -102,6 +102,9 @@ def test_other_work_continues_without_the_only_replica(cluster):
     create(cluster, "later", "replicas = 1, placement = 'disk=ssd', sharding = hash, shards = 3")
     assert "commit group" in cluster.fails("57P03", "TABLE single")
     wait_for_nodes(cluster, "single", 4)
+    cluster.wait_for("""SELECT bool_or(name = 'commit_groups_down' AND value > 0)
+                           AND bool_or(name = 'commit_group_up' AND value = 0)
+                           AND bool_or(name = 'resolved_lag' AND value > 2e6) FROM aerolith.node_metrics""")
 
 
 def test_a_lost_node_is_removed_once_its_table_is_truncated(cluster):
