@@ -3,7 +3,6 @@
 #include <filesystem>
 
 #include "backup/backup.h"
-#include "cluster/shards/group_directory.h"
 #include "common/fast_paths.h"
 #include "common/process_memory.h"
 #include "jobs/job_table.h"
@@ -17,6 +16,7 @@
 #include "session/ledger/checkpoint_scheduler.h"
 #include "session/subscriptions/subscription_job.h"
 #include "txn/groups/commit_groups.h"
+#include "txn/groups/group_health.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
 
