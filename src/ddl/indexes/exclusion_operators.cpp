@@ -47,16 +47,20 @@ Result<std::string> class_entry(const ast::ObjectName& written, const IndexColum
         const auto own = catalog.operators().find(op->oid);
         if (own ? own->descriptor.commutator !=
                       OperatorName{own->descriptor.schema, own->descriptor.name}
-                : !check_commutative_name(op->name).ok())
+                : op->name != "*=" && !check_commutative_name(op->name).ok())
             return not_commutative(name);
+        // The name alone denotes an operator of the column's type.
+        const bool needs_strategy =
+            own || op->name == "*=" || !shares_built_in_order(column.type.oid, chosen->type);
         for (const FamilyMember& member : members_of_class(*chosen, catalog))
             if (!member.is_function && !member.sort_family && member.object == op->oid)
-                return own ? fmt::format("{}{}", kClassStrategy, member.number)
-                           : std::string(op->name);
+                return needs_strategy ? fmt::format("{}{}", kClassStrategy, member.number)
+                                      : std::string(op->name);
     }
+    const auto family = catalog.objects<OperatorFamilyDescriptor>().find(chosen->family);
     return error(SqlState::kWrongObjectType,
                  "operator {} is not a member of operator family \"{}\"", name,
-                 catalog.objects<OperatorFamilyDescriptor>().find(chosen->family)->name)
+                 family ? family->name : chosen->name)
         .detail(
             "The exclusion operator must be related to the index operator class for the "
             "constraint.");

@@ -55,4 +55,5 @@ CREATE TABLE reused_hash (k text COLLATE ci) PARTITION BY HASH (k reused_ops);
 CREATE TABLE reused_hash1 PARTITION OF reused_hash FOR VALUES WITH (modulus 2, remainder 0);
 CREATE TABLE reused_hash2 PARTITION OF reused_hash FOR VALUES WITH (modulus 2, remainder 1);
 INSERT INTO reused_hash SELECT v FROM letters;
+CREATE TABLE ex (r reading, EXCLUDE (r record_image_ops WITH *=)); INSERT INTO ex VALUES ('(1,1.0)'), ('(1,1.00)');
 CREATE UNIQUE INDEX ON image (k record_image_ops)
