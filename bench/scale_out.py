@@ -69,9 +69,10 @@ class Cluster:
         self.nodes, self.folder, self.port = range(1, size + 1), folder, random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
         command = ["start"] if size == 1 else ["demo", f"--nodes={size}"]
-        flags = [] if size == 1 else ["--", "--digest-interval=0"]
+        flags = []
         if can_disable_polling(binary):
-            flags += ["--timeout-scale=5", "-c", "aerolith.disabled_fast_paths=polling"]
+            flags = ["--"] * (size > 1) + ["--digest-interval=0", "--timeout-scale=5",
+                                           "-c", "aerolith.disabled_fast_paths=polling"]
         with open(folder / "log", "w") as log:
             self.demo = subprocess.Popen([binary, *command, f"--data-dir={folder}/data", f"--port={self.port}", *flags],
                                          stdout=log, stderr=log)
