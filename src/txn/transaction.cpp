@@ -53,6 +53,8 @@ Result<Snapshot> Transaction::begin_recent_statement() {
 Result<Snapshot> Transaction::start_statement(bool recent, std::optional<Timestamp> newest) {
     ++command_;
     if (!snapshot_fixed_) TRY(take_snapshot(recent, newest));
+    // Without its locks, a table may have been rewritten, and the new version lacks this transaction's writes.
+    if (write_set_) TRY(manager_.locks_.check_not_lost(session_.locks_, session_.cancel_));
     if (basis_ && write_set_ && !snapshot_fixed_) TRY(basis_->check_tables(manager_.store_));
     if (write_set_ && write_set_->has_spilled())
         TRY(write_set_->merge_if_due(yielding_pause(&session_.cancel_)));

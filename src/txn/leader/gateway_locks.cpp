@@ -240,6 +240,18 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     return newest;
 }
 
+Status GatewayLocks::check_not_lost(LockOwner& owner, CancelToken& cancel) {
+    GatewaySession& session = session_of(owner);
+    {
+        const std::lock_guard lock(session.mutex);
+        if (session.lost) return locks_lost_error();
+        if (session.holds_nothing() || session.drops_before == origins_.drops()) return {};
+    }
+    // Only the leader knows whether it has granted the locks before or after it dropped those of this node.
+    return ask_for_many<AcquireRowsRequest>(
+        session, {}, cancel, [](const Reply&) -> Result<std::size_t> { return std::size_t{0}; });
+}
+
 std::size_t GatewayLocks::lock_ahead(LockOwner& owner, std::span<const Wanted> rows,
                                      CancelToken& cancel) {
     GatewaySession& session = session_of(owner);

@@ -35,6 +35,7 @@ class GatewayLocks final : public LockManager {
     void detach(LockOwner& owner) override;
     Result<LockOutcome> acquire(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                 WaitPolicy policy, CancelToken& cancel) override;
+    Status check_not_lost(LockOwner& owner, CancelToken& cancel) override;
     Result<std::optional<Timestamp>> acquire_all(LockOwner& owner, std::span<const Wanted> wanted,
                                                  CancelToken& cancel) override;
     Status acquire_without_snapshot(LockOwner& owner, const Wanted& relation,

@@ -94,6 +94,9 @@ class LockManager {
         TRY(acquire(owner, relation.tag, relation.mode, WaitPolicy::kBlock, cancel));
         return {};
     }
+    /// Fails with 40001 if the owner had lost its locks by the time of this node's newest snapshot. Blocks only after
+    /// the node was cut off.
+    virtual Status check_not_lost(LockOwner&, CancelToken&) { return {}; }
 
     /// Returns the lock tag of the row at `key`: its index id and a hash of the key.
     static LockTag row_tag(std::string_view key) {

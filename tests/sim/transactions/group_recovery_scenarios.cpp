@@ -43,6 +43,36 @@ void miss_creation_of_group(ScriptedCluster& cluster) {
                       [&] { return cluster.leader(group) != nullptr; });
 }
 
+// While a writer's node is cut off, another transaction gets the lock with which it could rewrite the table.
+void lose_table_lock(ScriptedCluster& cluster) {
+    cluster.move_leader(kSystemGroup + 1, 1);
+    const std::string key = cluster.key_in(kSystemGroup + 1);
+    enum class Stage { kWriting, kIdle, kReading };
+    const auto stage = std::make_shared<Stage>();
+    const auto writer =
+        cluster.spawn(3, [&cluster, key, stage](Transaction& transaction) -> Status {
+            TRY(ScriptedCluster::increment(transaction, key));
+            for (*stage = Stage::kIdle; *stage == Stage::kIdle && cluster.failure().empty();)
+                ScriptedCluster::pass_simulated_time(std::chrono::milliseconds(10));
+            TRY(transaction.begin_statement());
+            return {};
+        });
+    cluster.run_until("the write", [&] { return *stage == Stage::kIdle; });
+    cluster.network().isolate(3, 3);
+    cluster.must(1, [](Transaction& transaction) -> Status {
+        TRY(transaction.lock_relation(ScriptedCluster::kTable, RelationLockMode::kAccessExclusive));
+        return {};
+    });
+    cluster.network().heal();
+    const RaftIndex applied = cluster.at(1).replica().applied_index();
+    cluster.run_until("the log",
+                      [&] { return cluster.at(3).replica().applied_index() >= applied; });
+    *stage = Stage::kReading;
+    if (cluster.join(writer) ||
+        (*writer && (*writer)->error().state() != SqlState::kSerializationFailure))
+        cluster.fail("the writer's next statement has not failed with 40001");
+}
+
 }  // namespace
 
 bool run_recovery_scenarios() {
@@ -52,7 +82,8 @@ bool run_recovery_scenarios() {
         fmt::print("{}: {}\n", name, cluster.failure().empty() ? "recovers" : cluster.failure());
         return cluster.failure().empty();
     };
-    return passes("missed creation of a group", miss_creation_of_group);
+    return passes("missed creation of a group", miss_creation_of_group) &&
+           passes("lost table lock", lose_table_lock);
 }
 
 }  // namespace aerolith::sim
