@@ -1,8 +1,9 @@
 """Tests SQL on a node of six that is not a member of the commit group that stores the rows."""
 import itertools
+import json
 import re
 
-from servers import WORK, Cluster, Node, equal, run_tests, wait_until
+from servers import BINARY, WORK, Cluster, Node, equal, run, run_tests, wait_until
 
 ROWS = 1200
 CONTENTS = "SELECT count(*), md5(string_agg(item::text, '' ORDER BY id)) FROM item"
@@ -134,6 +135,27 @@ def test_large_rows_and_long_histories_move(cluster, member, outsider):
     equal(member.value("SELECT length(t) FROM big WHERE id = 2"), 1_900_010)
     old.execute("SELECT length(t) FROM big WHERE id = 2")
     equal(old.fetchall(), [(1_900_000,)])
+
+
+def test_receipts_come_from_the_group_that_has_logged_the_commit(cluster, member, outsider):
+    outsider.sql("CREATE TABLE deed (id int PRIMARY KEY)", "CREATE ROLE notary",
+                 "CREATE TABLE deeds (id int PRIMARY KEY) WITH (sharding = hash, shards = 2)",
+                 "GRANT INSERT ON deeds TO notary")
+    cursor = outsider.connect().cursor()
+
+    def receipt(statement, call="aerolith.receipt()"):
+        cursor.execute(statement)
+        cursor.execute(f"SELECT {call}::text")
+        (WORK / "receipt.json").write_text(text := cursor.fetchone()[0])
+        assert "is valid" in run(BINARY, "verify", WORK / "receipt.json", "--ca", cluster.authority / "ca.crt")
+        return json.loads(text)
+
+    equal(receipt("COMMENT ON TABLE deed IS 'signed'")["group"], 1)
+    own = receipt("INSERT INTO deed VALUES (1)")
+    equal(own["entry"], receipt("SELECT", "aerolith.row_receipt('deed', 1)")["entry"])
+    cursor.execute("SET ROLE notary")
+    spread = receipt("INSERT INTO deeds SELECT generate_series(1, 20)")
+    assert spread["group"] > 1 and spread["entry"] != own["entry"] and own["data"] and not spread.get("data"), spread
 
 
 run_tests(*start_cluster())

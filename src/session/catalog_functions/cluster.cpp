@@ -3,6 +3,7 @@
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "txn/node/cluster_node.h"
+#include "txn/node/cluster_node_receipts.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -73,9 +74,9 @@ Result<Value> upgrade(CatalogView& session, const std::vector<Value>&) {
 }
 
 Result<Value> last_commit(Backend& session, const std::vector<Value>&) {
-    if (session.transaction_state().last_log_index() == 0) return Value::null({type_oid::kInt8});
-    return Value::of<std::int64_t>(
-        {type_oid::kInt8}, static_cast<std::int64_t>(session.transaction_state().last_log_index()));
+    const std::uint64_t index = session.transaction_state().last_log_index();
+    if (index == 0 || index == kLoggedInCommitGroups) return Value::null({type_oid::kInt8});
+    return Value::of<std::int64_t>({type_oid::kInt8}, static_cast<std::int64_t>(index));
 }
 
 /// An entry holds whole rows, also those that triggers wrote, so only a superuser gets its data. The
@@ -89,7 +90,11 @@ Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
         index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
     }
     if (!cluster || index == 0) return Value::null({type_oid::kJson});
-    Receipt receipt = TRY(cluster->receipt(index, session.cancel_token()));
+    Receipt receipt = TRY(
+        arguments.empty() && index == kLoggedInCommitGroups
+            ? receipt_of_last_group_commit(*session.storage().transactions().rows().groups(),
+                                           session.process().slot->locks(), session.cancel_token())
+            : cluster->receipt(index, session.cancel_token()));
     if (!session.roles().is_superuser()) receipt.data.clear();
     return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
 }

@@ -76,8 +76,19 @@ class CommitCoordinator {
         TRY(collect_votes());
         if (participants.size() > 1 || !writes_.parts().empty()) resolve(time_);
         host_.commits.count_commit();
+        remember_for_receipt();
         (void)host_.system.reach(time_, cancel_);  // the next snapshot waits again
         return {};
+    }
+
+    void remember_for_receipt() {
+        if (!request_.log_index) return;
+        *request_.log_index = kLoggedInCommitGroups;
+        for (const auto& [group, request] : voted_) {
+            GatewayLocks::session_of(owner_).last_group_commit = {group, time_.timestamp};
+            if (request.share && !(request.share->writes.empty() && request.share->parts.empty()))
+                return;
+        }
     }
 
     Status attempt_checked() {

@@ -3,6 +3,7 @@
 #include "runtime/random.h"
 #include "storage/mvcc/change_tracker.h"
 #include "txn/groups/group_health.h"
+#include "txn/node/cluster_node_receipts.h"
 
 namespace aerolith {
 
@@ -273,6 +274,8 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
             return serve_group_request<FinishCommit>(*own, reader.rest(), cancel);
         case GroupMessage::kListLocks:
             return serve_group_request<ListKeyLocks>(*own, reader.rest(), cancel);
+        case GroupMessage::kReceipt:
+            return serve_receipt(*this, group, reader.rest(), cancel);
         case GroupMessage::kMeasure:
             return measure_keys(*own, reader.rest());
         case GroupMessage::kListOwned:

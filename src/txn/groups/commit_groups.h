@@ -11,6 +11,9 @@
 
 namespace aerolith {
 
+/// The CommitRequest::log_index of a commit that has no entry in the system group's log.
+inline constexpr std::uint64_t kLoggedInCommitGroups = UINT64_MAX;
+
 struct CommitGroupsHost {
     GroupLayout layout;
     GroupGuard disabled;

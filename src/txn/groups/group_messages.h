@@ -38,6 +38,7 @@ enum class GroupMessage : std::uint8_t {
     kInheritLocks = 16,  ///< from a leader to its predecessor
     kShuttingDown = 32,  ///< one-way, to all nodes
     kReadCurrent = 18,
+    kReceipt = 40,
     kListCopies = 22,  ///< to any node, which answers with the set of groups whose rows it has
 };
 

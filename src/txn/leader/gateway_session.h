@@ -64,6 +64,8 @@ struct GatewaySession {
     bool detached = false;  ///< true after GatewayLocks::detach() of the owner
     /// `xids.own` is registered with a new leader, and can be lost, like a lock.
     SessionXids xids;
+    /// A participant and the timestamp of the last commit that bypassed the system group. Only the session uses it.
+    std::pair<std::uint64_t, Timestamp> last_group_commit;
 
     void set_committing(OriginRegistry::OutcomePtr outcome) {
         std::lock_guard lock(mutex);

@@ -1,4 +1,6 @@
 // Builds receipts, which prove that an entry is in the replicated log.
+#include "txn/node/cluster_node_receipts.h"
+
 #include "cluster/commands/list.h"
 #include "runtime/timeout_scale.h"
 #include "storage/mvcc/mvcc_store.h"
@@ -55,11 +57,15 @@ Result<Receipt> receipt_of_entry(RaftReplica& replica, RaftIndex index, CancelTo
     }
 }
 
-Result<Receipt> receipt_of_commit(RaftReplica& replica, Timestamp commit, CancelToken& cancel) {
+Result<Receipt> receipt_at_timestamp(RaftReplica& replica, Timestamp commit, CancelToken& cancel) {
     const auto index = TRY(
         await_answer<RaftIndex>([&](auto then) { replica.find_commit(commit, std::move(then)); },
                                 Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
-    Receipt receipt = TRY(receipt_of_entry(replica, index, cancel));
+    return receipt_of_entry(replica, index, cancel);
+}
+
+Result<Receipt> receipt_of_commit(RaftReplica& replica, Timestamp commit, CancelToken& cancel) {
+    Receipt receipt = TRY(receipt_at_timestamp(replica, commit, cancel));
     if (receipt.data.empty()) return too_large("its log entry", Receipt::kMaxData);
     return receipt;
 }
@@ -145,7 +151,33 @@ Result<Receipt> receipt_of_group_row(CommitGroups& groups, const RowProof& proof
     return failure;
 }
 
+Result<Receipt> receipt_from_leader(CommitGroups& groups, GroupId group, RequestReceipt request,
+                                    CancelToken& cancel) {
+    const auto answers =
+        TRY(groups.client().ask_all<RequestReceipt>({{group, std::move(request)}}, cancel));
+    return receipt_from_json(answers.at(group));
+}
+
 }  // namespace
+
+Result<std::string> serve_receipt(CommitGroups& groups, GroupId group, std::string_view body,
+                                  CancelToken& cancel) {
+    const auto request = TRY(decode_group_fields<RequestReceipt>(body));
+    if (!request.key.empty())
+        return encode_group_fields(receipt_to_json(
+            TRY(receipt_of_group_row(groups, {request.table, request.key, 0, {}}, cancel))));
+    // A commit in several groups is acknowledged before it is applied.
+    groups.rows().catch_up(group, request.commit, cancel);
+    if (!groups.rows().can_read_here(group, request.commit)) return no_leader_error();
+    return encode_group_fields(receipt_to_json(
+        TRY(receipt_at_timestamp(*groups.host().find(group), request.commit, cancel))));
+}
+
+Result<Receipt> receipt_of_last_group_commit(CommitGroups& groups, LockOwner& session,
+                                             CancelToken& cancel) {
+    const auto [group, commit] = GatewayLocks::session_of(session).last_group_commit;
+    return receipt_from_leader(groups, group, {commit, {}, {}}, cancel);
+}
 
 Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
     return receipt_of_entry(replica(), index, cancel);
@@ -175,8 +207,14 @@ Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelTok
 
 Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
                                          CancelToken& cancel) {
-    if (CommitGroups* groups = transactions_->groups(); groups && GroupLayout::is_data(key))
+    if (CommitGroups* groups = transactions_->groups(); groups && GroupLayout::is_data(key)) {
+        // A Byzantine leader could return the receipt of an older version.
+        const GroupId owner = groups->routes().group_of(key);
+        if (!groups->rows().is_member(owner) && !groups->host().byzantine)
+            return receipt_from_leader(*groups, owner, {{}, std::move(table), std::string(key)},
+                                       cancel);
         return receipt_of_group_row(*groups, {std::move(table), std::string(key), 0, {}}, cancel);
+    }
     RowBuffer row;
     const MvccStore::Version version = TRY(store_.latest(key, row));
     if (!version.found) return no_row_for_receipt();
