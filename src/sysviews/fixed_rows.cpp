@@ -127,7 +127,7 @@ Oid default_operator_class(Oid method, Oid type) {
         });
         return all;
     }();
-    constexpr Oid kCidr = 650, kInet = 869;
+    constexpr Oid kInt2Vector = 22, kCidr = 650, kInet = 869;
     type = base_type({type}).oid;
     if (type_info(type).kind == 'e') type = kAnyEnum;
     if (type_info(type).kind == 'c') type = type_oid::kRecord;
@@ -135,7 +135,8 @@ Oid default_operator_class(Oid method, Oid type) {
     if (type == kCidr) type = kInet;
     if (const RangeTypeInfo* facts = find_range_type(type))
         type = type == facts->range ? kAnyRange : kAnyMultirange;
-    if (type_info(type).name.starts_with('_')) type = type_oid::kAnyArray;
+    if (type < kFirstUserOid && type_info(type).name.starts_with("reg")) type = type_oid::kOid;
+    if (type == kInt2Vector || type_info(type).name.starts_with('_')) type = type_oid::kAnyArray;
     const auto found = classes->find({method, type});
     return found == classes->end() ? kInvalidOid : found->second;
 }

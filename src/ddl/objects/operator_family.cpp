@@ -254,8 +254,7 @@ Result<Oid> user_class_of_column(const ast::ObjectName& name, std::string_view m
     if (!name.empty()) {
         if (const auto named = find_user_class(name, method, context)) return named->oid;
         const OperatorClassDescriptor* built_in = built_in_class(name.base(), method);
-        if (built_in && !built_in->name.ends_with("_pattern_ops") &&
-            is_class_operand(base, built_in->type, catalog) &&
+        if (built_in && is_class_operand(base, built_in->type, catalog) &&
             replaces_built_in_order(*built_in, base))
             return built_in->oid;
     } else if (const OperatorClassDescriptor* exact = default_user_class(method, base, catalog)) {
