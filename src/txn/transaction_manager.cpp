@@ -4,10 +4,12 @@
 
 #include "cluster/shards/shard_map.h"
 #include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/garbage_collector.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/history_floor.h"
 #include "txn/cleanup/retention.h"
 #include "txn/cleanup/slot_holds.h"
+#include "txn/cleanup/stored_horizon.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
 #include "txn/leader/catalog_lease.h"
@@ -112,13 +114,14 @@ bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest, Times
 }
 
 Timestamp TransactionManager::advance_horizon(bool keep_history) {
-    std::lock_guard lock(sessions_mutex_);
+    std::unique_lock lock(sessions_mutex_);
     // The order matters: while a snapshot from another node is being installed, nothing is visible.
     const std::uint64_t replacements = store_.replacements();
     const Timestamp newest = visible(), old = horizon();
     const Result<std::vector<Retention>> retentions = read_retentions(store_);
     const Result<std::vector<SlotHold>> slots = read_slot_holds(store_);
-    if (!retentions.ok() || !slots.ok() || newest == Timestamp() ||
+    const Result<Timestamp> stored = read_stored_horizon(store_);
+    if (!stored.ok() || !retentions.ok() || !slots.ok() || newest == Timestamp() ||
         replacements != store_.replacements())
         return old;
     Timestamp candidate = newest;
@@ -128,7 +131,7 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         candidate = std::min(candidate, std::max(Timestamp::start_of_millisecond(oldest),
                                                  read_history_floor(store_)));
     }
-    // The horizon is not stored. After a restart, versions that another node needs may already have been removed.
+    // The stored horizon can lag. After a restart, versions that another node needs may already have been removed.
     if (options_.needed_elsewhere && old != Timestamp())
         candidate = std::min(candidate, options_.needed_elsewhere());
     horizon_.store(std::max(candidate, old).value);
@@ -157,7 +160,12 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
     store_.set_index_horizons(std::move(earlier));
     candidate = std::max(candidate, old);
     horizon_.store(candidate.value);
-    store_.set_horizon(candidate);
+    store_.set_horizon(std::max(candidate, *stored));
+    lock.unlock();
+    // A failure is ignored, because garbage collection is what frees a full disk.
+    if (rows_.groups() && candidate > *stored && write_stored_horizon(store_, candidate).ok() &&
+        !keep_history)
+        store_.garbage().note_unflushed({});
     return candidate;
 }
 
