@@ -4,7 +4,6 @@
 
 #include "cluster/shards/shard_map.h"
 #include "storage/mvcc/change_keys.h"
-#include "storage/mvcc/garbage_collector.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/history_floor.h"
 #include "txn/cleanup/retention.h"
@@ -163,9 +162,7 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
     store_.set_horizon(std::max(candidate, *stored));
     lock.unlock();
     // A failure is ignored, because garbage collection is what frees a full disk.
-    if (rows_.groups() && candidate > *stored && write_stored_horizon(store_, candidate).ok() &&
-        !keep_history)
-        store_.garbage().note_unflushed({});
+    if (rows_.groups() && candidate > *stored) (void)write_stored_horizon(store_, candidate);
     return candidate;
 }
 

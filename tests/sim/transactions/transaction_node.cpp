@@ -5,7 +5,6 @@
 #include "sim/transactions/lock_losing_handler.h"
 #include "sim/transactions/lying_leader.h"
 #include "storage/mvcc/change_tracker.h"
-#include "txn/cleanup/stored_horizon.h"
 #include "txn/groups/commit_groups.h"
 
 namespace aerolith::sim {
@@ -96,7 +95,7 @@ void TransactionNode::invite_clients() {
 
 void TransactionNode::admit_clients() {
     // As NodeStorage does at startup
-    if (read_stored_horizon(store()).value() != Timestamp()) (void)manager_->advance_horizon();
+    if (restores_horizon) (void)manager_->advance_horizon(false);
     // As the BackupScheduler does for the commit archive
     store().watch().discard_up_to(manager_->visible());
     store().watch().turn(commit_groups > 0);
