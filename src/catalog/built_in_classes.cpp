@@ -59,8 +59,8 @@ std::shared_ptr<const OperatorClassDescriptor> operator_class_by_oid(Oid oid,
 bool shares_built_in_order(Oid type, Oid class_type) {
     const TypeInfo &own = type_info(base_type({type}).oid),
                    &other = type_info(base_type({class_type}).oid);
-    constexpr Oid kOidVector = 30;  // sorts by length first, unlike an array
-    if (own.oid == kOidVector) return other.oid == kOidVector;
+    // Unlike an array, an oidvector sorts by length first.
+    if (own.oid == type_oid::kOidVector) return other.oid == own.oid;
     return own.oid == other.oid || other.kind == 'p' ||
            (own.compare && own.compare == other.compare);
 }

@@ -30,6 +30,8 @@ Result<Vector> support_keys(const Vector& values, std::size_t count, const KeyRu
 
 Type support_operand_type(const ScalarFunction& function, Oid type) {
     const Oid declared = function.signature.arguments[0];
+    if (declared == type_oid::kAnyArray && base_type({type}).oid == type_oid::kOidVector)
+        return {type_info(type_oid::kOid).array};
     return type_info(declared).kind == 'p' ? base_type({type}) : Type{declared};
 }
 
