@@ -13,7 +13,7 @@ namespace {
 int run_reads(std::uint64_t count) {
     std::size_t without_lease = 0;
     // Shortly before a seed that is known to fail. A change to the simulation prolongs the search.
-    constexpr std::uint64_t kFirstSeed = 140;
+    constexpr std::uint64_t kFirstSeed = 400;
     for (std::uint64_t seed = kFirstSeed; seed < kFirstSeed + count; ++seed) {
         ReplicaStory waiting(seed), hasty(seed);
         if (!waiting.run().empty()) return 1;
