@@ -204,6 +204,8 @@ void RaftReplica::discard(std::size_t kept_bytes) {
     Result<AppliedState> durable = machine_.durable();
     if (is_suspended() || !durable.ok() || durable->index <= 1) return;
     if (durable->index > delivered_) return;  // the snapshot is ahead of the log
+    // The core would never acknowledge entries that a snapshot covers if they were truncated before their write.
+    if (durable->index >= storage_.first_unwritten()) return;
     if (gate_.is_byzantine_mode() &&
         durable->index > std::min(gate_.certificates().provable(), core_->status().commit))
         return;
