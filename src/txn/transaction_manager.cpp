@@ -8,7 +8,6 @@
 #include "txn/cleanup/history_floor.h"
 #include "txn/cleanup/retention.h"
 #include "txn/cleanup/slot_holds.h"
-#include "txn/cleanup/stored_horizon.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
 #include "txn/leader/catalog_lease.h"
@@ -108,19 +107,18 @@ bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest, Times
     if (moment < read_history_floor(store_)) (void)advance_horizon();
     std::lock_guard lock(sessions_mutex_);
     slot.oldest_snapshot_.store(oldest.value);
-    return (reach == HistoryScope::kAllTables ? horizon()
+    return (reach == HistoryScope::kAllTables ? store_.horizon()
                                               : store_.horizon_of(kCatalogIndexIds[0])) <= moment;
 }
 
 Timestamp TransactionManager::advance_horizon(bool keep_history) {
-    std::unique_lock lock(sessions_mutex_);
+    std::lock_guard lock(sessions_mutex_);
     // The order matters: while a snapshot from another node is being installed, nothing is visible.
     const std::uint64_t replacements = store_.replacements();
     const Timestamp newest = visible(), old = horizon();
     const Result<std::vector<Retention>> retentions = read_retentions(store_);
     const Result<std::vector<SlotHold>> slots = read_slot_holds(store_);
-    const Result<Timestamp> stored = read_stored_horizon(store_);
-    if (!stored.ok() || !retentions.ok() || !slots.ok() || newest == Timestamp() ||
+    if (!retentions.ok() || !slots.ok() || newest == Timestamp() ||
         replacements != store_.replacements())
         return old;
     Timestamp candidate = newest;
@@ -130,15 +128,13 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         candidate = std::min(candidate, std::max(Timestamp::start_of_millisecond(oldest),
                                                  read_history_floor(store_)));
     }
-    // The stored horizon can lag. After a restart, versions that another node needs may already have been removed.
-    if (options_.needed_elsewhere && old != Timestamp())
-        candidate = std::min(candidate, options_.needed_elsewhere());
+    if (options_.needed_elsewhere) candidate = std::min(candidate, options_.needed_elsewhere());
     horizon_.store(std::max(candidate, old).value);
     for (SessionSlot* slot : sessions_)
         candidate = std::min(candidate, Timestamp{slot->oldest_snapshot_.load()});
     std::map<std::uint32_t, Timestamp> earlier;
     const auto hold_back = [&](std::uint32_t index, Timestamp to) {
-        to = std::max(to, store_.horizon_of(index));
+        to = std::max(to, store_.gc_horizon().target_of(index));
         Timestamp& held = earlier.try_emplace(index, to).first->second;
         held = std::min(held, to);
     };
@@ -156,13 +152,10 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         if (candidate < old) hold_back(index, candidate);
     for (const auto& [index, held] : earlier) held_back_.push_back(index);
     if (!slots->empty()) earlier[kChangeIndex] = consumed;
-    store_.set_index_horizons(std::move(earlier));
+    store_.gc_horizon().set_target_exceptions(std::move(earlier));
     candidate = std::max(candidate, old);
     horizon_.store(candidate.value);
-    store_.set_horizon(std::max(candidate, *stored));
-    lock.unlock();
-    // A failure is ignored, because garbage collection is what frees a full disk.
-    if (rows_.groups() && candidate > *stored) (void)write_stored_horizon(store_, candidate);
+    store_.set_horizon(candidate);
     return candidate;
 }
 

@@ -317,23 +317,35 @@ TEST_CASE("transfers between fibers keep their sum") {
     CHECK(committed > kClients * kTransfers / 2);
 }
 
-TEST_CASE("snapshots of other nodes hold back the GC horizon, except at a restart") {
+TEST_CASE("snapshots of other nodes hold back the GC horizon") {
     Node node;
     auto slot = node.manager().attach_session(1);
     write(*node.storage, *slot, 1, "old");
     const Timestamp remote = node.manager().visible();
     write(*node.storage, *slot, 1, "new");
-    const Timestamp collected = node.manager().advance_horizon(false);
-    REQUIRE(collected > remote);
 
     LockTable locks;
     TransactionManagerOptions options;
     options.needed_elsewhere = [&] { return remote; };
-    TransactionManager restarted(node.storage->store(), locks, node.manager().commits(),
-                                 system_runtime().clock, options);
-    CHECK(restarted.advance_horizon(false) == collected);
-    write(*node.storage, *slot, 1, "newer");
-    CHECK(restarted.advance_horizon(false) == collected);
+    TransactionManager manager(node.storage->store(), locks, node.manager().commits(),
+                               system_runtime().clock, options);
+    CHECK(manager.advance_horizon(false) == remote);
+}
+
+TEST_CASE("a restart with a longer retention does not make removed history readable") {
+    Node node;
+    auto slot = node.manager().attach_session(1);
+    write(*node.storage, *slot, 1, "old");
+    const Timestamp past = node.manager().visible();
+    write(*node.storage, *slot, 1, "new");
+    REQUIRE(node.storage->vacuum(false, {}, nullptr, true).ok());
+    slot.reset();
+    node.open();
+    slot = node.manager().attach_session(1);
+    const auto reader = node.manager().begin(*slot);
+    const auto snapshot = reader->snapshot_as_of(past);
+    REQUIRE(!snapshot.ok());
+    CHECK(snapshot.error().state() == SqlState::kSnapshotTooOld);
 }
 
 }  // namespace

@@ -5,6 +5,15 @@
 
 namespace aerolith {
 
+/// Returns the highest DropIndex::dropped_at that the store has applied, or 0. The history up to it is incomplete.
+inline Result<Timestamp> read_newest_purge(MvccStore& store) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::kIndexesDropped, value))) return Timestamp();
+    ByteReader reader(value);
+    TRY(reader.get<std::uint64_t>());
+    return Timestamp{TRY(reader.get<std::uint64_t>())};
+}
+
 /// Deletes all row versions of an index. `dropped_at` is the commit timestamp of the transaction that dropped it.
 /// Body: commit timestamp(u64) index id(u32).
 struct DropIndex {
@@ -27,7 +36,10 @@ struct DropIndex {
         context.erase_state(state_names::dropped_index(dropped_at, index_id));
         std::string here;
         append_little(here, context.index());
-        context.put_state(state_names::kIndexesDropped, here);
+        const Timestamp newest =
+            std::max(dropped_at, TRY(read_newest_purge(context.batch().store())));
+        context.put_state(state_names::kIndexesDropped,
+                          ByteWriter().put(context.index()).put(newest.value).take());
         if (TRY(context.read_state(state_names::kCommitGroups)))
             context.put_state(state_names::erased_index(index_id), here);
         context.erase_state(state_names::index_rule(index_id));

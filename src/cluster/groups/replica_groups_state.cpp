@@ -84,7 +84,7 @@ Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
                      "cannot provide a snapshot: the source node is installing one itself");
     TRY(check_applied(store_, least));
     const bool has_commit_groups = TRY(stored_commit_groups(store_)) > 0;
-    auto snapshot = std::make_unique<SnapshotExport>(store_, has_commit_groups);
+    auto snapshot = TRY(export_system_snapshot(store_, has_commit_groups));
     held.unlock();
     // A new node will need snapshots of the commit groups that reach their positions in this one.
     if (has_commit_groups) TRY(store_.engine().flush());

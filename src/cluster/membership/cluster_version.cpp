@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 33;
+constexpr std::uint32_t kNewestClusterVersion = 34;
 bool simulates_next_release = false;
 
 }  // namespace

@@ -39,7 +39,31 @@ SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commi
     return sources;
 }
 
+/// `commit` is the newest commit in the installed snapshot, so no later version can be missing.
+Status inherit_snapshot_horizon(MvccStore& store, Timestamp commit) {
+    std::string value;
+    if (!TRY(store.get_state(state_names::kSnapshotHorizon, value))) return {};
+    IndexHorizons horizons = TRY(IndexHorizons::decode(value));
+    horizons.cap(commit);
+    return store.gc_horizon().inherit(horizons);
+}
+
 }  // namespace
+
+Result<std::unique_ptr<SnapshotExport>> export_system_snapshot(MvccStore& store,
+                                                               bool has_commit_groups) {
+    for (;;) {
+        const IndexHorizons horizons = store.gc_horizon().recorded();
+        if (horizons != IndexHorizons()) {
+            const auto batch = store.engine().new_batch();
+            batch->put(Family::kState, state_names::kSnapshotHorizon, horizons.encode());
+            TRY(store.engine().write(*batch));
+        }
+        auto snapshot = std::make_unique<SnapshotExport>(store, has_commit_groups);
+        // Later removals do not affect the snapshot's iterators.
+        if (store.gc_horizon().recorded() == horizons) return snapshot;
+    }
+}
 
 std::string encode_snapshot_request(std::uint64_t transfer, std::uint32_t number,
                                     const MinAppliedIndexes& least) {
@@ -267,8 +291,10 @@ Status SnapshotImport::complete() {
         return Error(SqlState::kCannotConnectNow, "the snapshot is older than the commit groups");
     auto batch = store_.engine().new_batch();
     if (std::string applied; TRY(store_.get_state(state_names::applied(kSystemGroup), applied))) {
-        const RaftIndex index = TRY(decode_applied(applied)).index;
-        batch->put(Family::kState, state_names::kSnapshotInstalled, ByteWriter().put(index).take());
+        const AppliedState state = TRY(decode_applied(applied));
+        TRY(inherit_snapshot_horizon(store_, state.commit));
+        batch->put(Family::kState, state_names::kSnapshotInstalled,
+                   ByteWriter().put(state.index).take());
     }
     batch->erase(Family::kState, state_names::kTakeover);
     TRY(store_.engine().write(*batch));

@@ -68,6 +68,10 @@ class SnapshotExport {
     std::size_t chunk_bytes_;
 };
 
+/// Returns a snapshot of the system group that includes the store's GC horizon, which the receiver inherits.
+Result<std::unique_ptr<SnapshotExport>> export_system_snapshot(MvccStore& store,
+                                                               bool has_commit_groups);
+
 /// The snapshot transfers that this node is serving. Thread-safe.
 class SnapshotExports {
   public:

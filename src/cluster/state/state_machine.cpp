@@ -15,18 +15,18 @@ namespace aerolith {
 
 namespace {
 
-/// Later entries depend on whether commit groups are active.
-bool decides_activation(std::string_view entry) {
+/// Later entries depend on whether commit groups are active, and on read_newest_purge().
+bool is_read_by_later_entries(std::string_view entry) {
     if (entry.size() < sizeof(CommandKind)) return false;
     const auto kind = load_little<CommandKind>(entry.data());
-    return kind == CommandKind::kSetGroupPlacement;
+    return kind == CommandKind::kSetGroupPlacement || kind == CommandKind::kDropIndex;
 }
 
 /// These entries must end their batch, because the store is inspected as of exactly their index.
 bool ends_batch(const LogRecord& entry) {
     return entry.kind == LogRecordKind::kEntry &&
            (takes_digests(entry.data) || changes_ownership(entry.data) ||
-            decides_activation(entry.data));
+            is_read_by_later_entries(entry.data));
 }
 
 bool is_checked(const LogRecord& entry) {

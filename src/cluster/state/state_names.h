@@ -25,7 +25,7 @@ namespace aerolith::state_names {
 //   part index(u64)                     -> see StagePart
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests
-//   indexes dropped                     -> index(u64) of the last DropIndex in the log
+//   indexes dropped                     -> index(u64) of the last DropIndex in the log, highest dropped_at(u64) of any
 //   unlogged load                       -> index(u64) of the entry after the last UnloggedLoad
 //   commit slot node(u64) slot(u32)     -> index(u64), see CommitTicket
 //   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
@@ -37,6 +37,7 @@ namespace aerolith::state_names {
 //   group 0(u64) group(u64) horizon     -> GC horizon(u64) of the node that provided the group's last snapshot
 //   erased index id(u32)                -> index(u64) of its DropIndex; only with commit groups
 //   snapshot installed                  -> index(u64) at which this node installed a snapshot
+//   snapshot horizon                    -> GcHorizon::recorded() of the node that exports a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
 inline constexpr std::string_view kShardMap = "shards";
@@ -59,6 +60,7 @@ inline constexpr std::string_view kDigestsPrefix = "digests ";
 inline constexpr std::string_view kIndexesDropped = "indexes dropped";
 inline constexpr std::string_view kUnloggedLoad = "unlogged load";
 inline constexpr std::string_view kSnapshotInstalled = "snapshot installed";
+inline constexpr std::string_view kSnapshotHorizon = "snapshot horizon";
 inline constexpr std::string_view kCommitSlotPrefix = "commit slot ";
 inline constexpr std::string_view kTableLocksPrefix = "table locks ";
 inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";

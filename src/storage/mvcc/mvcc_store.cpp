@@ -46,7 +46,7 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
       deleted_(std::make_unique<DeletedRanges>(*engine_)),
       newest_writes_(std::make_unique<NewestWrites>()),
       garbage_(std::make_unique<GarbageCollector>(
-          *engine_, [this](std::uint32_t index) { return horizon_of(index); })),
+          *engine_, [this](std::uint32_t index) { return horizon_.target_of(index); })),
       watched_(watch_store(*engine_,
                            [this](const KeySpan& span) {
                                ++rewrites_;
@@ -63,9 +63,9 @@ MvccStore::~MvccStore() = default;
 bool MvccStore::is_garbage(Family family, std::string_view key, std::string_view value) {
     const Result<VersionHead> head = read_version_head(value);
     if (head.ok() && family == Family::kRows && key.starts_with(kChangeIndexPrefix))
-        return head->timestamp <= horizon_of(kChangeIndex);
+        return horizon_.allow_removal(kChangeIndex, head->timestamp);
     if (!head.ok() || !(family == Family::kHistory || (family == Family::kRows && head->deleted)) ||
-        head->timestamp > horizon_of(key))
+        !horizon_.allow_removal(index_of_key(key), head->timestamp))
         return false;
     if (family == Family::kRows) raise_to(collected_of(key), head->timestamp);
     return true;
@@ -173,24 +173,6 @@ Result<std::vector<KeySpan>> MvccStore::divide(const KeySpan& span, std::size_t 
     }
     spans.push_back({std::move(start), span.end});
     return spans;
-}
-
-void MvccStore::set_horizon(Timestamp horizon) {
-    raise_to(horizon_, horizon);
-}
-
-void MvccStore::set_index_horizons(std::map<std::uint32_t, Timestamp> horizons) {
-    const std::lock_guard lock(horizons_mutex_);
-    index_horizons_ = std::move(horizons);
-    has_index_horizons_.store(!index_horizons_.empty());
-}
-
-Timestamp MvccStore::horizon_of(std::uint32_t index) const {
-    const Timestamp general = horizon();
-    if (!has_index_horizons_.load()) return general;
-    const std::lock_guard lock(horizons_mutex_);
-    const auto found = index_horizons_.find(index);
-    return found == index_horizons_.end() ? general : found->second;
 }
 
 Timestamp MvccStore::horizon_of(std::string_view key) const {

@@ -15,6 +15,7 @@
 #include "common/arena.h"
 #include "common/result.h"
 #include "storage/encoding/key_value.h"
+#include "storage/mvcc/gc_horizon.h"
 #include "storage/mvcc/mvcc_format.h"
 #include "storage/ordered_store.h"
 #include "storage/segments/row_change.h"
@@ -209,12 +210,11 @@ class MvccStore {
     void begin_replacement() { replacements_.fetch_add(1, std::memory_order_acq_rel); }
 
     /// Raises the GC horizon: versions that no read at or above it needs may be removed. A lower value is ignored.
-    void set_horizon(Timestamp horizon);
-    Timestamp horizon() const { return {horizon_.load(std::memory_order_acquire)}; }
-    /// Sets separate GC horizons, by index ID, for indexes that retain more history than the rest. Must be called
-    /// before set_horizon() passes any of them.
-    void set_index_horizons(std::map<std::uint32_t, Timestamp> horizons);
-    Timestamp horizon_of(std::uint32_t index) const;
+    void set_horizon(Timestamp horizon) { horizon_.raise_target(horizon); }
+    GcHorizon& gc_horizon() { return horizon_; }
+    /// Returns the oldest snapshot that can be read; see GcHorizon.
+    Timestamp horizon() const { return horizon_.general(); }
+    Timestamp horizon_of(std::uint32_t index) const { return horizon_.of(index); }
     Timestamp horizon_of(std::string_view key) const;
     /// Compacts all keys that begin with `prefix` (all keys if it is empty), however little garbage they contain.
     /// Returns early if `cancelled` is set.
@@ -241,10 +241,7 @@ class MvccStore {
     /// maps to the same element of `collected_`.
     std::atomic<std::uint64_t>& collected_of(std::string_view key);
 
-    std::atomic<std::uint64_t> horizon_{0};
-    mutable std::mutex horizons_mutex_;
-    std::map<std::uint32_t, Timestamp> index_horizons_;
-    std::atomic<bool> has_index_horizons_{false};
+    GcHorizon horizon_;
     std::array<std::atomic<std::uint64_t>, 1024> collected_{};
     std::atomic<std::uint64_t> replacements_{0}, rewrites_{0};
     static constexpr std::uint64_t kNotAhead = UINT64_MAX;

@@ -35,8 +35,10 @@ Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownersh
     const auto is_collected = [&](std::string_view key) {
         return group_horizon(store, ownership, key) > read.at;
     };
-    if (read.has_keys() ? std::ranges::any_of(read.keys, is_collected)
-                        : is_collected(read.span.start))
+    // A scan of changes covers many indexes. The empty key has the general horizon, which is the highest of theirs.
+    const std::string_view first =
+        read.kind == RowReadKind::kChanges ? std::string_view() : read.span.start;
+    if (read.has_keys() ? std::ranges::any_of(read.keys, is_collected) : is_collected(first))
         return Error(SqlState::kSnapshotTooOld, "snapshot too old");
     return {};
 }

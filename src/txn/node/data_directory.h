@@ -12,6 +12,7 @@ namespace aerolith {
 ///   AEROLITH   marks the directory as an AerolithDB data directory and gives its format version
 ///   lock       locked while a server runs
 ///   keyring    the wrapped data keys, if the directory is encrypted (see EncryptedDisk)
+///   gc-horizon the timestamps below which row versions may have been removed (see GcHorizon)
 ///   store/     the ordered store      log/   the log
 ///   segments/  files of column segments, which can be rebuilt from the rows
 ///   vectors/   graphs of vector indexes, which can be rebuilt from their entries
@@ -31,6 +32,7 @@ class DataDirectory {
 
     bool was_created() const { return was_created_; }
     std::string store_path() const { return path_ + "/store"; }
+    std::string gc_horizon_path() const { return path_ + "/gc-horizon"; }
     std::string segments_path() const { return path_ + "/segments"; }
     std::string spill_path() const { return path_ + "/spill"; }
     std::string log_path() const { return path_ + "/log"; }

@@ -112,6 +112,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
                                runtime));
     store = std::make_unique<MvccStore>(
         std::move(engine), [this] { (void)log->sync(); }, row_cache_bytes(options));
+    TRY(store->gc_horizon().open(runtime.disk, directory->gc_horizon_path()));
     disk_space->watch_store([this] { return store->engine().health(); });
     row_reader = runtime.scheduler.start_service(
         {"read-ahead"}, [this] { return !is_closing && store->row_cache().read_ahead(); });
@@ -129,7 +130,7 @@ Status NodeStorage::Parts::wire(std::unique_ptr<OrderedStore> engine,
     TRY(store->segments().resume_builds());
     make_transactions(options);
     if (recovery_point) recovery_point->start(*transactions, runtime.scheduler);
-    // Do this before any session can read below the horizon that an earlier process has already collected.
+    // The retention periods apply from the first session on.
     (void)transactions->advance_horizon();
     maintenance = std::make_unique<Maintenance>(
         *store, *log, replica(), [this](std::uint64_t appended) { return droppable(appended); },

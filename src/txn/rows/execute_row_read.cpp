@@ -1,5 +1,6 @@
 #include "txn/rows/execute_row_read.h"
 
+#include "cluster/commands/drop_index.h"
 #include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/mvcc_format.h"
 #include "storage/mvcc/version_scan.h"
@@ -105,6 +106,9 @@ Result<RowReadResponse> changes(MvccStore& store, const RowReadRequest& question
                          if (answer.more) answer.row = next;
                          return !answer.more;
                      }));
+    if (TRY(read_newest_purge(store)) > question.at)
+        return Error(SqlState::kSnapshotTooOld, "snapshot too old")
+            .detail("A table that was dropped since then has been purged.");
     return answer;
 }
 
@@ -153,15 +157,6 @@ bool reads_at_snapshot(RowReadKind kind) {
     return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
            kind == RowReadKind::kScan || kind == RowReadKind::kRows ||
            kind == RowReadKind::kChanges || kind == RowReadKind::kFollow;
-}
-
-bool is_below_horizon(const RowReadRequest& request, MvccStore& store) {
-    if (!reads_at_snapshot(request.kind)) return false;
-    const auto is_collected = [&](std::string_view key) {
-        return store.horizon_of(key) > request.at;
-    };
-    return request.has_keys() ? std::ranges::any_of(request.keys, is_collected)
-                              : is_collected(request.span.start);
 }
 
 }  // namespace aerolith

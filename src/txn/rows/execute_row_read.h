@@ -8,9 +8,6 @@ namespace aerolith {
 /// Executes a row read request, from this or another node, against the local store. REQUIRES: the store has the rows.
 Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest& question);
 
-/// Returns whether garbage collection may have removed versions that the request reads. Call it after the read.
-bool is_below_horizon(const RowReadRequest& request, MvccStore& store);
-
 /// Returns whether the request needs the versions that were visible at RowReadRequest::at.
 bool reads_at_snapshot(RowReadKind kind);
 

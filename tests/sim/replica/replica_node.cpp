@@ -18,6 +18,8 @@ std::string ReplicaNode::start() {
     store_ = std::make_unique<MvccStore>(
         std::make_unique<MemoryStore>(image_), [this] { (void)log_->sync(); },
         kRowCacheBytes[(id_ + life_) % std::size(kRowCacheBytes)]);
+    if (Status read = store_->gc_horizon().open(*disk_, "/store/gc-horizon"); !read.ok())
+        return read.error().message();
     ReplicaGroupsOptions groups_options;
     RaftReplicaOptions& options = groups_options.replica;
     options.raft.self = id_;

@@ -47,8 +47,6 @@ std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
     static_cast<TransactionNode&>(*node).activates_later = activates_later_;
     static_cast<TransactionNode&>(*node).disabled_guard = disabled_;
     static_cast<TransactionNode&>(*node).loses_group_locks = focus_ != Focus::kNone || id == 3;
-    static_cast<TransactionNode&>(*node).restores_horizon =
-        focus_ == Focus::kNone && world_.collects_garbage;
     return node;
 }
 

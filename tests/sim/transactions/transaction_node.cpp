@@ -94,8 +94,6 @@ void TransactionNode::invite_clients() {
 }
 
 void TransactionNode::admit_clients() {
-    // As NodeStorage does at startup
-    if (restores_horizon) (void)manager_->advance_horizon(false);
     // As the BackupScheduler does for the commit archive
     store().watch().discard_up_to(manager_->visible());
     store().watch().turn(commit_groups > 0);

@@ -46,8 +46,6 @@ class TransactionNode final : public ReplicaNode {
     bool activates_later = false;
     GroupGuard disabled_guard = GroupGuard::kNone;
     bool loses_group_locks = false;  ///< see LockLosingHandler
-    /// Whether the node computes its GC horizon before it admits clients. Reads of the past need that if any node collects.
-    bool restores_horizon = false;
     /// If set, returns the handler that replaces the honest one for PeerService::kGroups.
     std::function<std::unique_ptr<PeerHandler>(CommitGroups&)> intercept_groups;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;

@@ -57,10 +57,12 @@ Result<ReadAtMember::Answer> MemberReads::serve(GroupId group, const ReadAtMembe
     const auto read_rows = [&]() -> Result<Answer> {
         const GroupOwnership ownership = TRY(GroupOwnership::read(store, group));
         if (!reads_within(read, ownership.owned)) return Answer{Answer::State::kMoved};
-        Answer answer{Answer::State::kDone, TRY(read_group_rows(store, read))};
-        if (!check_group_horizon(store, ownership, read).ok())
+        Result<RowReadResponse> rows = read_group_rows(store, read);
+        if (!rows.ok() && rows.error().state() != SqlState::kSnapshotTooOld)
+            return rows.take_error();
+        if (!rows.ok() || !check_group_horizon(store, ownership, read).ok())
             return Answer{Answer::State::kTooOld};
-        return answer;
+        return Answer{Answer::State::kDone, std::move(*rows)};
     };
     if (read.kind == RowReadKind::kChanges) TRY(distrust_tracked_changes(cancel));
     bool awaits_large_commit = false;
