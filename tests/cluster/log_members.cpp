@@ -14,10 +14,10 @@ namespace {
 constexpr int kNodes = 5;
 constexpr long kMegabytes = 20;
 
-/// How many voters and spares each of the table's groups has.
+/// How many voters and other members each of the table's groups has.
 const std::string kMembers =
     "SELECT string_agg(DISTINCT members, ', ') FROM (SELECT count(*) FILTER (WHERE role = 'voter') "
-    "|| '+' || count(*) FILTER (WHERE role = 'spare') members FROM aerolith.replicas WHERE "
+    "|| '+' || count(*) FILTER (WHERE role <> 'voter') members FROM aerolith.replicas WHERE "
     "consensus_group IN (SELECT consensus_group FROM aerolith.shards WHERE relation = "
     "'event'::regclass) GROUP BY consensus_group) groups";
 
@@ -28,33 +28,33 @@ long received(Cluster& cluster, int node) {
                                         node)));
 }
 
-/// Returns a node with this role in the table's group that does not lead the system group.
-int node_with(Cluster& cluster, const std::string& role) {
+/// Returns a node inside or outside the table's group that does not lead the system group.
+int find_node(Cluster& cluster, bool is_member) {
     return std::stoi(scalar(
         cluster, 1,
-        fmt::format("SELECT min(node) FROM aerolith.replicas WHERE role = '{}' AND consensus_group "
-                    "= (SELECT min(consensus_group) FROM aerolith.shards WHERE relation = "
-                    "'event'::regclass) AND node <> (SELECT leader FROM aerolith.raft_groups WHERE "
-                    "consensus_group = 1)",
-                    role)));
+        fmt::format("SELECT min(node) FROM aerolith.nodes WHERE NOT is_leader AND {} = (node IN "
+                    "(SELECT r.node FROM aerolith.replicas r JOIN aerolith.shards USING "
+                    "(consensus_group) WHERE relation = 'event'::regclass))",
+                    is_member)));
 }
 
 /// Only nodes with rows get what is written to them.
 void write_much(Cluster& cluster) {
-    for (int node = 1; node <= kNodes; ++node) await(cluster, node, kMembers, "3+2");
-    const int spare = node_with(cluster, "spare"), voter = node_with(cluster, "voter");
-    const long spare_before = received(cluster, spare), voter_before = received(cluster, voter);
+    for (int node = 1; node <= kNodes; ++node) await(cluster, node, kMembers, "3+0");
+    const int outsider = find_node(cluster, false), voter = find_node(cluster, true);
+    const long outsider_before = received(cluster, outsider),
+               voter_before = received(cluster, voter);
     for (long megabyte = 0; megabyte < kMegabytes; ++megabyte)
         (void)scalar(cluster, voter,
                      fmt::format("INSERT INTO event SELECT n, repeat(md5(n::text), 32) FROM "
                                  "generate_series({}, {}) n",
                                  megabyte * 1000 + 1, megabyte * 1000 + 1000));
-    const long to_spare = received(cluster, spare) - spare_before;
+    const long to_outsider = received(cluster, outsider) - outsider_before;
     const long to_voter = received(cluster, voter) - voter_before;
-    expect(to_spare < kMegabytes * 1'000'000 / 4,
-           fmt::format("node {} got {} bytes of rows that it has not", spare, to_spare));
+    expect(to_outsider < kMegabytes * 1'000'000 / 4,
+           fmt::format("node {} got {} bytes of rows that it has not", outsider, to_outsider));
     std::printf("%ld MB written: a node without the rows got %ld kB, one with them %ld kB\n",
-                kMegabytes, to_spare / 1000, to_voter / 1000);
+                kMegabytes, to_outsider / 1000, to_voter / 1000);
     expect_everywhere(
         cluster, "SELECT count(*) || ' ' || sum(id) FROM event",
         fmt::format("{} {}", kMegabytes * 1000, kMegabytes * 1000 * (kMegabytes * 1000 + 1) / 2));
@@ -62,7 +62,7 @@ void write_much(Cluster& cluster) {
 
 /// What is written while nodes are away, and while rows come to nodes that had no log, is there.
 void move_about(Cluster& cluster) {
-    const int away = node_with(cluster, "voter");
+    const int away = find_node(cluster, true);
     const int asked = away % kNodes + 1;
     cluster.signal(away, SIGKILL);
     for (int from = 0; from < 10; ++from)
@@ -72,7 +72,7 @@ void move_about(Cluster& cluster) {
     (void)scalar(cluster, asked, "DELETE FROM event WHERE id % 2 = 0");
     cluster.start(away);
     cluster.wait_until_it_answers(away);
-    await(cluster, asked, kMembers, "4+1");
+    await(cluster, asked, kMembers, "4+0");
     (void)scalar(cluster, asked, "UPDATE event SET body = 'again' WHERE id % 3 = 0");
     (void)scalar(cluster, asked, "ALTER TABLE event RESET (replicas)");
     await(cluster, asked, kMembers, "5+0");

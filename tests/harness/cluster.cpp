@@ -31,13 +31,11 @@ Cluster::Cluster(std::string binary, int nodes, std::vector<std::string> options
     for (int node = 1; node <= nodes; ++node)
         await(*this, node, "SELECT count(*) FROM aerolith.nodes WHERE role IN ('voter', 'standby')",
               std::to_string(nodes));
-    // Nodes join the commit groups later. Until then they accept no rows, and a group may tolerate no failure.
+    // Nodes join the commit groups later. Until then a group may tolerate no failure.
     for (int node = 1; nodes >= 3 && node <= nodes; ++node)
         await(*this, node,
-              fmt::format("SELECT EXISTS (SELECT FROM aerolith.replicas WHERE consensus_group > 1 "
-                          "GROUP BY consensus_group "
-                          "HAVING count(*) < {} OR count(*) FILTER (WHERE role = 'voter') < 3)",
-                          nodes),
+              "SELECT EXISTS (SELECT FROM aerolith.replicas WHERE consensus_group > 1 GROUP BY "
+              "consensus_group HAVING count(*) < 3 OR bool_or(role <> 'voter'))",
               "f");
 }
 

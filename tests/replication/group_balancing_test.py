@@ -13,7 +13,7 @@ PLACES = """SELECT count(DISTINCT node), count(*) = 3 * count(DISTINCT start_key
 
 def test_a_plain_table_has_three_copies(cluster):
     cluster.wait_for("""SELECT count(*), count(DISTINCT node), bool_and(role = 'voter') FROM aerolith.replicas
-        WHERE consensus_group > 1 AND role <> 'spare'""", [(6, 6, True)])
+        WHERE consensus_group > 1""", [(6, 6, True)])
     cluster.sql("CREATE TABLE item (id int PRIMARY KEY, n int)", "INSERT INTO item SELECT generate_series(1, 1000), 0")
     cluster.wait_for(PLACES, [(3, True)])
 

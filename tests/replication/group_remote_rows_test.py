@@ -19,7 +19,7 @@ def start_cluster():
     cluster = Cluster(6, "--commit-groups=2")
     for node in cluster.nodes:
         node.wait_for("""SELECT count(*), count(DISTINCT node), bool_and(role = 'voter') FROM aerolith.replicas
-            WHERE consensus_group > 1 AND role <> 'spare'""", [(6, 6, True)])
+            WHERE consensus_group > 1""", [(6, 6, True)])
     return cluster, nodes_with_role(cluster, 2, "voter")[0], nodes_with_role(cluster, 3, "voter")[-1]
 
 

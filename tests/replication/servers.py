@@ -228,10 +228,10 @@ class Cluster(Database):
             wait_until(node.answers, f"{node.data.name} to accept connections")
             node.wait_for("SELECT count(*) FROM aerolith.nodes WHERE role IN ('voter', 'standby')", size)
             node.wait_for(f"SELECT count(*) >= {min(size, 3)} FROM aerolith.nodes WHERE role = 'voter'")
-            # Nodes join the commit groups later. Until then they accept no rows, and a group may tolerate no failure.
+            # Nodes join the commit groups later. Until then a group may tolerate no failure.
             if size >= 3:
-                node.wait_for(f"""SELECT 1 FROM aerolith.replicas WHERE consensus_group > 1 GROUP BY consensus_group
-                    HAVING count(*) < {size} OR count(*) FILTER (WHERE role = 'voter') < 3""", [])
+                node.wait_for("""SELECT 1 FROM aerolith.replicas WHERE consensus_group > 1 GROUP BY consensus_group
+                    HAVING count(*) < 3 OR bool_or(role <> 'voter')""", [])
 
     def _start_member(self, number, node):
         folder = node.data / "cluster"

@@ -52,8 +52,8 @@ Result<RaftConfiguration> first_configuration(std::string_view entry, std::uint6
         return member.role == RaftRole::kVoter && spec->members.contains(member.id);
     };
     if (!spec || std::ranges::none_of(all, stores_rows)) return all;
-    for (RaftMember& member : all)
-        if (!spec->planned_voters().contains(member.id)) member.role = RaftRole::kSpare;
+    std::erase_if(
+        all, [&](const RaftMember& member) { return !spec->planned_voters().contains(member.id); });
     return all;
 }
 

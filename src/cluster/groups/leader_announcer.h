@@ -4,9 +4,8 @@
 
 namespace aerolith {
 
-/// Announces each Raft group's leader and members to the nodes that keep no log of the group: its spares, and nodes
-/// that have not joined it. These nodes receive neither log entries nor heartbeats, but must be able to route requests
-/// to the group. Only one thread may call run(); any thread may call hear().
+/// Announces each Raft group's leader and members to the nodes outside the group, which must be able to route requests
+/// to it. Only one thread may call run(); any thread may call hear().
 // Message: { group(u64) term(u64) configuration(u32 size, bytes: see encode_configuration()) }*
 class LeaderAnnouncer {
   public:

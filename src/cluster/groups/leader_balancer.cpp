@@ -43,7 +43,7 @@ void LeaderBalancer::even_out(std::int64_t now) {
     const RaftNode self = groups_.system().self();
     for (const auto& replica : groups_.all()) {
         const RaftStatus status = replica->status();
-        if (replica->is_spare() ? status.leader == 0 : count_voters(status.configuration) == 1)
+        if (replica->is_dormant() ? status.leader == 0 : count_voters(status.configuration) == 1)
             continue;
         if (status.leader == 0) return;  // an election may change everything
         ++led[status.leader];

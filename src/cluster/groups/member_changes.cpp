@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs) {
+void MemberChanges::advance(RaftReplica& replica, const MemberPlan& plan) {
     Group& group = groups_[replica.group()];
     if (group.is_changing->load()) return;
     RaftConfiguration present = replica.status().configuration;
@@ -13,18 +13,18 @@ void MemberChanges::advance(RaftReplica& replica, const LogNeeds& needs) {
         const int if_silent = member.role == RaftRole::kVoter ? -1 : 1;
         return std::pair(replica.is_in_contact(member.id) ? 0 : if_silent, member.id);
     });
-    LogNeeds of_group = needs;
+    MemberPlan of_group = plan;
     of_group.able.erase(replica.planned_witness());
-    const std::set<RaftNode> with_log = nodes_with_log(replica.group(), needs, present);
+    const std::set<RaftNode> target = target_voters(replica.group(), plan, present);
     // A removed node stays until the plan has its replacement, which is promoted first.
-    const auto planned = needs.group_members.find(replica.group());
+    const auto planned = plan.group_members.find(replica.group());
     const auto may_go = [&](RaftNode node) {
-        const bool awaits_plan = planned != needs.group_members.end() &&
+        const bool awaits_plan = planned != plan.group_members.end() &&
                                  planned->second.size() > 1 && planned->second.contains(node);
         return !awaits_plan && may_go_(replica, node);
     };
     const std::optional<MemberChange> change =
-        next_change(present, replica.self(), of_group, with_log, may_go);
+        next_change(present, replica.self(), of_group, target, may_go);
     if (change) start_member_change(replica, *change, group.is_changing);
 }
 

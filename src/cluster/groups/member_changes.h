@@ -1,12 +1,12 @@
 #pragma once
 
-#include "cluster/placement/log_members.h"
+#include "cluster/placement/member_change.h"
 #include "cluster/replica/raft_replica.h"
 
 namespace aerolith {
 
 /// Reconfigures the Raft groups that this node leads, one change at a time, so that each group's log goes to the nodes
-/// that need it (placement/log_members.h). Not thread-safe.
+/// that need it (placement/member_change.h). Not thread-safe.
 class MemberChanges {
   public:
     /// Returns whether the node may be removed from the group now.
@@ -15,7 +15,7 @@ class MemberChanges {
     explicit MemberChanges(MayGo may_go) : may_go_(std::move(may_go)) {}
 
     /// Starts the next configuration change, unless one is in progress.
-    void advance(RaftReplica& replica, const LogNeeds& needs);
+    void advance(RaftReplica& replica, const MemberPlan& plan);
 
   private:
     struct Group {

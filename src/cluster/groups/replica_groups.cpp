@@ -1,7 +1,6 @@
 #include "cluster/groups/replica_groups.h"
 
 #include "cluster/groups/group_frames.h"
-#include "cluster/shards/group_directory.h"
 #include "cluster/state/state_names.h"
 #include "common/assert.h"
 #include "common/mutex_held.h"
@@ -245,17 +244,10 @@ Result<std::map<std::uint64_t, std::uint64_t>> ReplicaGroups::droppable(std::uin
     return indexes;
 }
 
-std::set<RaftNode> ReplicaGroups::members_of_all() const {
+std::set<RaftNode> ReplicaGroups::joined_nodes() const {
     std::set<RaftNode> nodes;
     for (const RaftMember& member : system_->status().configuration) {
         if (member.role != RaftRole::kSpare) nodes.insert(member.id);
-    }
-    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
-    for (const auto& replica : all()) {
-        if (directory.ok() && directory->is_down(replica->group())) continue;
-        const RaftConfiguration members = replica->status().configuration;
-        if (members.empty()) continue;  // a new replica has not published its status yet
-        std::erase_if(nodes, [&](RaftNode node) { return !find_member(members, node); });
     }
     return nodes;
 }

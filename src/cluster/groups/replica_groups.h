@@ -72,9 +72,8 @@ class ReplicaGroups {
     /// Returns, by group, the index up to which the log may be deleted. Call after a flush of the store. `log_bytes` is
     /// the number of bytes written to the log since it was opened.
     Result<std::map<std::uint64_t, std::uint64_t>> droppable(std::uint64_t log_bytes);
-    /// Returns the nodes that are voters or standbys of the system group and members, in any role, of every other Raft
-    /// group. Their roles in those groups are adjusted automatically.
-    std::set<RaftNode> members_of_all() const;
+    /// Returns the nodes that are voters or standbys of the system group.
+    std::set<RaftNode> joined_nodes() const;
 
   private:
     using Replicas = std::map<std::uint64_t, std::shared_ptr<RaftReplica>>;

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/placement/log_members.h"
+#include "cluster/placement/member_change.h"
 #include "cluster/replica/raft_replica.h"
 
 namespace aerolith {

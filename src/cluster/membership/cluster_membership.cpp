@@ -46,7 +46,7 @@ void ClusterMembership::follow_joining(const AddressBook& members) {
     const auto votes = std::ranges::count_if(all, [this](const auto& replica) {
         RaftConfiguration roles = replica->status().configuration;
         if (replica.get() == &replica_) roles = with_standbys_as_voters(std::move(roles));
-        return replica->is_spare() || is_voter(roles, configuration_.node);
+        return replica->is_dormant() || is_voter(roles, configuration_.node);
     });
     joining_->progress(static_cast<std::uint64_t>(votes), all.size());
     if (static_cast<std::size_t>(votes) < all.size() || !members.contains(configuration_.node))
@@ -90,11 +90,11 @@ void ClusterMembership::run() {
     if (self == known->end() || !(self->second == configuration_.listen))
         report_entering(enter(*known));
     follow_joining(*known);
-    LogNeeds needs = host_.log_needs();
-    for (const auto& [node, address] : *known) needs.nodes.insert(node);
+    MemberPlan plan = host_.member_plan();
+    for (const auto& [node, address] : *known) plan.nodes.insert(node);
     for (const auto& replica : groups_.all()) {
         if (replica->leadership().leader == replica->self())
-            reconcile(*replica, needs);
+            reconcile(*replica, plan);
         else if (replica.get() == &replica_ && replica->status().state == RaftState::kLeader)
             promote_one(*replica, *known);
     }
@@ -214,11 +214,11 @@ RaftNode ClusterMembership::successor(const RaftReplica& replica) const {
     return all_are_eligible ? 0 : eligible;
 }
 
-void ClusterMembership::reconcile(RaftReplica& replica, const LogNeeds& needs) {
+void ClusterMembership::reconcile(RaftReplica& replica, const MemberPlan& plan) {
     if (replica.group() == kSystemGroup &&
-        uses_standbys(replica.replication(), needs.nodes.size(), replica.status().configuration))
+        uses_standbys(replica.replication(), plan.nodes.size(), replica.status().configuration))
         return;  // VoterBalancer reconfigures the group
-    if (needs.nodes.contains(configuration_.node)) return changes_.advance(replica, needs);
+    if (plan.nodes.contains(configuration_.node)) return changes_.advance(replica, plan);
     // This node was removed, or has not recorded itself as a member yet.
     if (replica.group() != kSystemGroup && count_voters(replica.status().configuration) > 1)
         replica.transfer_leadership(successor(replica), [](RaftOutcome) {});

@@ -47,7 +47,7 @@ struct MembershipHost {
     Dial dial;
     Report report;
     /// Returns which nodes need which group's log. ClusterMembership fills in `nodes`.
-    std::function<LogNeeds()> log_needs;
+    std::function<MemberPlan()> member_plan;
     /// Restarts the node in another replication mode. Called repeatedly until the restart happens.
     std::function<void(const Replication&)> change_replication = [](const Replication&) {};
     /// Records the applied cluster version in the data directory. Called again if it fails.
@@ -181,7 +181,7 @@ class ClusterMembership final : public PeerHandler {
     Result<std::string> encode_admin_states() const;
     Result<ReportedAdminStates> fetch_admin_states(RaftNode other) const;
     /// Makes one step to bring the configuration of a group that this node leads in line with the member list.
-    void reconcile(RaftReplica& replica, const LogNeeds& needs);
+    void reconcile(RaftReplica& replica, const MemberPlan& plan);
     bool may_let_go(const RaftReplica& replica, RaftNode node) const;
 
     const NodeConfiguration configuration_;

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/membership/node_labels.h"
-#include "cluster/placement/log_members.h"
+#include "cluster/placement/member_change.h"
 #include "cluster/signing/replication_mode.h"
 
 namespace aerolith {

@@ -269,7 +269,7 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
         timers_.clear_leader_contact();
     if (lacks_group_rows() && !frame.messages.empty()) {
         ask_for_state();
-        if (is_spare()) return;  // it must not be promoted before it has the rows
+        if (is_dormant()) return;  // it must not be promoted before it has the rows
     }
     for (RaftMessage& message : frame.messages) {
         if (message.from != from || too_early_to_vote(message) ||
@@ -435,8 +435,8 @@ void RaftReplica::apply_committed() {
 
 void RaftReplica::publish() {
     RaftStatus status = core_->status();
-    const bool is_spare = apply_leader_announcement(status);
-    is_spare_.store(is_spare);
+    const bool is_dormant = apply_leader_announcement(status);
+    is_dormant_.store(is_dormant);
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     // A voter drops a silent leader by starting an election, which a standby never does.
     if (is_system_standby(group(), status, self()) &&
@@ -446,7 +446,7 @@ void RaftReplica::publish() {
     const RaftTerm term = status.term;
     const bool caught_up = lacks_group_rows() || is_witness()
                                ? status.leader != self()
-                               : (is_spare || machine_.applied().term == term) && !is_suspended();
+                               : (is_dormant || machine_.applied().term == term) && !is_suspended();
     const Leadership next{term, caught_up && !is_deposed() ? status.leader : 0};
     const bool leads = next.leader == self();
     const ReplicationMode mode = options_.signing.replication.mode;

@@ -106,10 +106,10 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     /// Reports that the connection to a node has closed. Other traffic from that node then no longer counts as a sign
     /// that it is still the leader. Thread-safe.
     void disconnected(RaftNode node);
-    /// Returns whether this replica is a spare: a group member that receives no log and learns the leader from
+    /// Returns whether the node is outside the group. A dormant replica receives no log, and learns the leader from
     /// on_leader_announcement().
-    bool is_spare() const { return is_spare_.load(); }
-    /// Tells a replica that receives no log (a spare) the group's current leader, term and configuration. Thread-safe.
+    bool is_dormant() const { return is_dormant_.load(); }
+    /// Tells a dormant replica the group's current leader, term and configuration. Thread-safe.
     void on_leader_announcement(RaftNode leader, RaftTerm term, RaftConfiguration members);
     // --- Witnesses; see docs/internals/group-placement.md. Thread-safe.
     /// The state_names::group_record() that makes this replica a witness when it recovers or resumes.
@@ -269,8 +269,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
         bool operator==(const AnnouncedLeader&) const = default;
     };
 
-    /// If this replica receives no log (it is a spare), fills `status` from the leader's announcement. Returns whether
-    /// the replica is a spare or not yet a member of the group.
+    /// Returns whether the replica is dormant, and then fills `status` from the leader's announcement.
     bool apply_leader_announcement(RaftStatus& status) const;
     void begin_install(RaftSnapshot snapshot);
     void ask_for_state();
@@ -366,7 +365,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     HeartbeatRepeater heartbeats_;            // under mutex_
     AnnouncedLeader announced_leader_;        // under mutex_
     std::mutex applying_;
-    std::atomic<bool> is_spare_{false};
+    std::atomic<bool> is_dormant_{false};
     std::atomic<bool> is_witness_{false};
     std::atomic<RaftIndex> applied_index_{0};
     std::atomic<RaftIndex> certified_index_{0};

@@ -20,7 +20,7 @@ void RaftReplica::begin_turn() {
     end_handover();
     if (lacks_state() && core_->leads() && !lease_.released()) take(begin_handover(0));
     // A leader's messages normally trigger the snapshot, but there are none if all voters lack the rows.
-    if (lacks_group_rows() && !is_spare() &&
+    if (lacks_group_rows() && !is_dormant() &&
         (core_->leads() || runtime_.clock.monotonic_nanos() >= timers_.next_tick()) &&
         is_voter(core_->status().configuration, self()))
         ask_for_state();
@@ -30,7 +30,7 @@ void RaftReplica::begin_turn() {
 
 bool RaftReplica::is_time_to_tick() const {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    return !is_spare() && now >= timers_.next_tick() && !leader_is_sending() && may_campaign();
+    return !is_dormant() && now >= timers_.next_tick() && !leader_is_sending() && may_campaign();
 }
 
 void RaftReplica::settle(std::vector<RaftReplica*> replicas) {
@@ -98,7 +98,7 @@ void RaftReplica::end_turn() {
     publish();
     announce_commit();
     if (is_deposed()) complain();
-    if (is_spare())
+    if (is_dormant())
         evidence_.verify_stored();
     else
         gossip();
@@ -107,9 +107,9 @@ void RaftReplica::end_turn() {
 std::int64_t RaftReplica::next_turn() const {
     if (failed_) return INT64_MAX;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    std::int64_t due = is_spare() ? INT64_MAX : timers_.next_tick();
+    std::int64_t due = is_dormant() ? INT64_MAX : timers_.next_tick();
     if (lease_.released()) due = std::min(due, handover_until_);
-    if (gate_.signs() && !is_spare()) due = std::min(due, evidence_.next_gossip());
+    if (gate_.signs() && !is_dormant()) due = std::min(due, evidence_.next_gossip());
     due = std::min(due, announcer_.due());
     due = std::min(due, thrifty_.due());
     if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty() ||

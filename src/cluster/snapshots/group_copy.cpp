@@ -212,11 +212,11 @@ Result<bool> GroupCopy::change_witness_role() {
     return true;
 }
 
-// A spare that receives entries is being promoted.
+// A dormant replica that receives entries is being promoted.
 void GroupCopy::watch_membership() {
     const std::int64_t now = host_.clock.monotonic_nanos();
     const RaftIndex applied = replica_->applied_index();
-    const bool has_left = idle_index_ == applied && replica_->is_spare();
+    const bool has_left = idle_index_ == applied && replica_->is_dormant();
     if (!replica_->has_rows() || (!has_left && witness_ != replica_->self())) {
         idle_since_ = now;
         idle_index_ = applied;
@@ -253,7 +253,7 @@ Status GroupCopy::take_position(std::string_view response) {
         replica_->transfer_leadership(0, [](RaftOutcome) {});
     } else if (becomes_witness
                    ? replica_->suspend_unless_past(UINT64_MAX)
-                   : replica_->is_spare() && replica_->suspend_unless_past(idle_index_)) {
+                   : replica_->is_dormant() && replica_->suspend_unless_past(idle_index_)) {
         TRY(erase());
         host_.report(
             Severity::kLog,

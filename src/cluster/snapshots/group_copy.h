@@ -14,7 +14,7 @@ struct GroupCopyHost {
     std::function<std::vector<RaftNode>()> others;
     /// Returns the node's replicas in ascending order of their groups.
     std::function<NodeReplicas()> replicas;
-    /// How long a spare must have received no entry before it erases its rows.
+    /// How long a dormant replica must have received no entry before it erases its rows.
     std::int64_t idle_nanos = 0;
     std::function<void(Severity, const std::string&)> report;
 };

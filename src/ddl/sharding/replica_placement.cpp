@@ -119,7 +119,7 @@ static Status send_table_placement(const RelationDescriptor& table, StatementCon
         }
     }
     if (!cluster) return store_standalone_rules(context.storage().transactions(), order);
-    return cluster->transactions().place_rows(order, context.cancel_token());
+    return cluster->transactions().change_placement(order, context.cancel_token());
 }
 
 Status place_table_replicas(const RelationDescriptor& table, StatementContext& context,
@@ -148,7 +148,7 @@ Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
     order.spans = {{span.start, span.end}};
     order.node = from;
     order.to = to;
-    return cluster.transactions().place_rows(order, context.cancel_token());
+    return cluster.transactions().change_placement(order, context.cancel_token());
 }
 
 /// Implements SET (...) and RESET (...). The sharding options cannot be changed.

@@ -64,7 +64,7 @@ Result<bool> place_ledger_history(Oid database, NodeStorage& storage, SessionSlo
         order.kind = PlacementChange::Kind::kAssignHistory;
         order.spans = {{span.start, span.end}};
         order.labels = labels;
-        Status placed = cluster->transactions().place_rows(order, session.cancel());
+        Status placed = cluster->transactions().change_placement(order, session.cancel());
         // Like rows, entries stay where they are until a node has the labels. The other tables still need checkpoints.
         if (!placed.ok() && placed.error().state() != SqlState::kObjectNotInPrerequisiteState)
             return placed.take_error();

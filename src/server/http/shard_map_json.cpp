@@ -37,14 +37,14 @@ void write_shard_map(Instance::Parts& node, JsonWriter& json) {
     if (!cluster) return;
     const auto shards = node.storage->shard_map().shards();
     CommitGroups* groups = cluster->transactions().groups();
-    const Result<PlacedRanges> placed =
-        groups ? placed_ranges_of_groups(*groups) : Result<PlacedRanges>(PlacedRanges());
+    const Result<std::vector<SliceReplicas>> placed =
+        groups ? list_slice_replicas(*groups) : std::vector<SliceReplicas>();
     if (!placed.ok()) return;
     std::set<std::string_view> starts;
     for (const Shard& shard : *shards)
         if (!has_no_keys(shard) && (is_within_index(shard) || shard.is_automatic))
             starts.insert(shard.start);
-    for (const PlacedRange& range : *placed) starts.insert(range.span.start);
+    for (const SliceReplicas& range : *placed) starts.insert(range.span.start);
     if (starts.empty()) return;
 
     const std::map<IndexId, std::string> names = storage_names(node);
@@ -57,11 +57,11 @@ void write_shard_map(Instance::Parts& node, JsonWriter& json) {
         json.open('{').member("relation", name->second).member("shard", shard.id.value);
         json.member("group", shard.group).member("leader", cluster->leader_of(shard.group));
         const auto range = std::ranges::find_if(
-            *placed, [&](const PlacedRange& each) { return each.span.contains(start); });
+            *placed, [&](const SliceReplicas& each) { return each.span.contains(start); });
         if (range != placed->end()) {
             json.open('{', "replicas");
-            for (const RowHolder& holder : range->holders)
-                json.member(std::to_string(holder.node), holder.state_name());
+            for (const SliceReplicas::Holder& holder : range->holders)
+                json.member(std::to_string(holder.node), holder.state);
             json.close('}');
         }
         json.close('}');

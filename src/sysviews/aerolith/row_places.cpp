@@ -14,16 +14,16 @@ Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& 
     if (!groups) return {};
     RowBuilder row("aerolith", "row_places", emit);
     const ShownKeys keys(context.session);
-    const PlacedRanges ranges = TRY(placed_ranges_of_groups(*groups));
-    for (const PlacedRange& range : ranges) {
-        for (const RowHolder& holder : range.holders) {
+    const std::vector<SliceReplicas> ranges = TRY(list_slice_replicas(*groups));
+    for (const SliceReplicas& range : ranges) {
+        for (const SliceReplicas::Holder& holder : range.holders) {
             keys.set_relation(row, range.span.start);
             keys.set_key(row, "start_key", range.span.start);
             keys.set_key(row, "end_key", range.span.end);
             row.set("replicas", range.replicas)
                 .set("placement", to_string(range.labels))
                 .set("node", holder.node)
-                .set("state", holder.state_name());
+                .set("state", holder.state);
             TRY(row.emit());
         }
     }

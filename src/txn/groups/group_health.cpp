@@ -65,7 +65,7 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
         // A group on all nodes is available whenever the system group is.
         if (!replica || directory.is_lost(group) || (spec.members.empty() && spec.voters.empty()))
             continue;
-        // Without a leader, a spare knows only the configuration at which it left.
+        // Without a leader, a former member knows only the configuration at which it left.
         if (const RaftStatus status = replica->status();
             spec.voters.empty() || reachable.contains(status.leader))
             spec.voters = voting_nodes(status.configuration);

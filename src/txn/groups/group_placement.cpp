@@ -172,14 +172,14 @@ Result<std::string> CommitGroups::measure_keys(GroupLeader& leader, std::string_
     return encode_group_fields(loads);
 }
 
-Result<PlacedRanges> placed_ranges_of_groups(CommitGroups& groups) {
+Result<std::vector<SliceReplicas>> list_slice_replicas(CommitGroups& groups) {
     const CommitGroupsHost& host = groups.host();
     GroupPlacement placement = TRY(read_group_placement(host.store, host.map));
     TRY(apply_committed_rules(host.store, placement.rules));
     const GroupDirectory& directory = placement.directory;
     const ShardAssignment assignment(placement);
     auto copies = find_group_copies(groups, directory);
-    PlacedRanges ranges;
+    std::vector<SliceReplicas> ranges;
     for (const ShardAssignment::Slice& slice : assignment.slices()) {
         const ReplicaPolicy& policy = slice.rule.policy;
         const GroupSpec* spec = directory.find(slice.group);
@@ -204,8 +204,8 @@ Result<PlacedRanges> placed_ranges_of_groups(CommitGroups& groups) {
         NodeLabels labels = TRY(parse_labels(policy.labels));
         ranges.push_back({slice.keys, policy.replicas, {}, std::move(labels)});
         for (const auto& [node, count] : pieces_of) {
-            const bool stays = wanted.contains(node);
-            ranges.back().holders.push_back({node, stays && count < pieces.size(), !stays});
+            const char* state = count < pieces.size() ? "backfilling" : "complete";
+            ranges.back().holders.push_back({node, wanted.contains(node) ? state : "leaving"});
         }
     }
     return ranges;

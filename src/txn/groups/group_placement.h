@@ -1,6 +1,6 @@
 #pragma once
 
-#include "cluster/placement/placed_range.h"
+#include "cluster/membership/node_labels.h"
 #include "cluster/shards/group_balance.h"
 
 namespace aerolith {
@@ -28,7 +28,19 @@ Result<std::vector<RangeLoad>> measure_slices(CommitGroups& groups,
                                               const ShardAssignment& assignment,
                                               CancelToken& cancel);
 
-/// Returns the nodes that store, receive or give up each slice that has a non-default policy.
-Result<PlacedRanges> placed_ranges_of_groups(CommitGroups& groups);
+/// The nodes that store a ShardAssignment::Slice, as shown to operators.
+struct SliceReplicas {
+    struct Holder {
+        RaftNode node = 0;
+        std::string_view state;  ///< "backfilling", "complete" or "leaving"
+    };
+    KeySpan span;
+    std::uint32_t replicas = 0;  ///< replication factor; 0: all eligible nodes
+    std::vector<Holder> holders;
+    NodeLabels labels{};  ///< labels that a node must have to store the slice
+};
+
+/// Returns, in key order, the nodes that store, receive or give up each slice that has a non-default policy.
+Result<std::vector<SliceReplicas>> list_slice_replicas(CommitGroups& groups);
 
 }  // namespace aerolith

@@ -89,7 +89,7 @@ bool GroupRows::can_read_here(GroupId group, Timestamp snapshot) {
 
 bool GroupRows::is_member(GroupId group) const {
     const std::shared_ptr<RaftReplica> replica = find_(group);
-    if (!replica || replica->is_spare() || replica->is_witness()) return false;
+    if (!replica || replica->is_dormant() || replica->is_witness()) return false;
     return replica->has_rows() || is_voter(replica->status().configuration, replica->self());
 }
 

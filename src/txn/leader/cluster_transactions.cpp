@@ -143,10 +143,10 @@ Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, Can
     return groups() ? groups_->await_moves(starts, cancel) : Status();
 }
 
-Status ClusterTransactions::place_rows(const PlacementChange& order, CancelToken& cancel) {
+Status ClusterTransactions::change_placement(const PlacementChange& order, CancelToken& cancel) {
     const auto send = [&]() -> Status {
         Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
-            return encode_request(PlaceRowsRequest{client_.head(leader), order});
+            return encode_request(ChangePlacementRequest{client_.head(leader), order});
         }));
         return client_.await_reply(reply, cancel);
     };

@@ -90,7 +90,7 @@ class ClusterTransactions {
     /// aerolith::place_shards() does.
     Status place_shards(std::span<const ShardStart> starts, CancelToken& cancel);
     /// Changes which nodes store which rows, and waits until this node has applied the change.
-    Status place_rows(const PlacementChange& order, CancelToken& cancel);
+    Status change_placement(const PlacementChange& order, CancelToken& cancel);
 
   private:
     static constexpr std::chrono::milliseconds kMaintenanceInterval{50};

@@ -146,8 +146,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<DropSequenceRequest>(from, reader, cancel);
         case LeaderRequest::kPlaceShards:
             return run<PlaceShardsRequest>(from, reader, cancel);
-        case LeaderRequest::kPlaceRows:
-            return run<PlaceRowsRequest>(from, reader, cancel);
+        case LeaderRequest::kChangePlacement:
+            return run<ChangePlacementRequest>(from, reader, cancel);
         case LeaderRequest::kActivateGroups:
             return run<ActivateGroupsRequest>(from, reader, cancel);
         case LeaderRequest::kIssueTimestamps:

@@ -135,7 +135,7 @@ class LeaderTerm {
     std::string take(RaftNode from, const SequenceStateRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const DropSequenceRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const PlaceShardsRequest& request, CancelToken& cancel);
-    std::string take(RaftNode from, const PlaceRowsRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const ChangePlacementRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const IssueTimestampsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const AllocateXidRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const XidSnapshotRequest& request, CancelToken& cancel);

@@ -4,7 +4,7 @@
 
 namespace aerolith {
 
-std::string LeaderTerm::take(RaftNode, const PlaceRowsRequest& request, CancelToken& cancel) {
+std::string LeaderTerm::take(RaftNode, const ChangePlacementRequest& request, CancelToken& cancel) {
     const PlacementChange& order = request.order;
     Status changed = FieldReader::corrupt();
     if (order.kind == PlacementChange::Kind::kAssign) changed = assign_indexes(order, cancel);

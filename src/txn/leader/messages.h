@@ -40,7 +40,7 @@ enum class LeaderRequest : std::uint8_t {
     kSequenceState = 15,
     kDropSequence = 16,
     kPlaceShards = 18,
-    kPlaceRows = 20,
+    kChangePlacement = 20,
     kStage = 21,
     kAcquireRows = 22,
     kAcquireAll = 23,
@@ -507,8 +507,8 @@ struct PlaceShardsRequest {
     void fields(auto& archive) { archive(head, starts); }
 };
 
-struct PlaceRowsRequest {
-    static constexpr LeaderRequest kKind = LeaderRequest::kPlaceRows;
+struct ChangePlacementRequest {
+    static constexpr LeaderRequest kKind = LeaderRequest::kChangePlacement;
     RequestHead head;
     PlacementChange order;
     void fields(auto& archive) { archive(head, order); }

@@ -325,7 +325,7 @@ MembershipHost ClusterNode::membership_host(Disk& disk) {
     MembershipHost host;
     host.dial = [this](const AddressBook& peers) { network_->set_peers(peers); };
     host.report = options_.report;
-    host.log_needs = [this] { return log_needs(); };
+    host.member_plan = [this] { return member_plan(); };
     host.record_version = [this, &disk](std::uint32_t version) {
         return DataDirectory::raise_format(disk, options_.data_directory, version);
     };
@@ -346,24 +346,24 @@ Status ClusterNode::change_replication(const Replication& next, Disk& disk) {
     return {};
 }
 
-LogNeeds ClusterNode::log_needs() const {
-    LogNeeds needs;
+MemberPlan ClusterNode::member_plan() const {
+    MemberPlan plan;
     const Result<GroupDirectory> directory = GroupDirectory::read(store_);
     if (!directory.ok()) stop_node(directory.error());
-    if (directory->groups.empty()) return needs;
-    needs.group_members = directory->members();
-    needs.able = placement_members().take;
-    std::erase_if(needs.able, [this](RaftNode node) {
+    if (directory->groups.empty()) return plan;
+    plan.group_members = directory->members();
+    plan.able = placement_members().take;
+    std::erase_if(plan.able, [this](RaftNode node) {
         return node != configuration_.node &&
                !is_available_peer(node, *network_, transactions_->groups());
     });
-    return needs;
+    return plan;
 }
 
 PlacementMembers ClusterNode::placement_members() const {
     std::set<RaftNode> all;
     for (const RaftMember& member : replica().status().configuration) all.insert(member.id);
-    std::set<RaftNode> able = groups_->members_of_all();
+    std::set<RaftNode> able = groups_->joined_nodes();
     std::erase_if(able, [this](RaftNode node) { return !membership_->may_lead(node); });
     PlacementMembers members = rows_->members(std::move(all), std::move(able));
     for (const RaftNode node : members.behind)

@@ -102,7 +102,7 @@ class ClusterNode {
     DigestOptions digest_options();
     PlacementMembers placement_members() const;
     MembershipHost membership_host(Disk& disk);
-    LogNeeds log_needs() const;
+    MemberPlan member_plan() const;
     /// Persists the new replication mode and requests a restart, which activates it.
     Status change_replication(const Replication& next, Disk& disk);
     Status open_groups(MvccStore& store, LogStore& log, Runtime& runtime);

@@ -30,12 +30,12 @@ static void add_stored_records(StoredEntries& entries, MvccStore& store, GroupId
 void CommitGroupsStory::grow(ReplicaNode& node, RaftReplica& replica) {
     if (!uses_three_nodes_ || replica.group() == kSystemGroup)
         return TransactionStory::grow(node, replica);
-    LogNeeds needs;
-    for (RaftNode id = 1; id <= count(); ++id) needs.nodes.insert(id);
-    needs.able = needs.nodes;
+    MemberPlan plan;
+    for (RaftNode id = 1; id <= count(); ++id) plan.nodes.insert(id);
+    plan.able = plan.nodes;
     const auto always = [](RaftNode) { return true; };
     if (const auto change =
-            next_change(replica.status().configuration, node.id(), needs, {1, 2, 3}, always))
+            next_change(replica.status().configuration, node.id(), plan, {1, 2, 3}, always))
         start_member_change(replica, *change, std::make_shared<std::atomic<bool>>());
 }
 

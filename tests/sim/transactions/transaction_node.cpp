@@ -60,17 +60,17 @@ void TransactionNode::wire(Runtime& runtime) {
 PlacementMembers TransactionNode::placement_members() {
     std::set<RaftNode> all;
     for (const RaftMember& member : replica().status().configuration) all.insert(member.id);
-    PlacementMembers members = rows_->members(std::move(all), groups().members_of_all());
+    PlacementMembers members = rows_->members(std::move(all), groups().joined_nodes());
     members.labels = read_labels(store()).value();
     return members;
 }
 
 void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
-    LogNeeds needs;
-    needs.group_members = GroupDirectory::read(store()).value().members();
-    for (RaftNode node = 1; node <= nodes; ++node) needs.nodes.insert(node);
-    needs.able = placement_members().take;
-    changes_->advance(replica, needs);
+    MemberPlan plan;
+    plan.group_members = GroupDirectory::read(store()).value().members();
+    for (RaftNode node = 1; node <= nodes; ++node) plan.nodes.insert(node);
+    plan.able = placement_members().take;
+    changes_->advance(replica, plan);
 }
 
 void TransactionNode::started() {

@@ -63,7 +63,7 @@ class TransactionNode final : public ReplicaNode {
     }
     /// Requests a change of row placement from the leader.
     Status place(const PlacementChange& order, CancelToken& cancel) {
-        return cluster_->place_rows(order, cancel);
+        return cluster_->change_placement(order, cancel);
     }
     /// Makes one membership change that moves a group led by this node towards the nodes that need its log.
     void advance_members(RaftReplica& replica, RaftNode nodes);

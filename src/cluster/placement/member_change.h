@@ -11,18 +11,18 @@
 
 namespace aerolith {
 
-/// The inputs for deciding which nodes receive a group's log.
-struct LogNeeds {
+/// The inputs for deciding the members of the Raft groups.
+struct MemberPlan {
     std::set<RaftNode> nodes;  ///< all members of the cluster
     std::set<RaftNode> able;   ///< nodes eligible for new replicas
     /// The members of the commit groups that do not use all nodes.
     std::map<std::uint64_t, std::set<RaftNode>> group_members{};
 };
 
-/// Returns the nodes that should receive the group's log. `present` is the current configuration, whose voters stay
+/// Returns the nodes that should be the group's voters. `present` is the current configuration, whose voters stay
 /// if none of the planned members is left.
-std::set<RaftNode> nodes_with_log(std::uint64_t group, const LogNeeds& needs,
-                                  const RaftConfiguration& present);
+std::set<RaftNode> target_voters(std::uint64_t group, const MemberPlan& plan,
+                                 const RaftConfiguration& present);
 
 /// One step in reconfiguring a Raft group.
 struct MemberChange {
@@ -30,7 +30,7 @@ struct MemberChange {
         kAdd,       ///< add the node as a spare, which gets no log
         kPromote,   ///< make the node a voter
         kDemote,    ///< make the node a standby, which gets the log but has no vote
-        kRetire,    ///< make the node a spare, which gets no log
+        kRetire,    ///< stop sending the log to a standby, once it knows that it has no vote
         kHandOver,  ///< transfer leadership to the node
         kRemove,
     };
@@ -39,11 +39,11 @@ struct MemberChange {
     bool operator==(const MemberChange&) const = default;
 };
 
-/// Returns the next step towards a Raft configuration in which the nodes of `with_log` are voters and all others are
-/// spares (members that get no log), or `nullopt` if no step is possible now. `self` is the leader. `may_go`
-/// returns whether a node that has left the cluster may be removed from the group.
+/// Returns the next step towards a Raft configuration that consists of the voters `target`, or `nullopt` if no step is
+/// possible now. A node is a spare only while it joins or leaves. `self` is the leader. `may_go` returns whether a node
+/// that has left the cluster may be removed from the group.
 std::optional<MemberChange> next_change(const RaftConfiguration& present, RaftNode self,
-                                        const LogNeeds& needs, const std::set<RaftNode>& with_log,
+                                        const MemberPlan& plan, const std::set<RaftNode>& target,
                                         const std::function<bool(RaftNode)>& may_go);
 
 }  // namespace aerolith

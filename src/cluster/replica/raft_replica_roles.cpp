@@ -1,4 +1,4 @@
-// Replicas whose node stores none of the group's rows: spares, which receive no log, and witnesses, which do.
+// Replicas whose node stores none of the group's rows: dormant ones, which receive no log, and witnesses, which do.
 #include "cluster/replica/raft_replica.h"
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/shard_map.h"

@@ -1,4 +1,4 @@
-#include "cluster/placement/log_members.h"
+#include "cluster/placement/member_change.h"
 
 #include <doctest/doctest.h>
 
@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-LogNeeds needs(std::set<RaftNode> of_second_group) {
+MemberPlan member_plan(std::set<RaftNode> of_second_group) {
     const std::set<RaftNode> nodes{1, 2, 3, 4, 5};
     return {nodes, nodes, {{2, std::move(of_second_group)}}};
 }
@@ -19,18 +19,18 @@ RaftConfiguration voters(std::initializer_list<RaftNode> nodes) {
 }
 
 TEST_CASE("a group's log goes to those of its planned members that are in the cluster") {
-    CHECK(nodes_with_log(2, needs({1, 2, 4, 6}), {}) == std::set<RaftNode>{1, 2, 4});
-    CHECK(nodes_with_log(3, needs({1, 2, 4}), {}).size() == 5);
-    CHECK(nodes_with_log(2, needs({6}), voters({3, 4, 5})) == std::set<RaftNode>{3, 4, 5});
+    CHECK(target_voters(2, member_plan({1, 2, 4, 6}), {}) == std::set<RaftNode>{1, 2, 4});
+    CHECK(target_voters(3, member_plan({1, 2, 4}), {}).size() == 5);
+    CHECK(target_voters(2, member_plan({6}), voters({3, 4, 5})) == std::set<RaftNode>{3, 4, 5});
 }
 
 TEST_CASE("members of a group change one after the other") {
-    const LogNeeds placed = needs({2, 3, 4});
+    const MemberPlan placed = member_plan({2, 3, 4});
     RaftConfiguration members = voters({1, 2, 3});
     std::string steps;
     RaftNode leader = 1;
     for (int step = 0; step < 20; ++step) {
-        const auto change = next_change(members, leader, placed, nodes_with_log(2, placed, members),
+        const auto change = next_change(members, leader, placed, target_voters(2, placed, members),
                                         [](RaftNode) { return true; });
         if (!change) break;
         using Kind = MemberChange::Kind;
@@ -39,6 +39,8 @@ TEST_CASE("members of a group change one after the other") {
         steps += fmt::format("{} {} ", kWords[static_cast<int>(change->kind)], change->node);
         if (change->kind == Kind::kAdd) members.push_back({change->node, RaftRole::kSpare});
         if (change->kind == Kind::kHandOver) leader = change->node;
+        if (change->kind == Kind::kRemove)
+            std::erase(members, RaftMember{change->node, RaftRole::kSpare});
         for (RaftMember& member : members) {
             if (member.id != change->node) continue;
             if (change->kind == Kind::kPromote) member.role = RaftRole::kVoter;
@@ -46,7 +48,7 @@ TEST_CASE("members of a group change one after the other") {
             if (change->kind == Kind::kRetire) member.role = RaftRole::kSpare;
         }
     }
-    CHECK(steps == "add 4 add 5 promote 4 hand over 2 demote 1 retire 1 ");
+    CHECK(steps == "add 4 promote 4 hand over 2 demote 1 retire 1 remove 1 ");
 }
 
 }  // namespace
