@@ -424,8 +424,6 @@ class Transaction {
     /// Returns the writes encoded as a WriteTransaction: all of them if `with_rows`, otherwise only the catalog writes.
     Result<std::string> effects(bool with_rows);
     Status propose_writes(const CommitOptions& options);
-    /// Builds the request and commits it. `groups` is nullptr before their activation.
-    Status submit_commit(const CommitOptions& options, CommitGroups* groups);
     Result<std::string> effects_to_prepare(PreparedHold& hold);
     Result<bool> claim_prepared(std::string_view id);
     Status replay_writes(std::string_view entry);
@@ -471,7 +469,7 @@ class Transaction {
     std::string change_head_;
     std::unique_ptr<ChangeLog> ledger_log_;
     std::string ledger_head_;
-    std::unique_ptr<GroupLocks> group_locks_;  // null until a commit group is involved
+    std::unique_ptr<GroupLocks> group_locks_;  // see group_locks()
     std::unique_ptr<SsiTransaction> ssi_;      // refers to the read set; null unless SSI tracks it
     bool has_contradicted_reads_ = false;      // see check_duplicate()
     std::unique_ptr<PrefetchedRows> point_row_;  // read by begin_point_statement()

@@ -12,7 +12,6 @@
 #include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
 #include "txn/groups/commit_coordinator.h"
-#include "txn/leader/activation_gate.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"
@@ -115,18 +114,6 @@ Result<std::string> Transaction::effects(bool with_rows) {
 Status Transaction::propose_writes(const CommitOptions& options) {
     TRY(manager_.admit_commit(*this));
     TRY(seal_changes(options.synchronous));
-    if (!has_commit_groups()) {
-        Status outcome = submit_commit(options, nullptr);
-        if (outcome.ok() || !has_commit_groups() ||
-            outcome.error().message() != commit_needs_groups().message())
-            return outcome;
-    }
-    return submit_commit(options, manager_.rows_.groups());
-}
-
-Status Transaction::submit_commit(const CommitOptions& options, CommitGroups* groups) {
-    if (groups) TRY(groups->activation().protect_commit(session_.locks_, session_.cancel_));
-    if (groups && !basis_ && changes_catalog()) TRY(recall_catalog_leases());
     CommitRequest request;
     const bool is_large = write_set_ && write_set_->content_bytes(WriteSet::Part::kRows) >
                                             manager_.commits_.large_commit_bytes();
@@ -170,10 +157,11 @@ Status Transaction::submit_commit(const CommitOptions& options, CommitGroups* gr
                                             session_.cancel_));
         request.conditions = &*conditions;
     }
-    request.bypasses_groups = !groups;
-    if (groups)
-        return commit_across_groups(*groups, group_locks(), session_.locks_, std::move(request));
-    return manager_.commits_.commit(session_.locks_, std::move(request));
+    CommitGroups* cluster = manager_.options_.cluster;
+    if (!cluster) return manager_.commits_.commit(session_.locks_, std::move(request));
+    return coordinate_commit(*cluster, group_locks(), session_.locks_, std::move(request), [this] {
+        return !basis_ && changes_catalog() ? recall_catalog_leases() : Status();
+    });
 }
 
 }  // namespace aerolith

@@ -33,7 +33,7 @@ Status commit_barrier(CommitConditions conditions, LockManager& locks, CommitMan
 
 GroupLocks& Transaction::group_locks() {
     if (!group_locks_)
-        group_locks_ = std::make_unique<GroupLocks>(*manager_.rows_.groups(), session_.locks_,
+        group_locks_ = std::make_unique<GroupLocks>(*manager_.options_.cluster, session_.locks_,
                                                     session_.cancel_);
     return *group_locks_;
 }

@@ -5,6 +5,7 @@
 #include "txn/groups/byzantine/checked_attempt.h"
 #include "txn/groups/lost_participants.h"
 #include "txn/groups/write_splitter.h"
+#include "txn/leader/activation_gate.h"
 #include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith {
@@ -22,14 +23,35 @@ class CommitCoordinator {
           request_(std::move(request)),
           cancel_(*request_.cancel) {}
 
-    Status run() {
+    Status run(const std::function<Status()>& recall_leases) {
+        for (;;) {
+            TRY(find_participants(recall_leases));
+            if (!open_.empty()) return commit_by_votes();
+            // The vote of the system group is an ordinary commit, which suffices if there is no other participant.
+            if (!prepared_in_.empty()) record_prepared_groups();
+            CommitManager& system = host_.system_commits();
+            if (!request_.bypasses_groups) return system.commit(owner_, std::move(request_));
+            Status outcome = system.commit(owner_, request_);
+            if (outcome.ok() || !has_missed_activation(outcome.error())) return outcome;
+        }
+    }
+
+  private:
+    Status find_participants(const std::function<Status()>& recall_leases) {
+        request_.bypasses_groups = !host_.locks.groups();
+        if (request_.bypasses_groups) return {};
+        TRY(groups_.activation().protect_commit(owner_, cancel_));
+        TRY(recall_leases());
         if (!request_.ends_prepared.empty()) TRY(find_prepared_groups());
         if (host_.byzantine) reads_ = take_group_reads(*request_.conditions);
-        TRY(split());
-        if (open_.empty()) {
-            if (!prepared_in_.empty()) record_prepared_groups();
-            return host_.system_commits().commit(owner_, std::move(request_));
-        }
+        return split();
+    }
+
+    bool has_missed_activation(const Error& failure) const {
+        return host_.locks.groups() && failure.message() == commit_needs_groups().message();
+    }
+
+    Status commit_by_votes() {
         Status outcome = attempt_until_routed();
         if (outcome.ok() || !refused_ || host_.disabled == GroupGuard::kConfirmedAbort ||
             confirm_abort(groups_, refused_->id, refused_->participants, cancel_))
@@ -37,7 +59,6 @@ class CommitCoordinator {
         return cancel_.is_cancelled() ? commit_wait_cancelled() : outcome_unknown();
     }
 
-  private:
     Status attempt_until_routed() {
         id_ = {host_.system.visible(), locks_.id()};
         // Without the oracle, the visible timestamp of an idle cluster is old.
@@ -358,9 +379,9 @@ class CommitCoordinator {
 
 }  // namespace
 
-Status commit_across_groups(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
-                            CommitRequest request) {
-    return CommitCoordinator(groups, locks, owner, std::move(request)).run();
+Status coordinate_commit(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
+                         CommitRequest request, const std::function<Status()>& recall_leases) {
+    return CommitCoordinator(groups, locks, owner, std::move(request)).run(recall_leases);
 }
 
 }  // namespace aerolith

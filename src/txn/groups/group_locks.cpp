@@ -235,7 +235,7 @@ void GroupLocks::release_after(std::size_t position) {
         }
         if (!handed_over_.contains(order_.back())) changed.insert(order_.back());
     }
-    release_unrecorded(changed);
+    if (!changed.empty()) release_unrecorded(changed);
 }
 
 // After a failure, the next request releases the locks, or the leader does once the transaction has ended.

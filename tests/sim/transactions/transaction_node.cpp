@@ -51,6 +51,7 @@ void TransactionNode::wire(Runtime& runtime) {
     manager.node = id();
     manager.spill = spill_.get();
     manager.rows = rows_->sources();
+    manager.cluster = cluster_->group_service();
     if (disabled_guard != GroupGuard::kRemoteHorizon)
         manager.needed_elsewhere = [this] { return rows_->needed_elsewhere(); };
     manager_ = std::make_unique<TransactionManager>(store(), cluster_->locks(), cluster_->commits(),
