@@ -191,11 +191,13 @@ Status MemoryStore::flush() {
 Status MemoryStore::compact(Family family, std::string_view lower, std::string_view upper,
                             std::atomic<bool>*) {
     std::lock_guard lock(mutex_);
-    FamilyMap& map = families_[static_cast<std::size_t>(family)];
-    std::erase_if(map, [&](const auto& entry) {
+    const auto is_garbage = [&](const auto& entry) {
         bool inside = entry.first >= lower && (upper.empty() || entry.first < upper);
         return inside && hooks_.is_garbage && hooks_.is_garbage(family, entry.first, entry.second);
-    });
+    };
+    std::erase_if(families_[static_cast<std::size_t>(family)], is_garbage);
+    // As in RocksDB, the removal of flushed entries is durable at once.
+    std::erase_if(image_->families[static_cast<std::size_t>(family)], is_garbage);
     return {};
 }
 

@@ -332,6 +332,25 @@ TEST_CASE("snapshots of other nodes hold back the GC horizon") {
     CHECK(manager.advance_horizon(false) == remote);
 }
 
+TEST_CASE("a scan of changes fails if a table was dropped and purged since its start") {
+    Node node;
+    auto slot = node.manager().attach_session(1);
+    const Timestamp before = node.manager().visible();
+    write(*node.storage, *slot, 1, "row");
+    const auto dropping = node.manager().begin(*slot);
+    dropping->drop_index_on_commit(20000);
+    REQUIRE(dropping->commit().ok());
+    const Timestamp dropped = node.manager().visible();
+    const auto scan_from = [&](Timestamp from) {
+        return node.manager().rows().scan_changes(
+            from, dropped, [](const VersionLife&) { return Status(); }, slot->cancel());
+    };
+    CHECK(scan_from(before).ok());
+    REQUIRE(node.storage->vacuum(false, {}, nullptr, true).ok());
+    CHECK(scan_from(before).error().state() == SqlState::kSnapshotTooOld);
+    CHECK(scan_from(dropped).ok());
+}
+
 TEST_CASE("a restart with a longer retention does not make removed history readable") {
     Node node;
     auto slot = node.manager().attach_session(1);

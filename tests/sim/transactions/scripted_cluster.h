@@ -35,6 +35,11 @@ class ScriptedCluster final : public ReplicaStory {
 
     /// Runs the simulation until `condition` holds. Fails the script if that takes a minute.
     void run_until(std::string_view what, const std::function<bool()>& condition);
+    /// Crashes the node, and starts it again.
+    void restart(RaftNode id) {
+        node(id).crash();
+        start(node(id));
+    }
     void move_leader(GroupId group, RaftNode to);
     /// Starts `body` in a READ COMMITTED transaction, which is rolled back unless `body` commits.
     Task spawn(RaftNode gateway, Body body);
