@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "cluster/shards/shard_map.h"
+#include "cluster/commands/drop_index.h"
 #include "storage/mvcc/change_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/history_floor.h"
@@ -104,7 +104,13 @@ bool TransactionManager::protect(SessionSlot& slot, Timestamp oldest, Timestamp 
 bool TransactionManager::protect_past(SessionSlot& slot, Timestamp oldest, Timestamp moment,
                                       HistoryScope reach) {
     // The leader may already have removed dropped tables below a floor that has just arrived.
-    if (moment < read_history_floor(store_)) (void)advance_horizon();
+    const Result<Timestamp> purge = read_newest_purge(store_);
+    const auto misses_purge = [&] {
+        return !purge.ok() || (store_.horizon() <= moment && moment < *purge);
+    };
+    if (moment < read_history_floor(store_) || misses_purge()) (void)advance_horizon();
+    // A purged table would look empty.
+    if (misses_purge()) return false;
     std::lock_guard lock(sessions_mutex_);
     slot.oldest_snapshot_.store(oldest.value);
     return (reach == HistoryScope::kAllTables ? store_.horizon()
@@ -128,7 +134,9 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         candidate = std::min(candidate, std::max(Timestamp::start_of_millisecond(oldest),
                                                  read_history_floor(store_)));
     }
-    if (options_.needed_elsewhere) candidate = std::min(candidate, options_.needed_elsewhere());
+    // The first horizon follows the retention periods alone, because group_horizon() compares them.
+    if (options_.needed_elsewhere && old != Timestamp())
+        candidate = std::min(candidate, options_.needed_elsewhere());
     horizon_.store(std::max(candidate, old).value);
     for (SessionSlot* slot : sessions_)
         candidate = std::min(candidate, Timestamp{slot->oldest_snapshot_.load()});

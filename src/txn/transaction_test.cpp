@@ -317,19 +317,23 @@ TEST_CASE("transfers between fibers keep their sum") {
     CHECK(committed > kClients * kTransfers / 2);
 }
 
-TEST_CASE("snapshots of other nodes hold back the GC horizon") {
+TEST_CASE("snapshots of other nodes hold back the GC horizon, except at a restart") {
     Node node;
     auto slot = node.manager().attach_session(1);
     write(*node.storage, *slot, 1, "old");
     const Timestamp remote = node.manager().visible();
     write(*node.storage, *slot, 1, "new");
+    const Timestamp collected = node.manager().advance_horizon(false);
+    REQUIRE(collected > remote);
 
     LockTable locks;
     TransactionManagerOptions options;
     options.needed_elsewhere = [&] { return remote; };
-    TransactionManager manager(node.storage->store(), locks, node.manager().commits(),
-                               system_runtime().clock, options);
-    CHECK(manager.advance_horizon(false) == remote);
+    TransactionManager restarted(node.storage->store(), locks, node.manager().commits(),
+                                 system_runtime().clock, options);
+    CHECK(restarted.advance_horizon(false) == collected);
+    write(*node.storage, *slot, 1, "newer");
+    CHECK(restarted.advance_horizon(false) == collected);
 }
 
 TEST_CASE("a scan of changes fails if a table was dropped and purged since its start") {
@@ -356,7 +360,14 @@ TEST_CASE("a restart with a longer retention does not make removed history reada
     auto slot = node.manager().attach_session(1);
     write(*node.storage, *slot, 1, "old");
     const Timestamp past = node.manager().visible();
-    write(*node.storage, *slot, 1, "new");
+    SUBCASE("compaction") {
+        write(*node.storage, *slot, 1, "new");
+    }
+    SUBCASE("purge") {
+        const auto dropping = node.manager().begin(*slot);
+        dropping->drop_index_on_commit(20000);
+        REQUIRE(dropping->commit().ok());
+    }
     REQUIRE(node.storage->vacuum(false, {}, nullptr, true).ok());
     slot.reset();
     node.open();

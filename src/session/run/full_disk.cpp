@@ -46,7 +46,8 @@ Result<Timestamp> discard_history(Backend& backend) {
     notice.state = SqlState::kSuccessfulCompletion;
     notice.message = "discarding the history of all databases because the disk is full";
     notice.detail =
-        "AS OF SYSTEM TIME and UNDROP TABLE can no longer access data from before this VACUUM. Open transactions and tables with their own retention keep their history.";
+        "AS OF SYSTEM TIME and UNDROP TABLE can no longer access data from before this VACUUM. "
+        "Open transactions and tables with their own retention keep their history.";
     backend.notice(std::move(notice));
     return floor;
 }
@@ -67,7 +68,7 @@ Status reclaim_dropped_tables(Backend& backend) {
         (void)storage.transactions().advance_horizon();
         const auto dropped = read_dropped_indexes(store);
         return !dropped.ok() || std::ranges::none_of(*dropped, [&](const auto& each) {
-            return each.second <= store.horizon_of(each.first);
+            return each.second <= store.gc_horizon().target_of(each.first);
         });
     };
     TRY(wait_briefly_for(are_removed, cancel));

@@ -44,7 +44,7 @@ Status Maintenance::checkpoint() {
 
 Status Maintenance::remove_dropped_indexes() {
     for (const auto& [index, dropped_at] : TRY(read_dropped_indexes(store_))) {
-        if (dropped_at > store_.horizon_of(index)) continue;
+        if (dropped_at > store_.gc_horizon().target_of(index)) continue;
         TRY(replica_.propose_and_wait(encode_entry(DropIndex{dropped_at, index})));
         TRY(erase_retention(index));
     }

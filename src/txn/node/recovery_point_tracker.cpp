@@ -89,7 +89,8 @@ void RecoveryPointTracker::advance() {
     RecoveryPoint next = next_point(*groups, previous);
     if (next.timestamp <= previous.timestamp) return;
     if (previous.timestamp == Timestamp() &&
-        !transactions_->hold_history(*history_, next.timestamp))
+        (next.timestamp < transactions_->store().horizon() ||
+         !transactions_->hold_history(*history_, next.timestamp)))
         return;
     groups->host().store.sync_log();
     // On a full disk, an old point must not keep garbage from being collected.

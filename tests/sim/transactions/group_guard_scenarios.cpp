@@ -87,6 +87,7 @@ class GuardScripts {
     /// A group's leader collects garbage while another node holds the end of the commit archive.
     bool archive_has_gap() {
         cluster_.run_for(500);
+        cluster_.at(kLeaderA).collect();  // the first horizon after a start ignores other nodes
         const Cluster::Task archiver =
             cluster_.spawn(kOracle, [this](Transaction& transaction) -> Status {
                 const Timestamp from = TRY(transaction.begin_statement()).timestamp;
