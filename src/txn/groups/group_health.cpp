@@ -65,10 +65,15 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
         // A group on all nodes is available whenever the system group is.
         if (!replica || directory.is_lost(group) || (spec.members.empty() && spec.voters.empty()))
             continue;
+        const RaftStatus status = replica->status();
+        const std::set<RaftNode> seen = voting_nodes(status.configuration);
         // Without a leader, a former member knows only the configuration at which it left.
-        if (const RaftStatus status = replica->status();
-            spec.voters.empty() || reachable.contains(status.leader))
-            spec.voters = voting_nodes(status.configuration);
+        const bool is_recent = status.leader != 0 || seen.contains(host.system.self());
+        // A group can change its voters and lose their majority between two observations.
+        const bool has_failed_since = is_recent && has_majority_among(spec.voters, reachable) &&
+                                      !has_majority_among(seen, reachable);
+        if (spec.voters.empty() || reachable.contains(status.leader) || has_failed_since)
+            spec.voters = seen;
         if (spec.voters.empty()) continue;
         const bool was_removed = spec.voters.size() == 1 && !nodes.contains(*spec.voters.begin());
         if (was_removed && group != kFirstCommitGroup) spec.state = GroupSpec::State::kDraining;
