@@ -41,6 +41,8 @@ std::string ReplicaNode::start() {
     auto groups = std::make_unique<ReplicaGroups>(
         std::move(groups_options), *store_, *log_, *runtime_,
         [this](RaftNode to, std::string message) {
+            // The replicas run until crash() has stopped them, but their disk writes no longer survive.
+            if (ending_) return;
             if (twist && groups_) message = twisted(to, message);
             network_.send(id_, to, std::move(message));
         },
