@@ -95,7 +95,8 @@ def test_prepared_transactions_end_while_the_group_of_their_locks_is_down(cluste
 
 
 def test_other_work_continues_without_the_only_replica(cluster):
-    # A group is moving to the node that has returned. It usually fails before a plan has recorded its new voter.
+    # A group is moving to node 4, which usually fails before a plan has recorded it as the voter. The other nodes must
+    # have seen the move; see "Groups that are down" in docs/internals/group-placement.md for that limit.
     for node in cluster.nodes[:3]:
         node.wait_for("""SELECT count(*) >= 2 FROM (SELECT FROM aerolith.replicas WHERE role IN ('voter', 'witness')
             GROUP BY consensus_group HAVING bool_and(node = 4)) t""")

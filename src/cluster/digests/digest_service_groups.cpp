@@ -51,7 +51,7 @@ Result<std::unique_ptr<DigestScan>> DigestService::scan_with_groups(RaftIndex ro
     if (bytes.size() == encode_plan(plan).size()) return scan;  // planned before the activation
     const Timestamp at{TRY(
         ByteReader(std::string_view(bytes).substr(encode_plan(plan).size())).get<std::uint64_t>())};
-    // The GC horizon of an earlier process is unknown.
+    // The node answers only the rounds that were planned after its start.
     if (plan.empty() || at < started_at_) return scan;
     TRY(groups_->catch_up(at, cancel));
 
