@@ -82,6 +82,7 @@ class CommitCoordinator {
     }
 
     Status attempt() {
+        DEBUG_ASSERT(voted_.empty() && accepted_.empty() && !failure_);
         std::vector<GroupId> participants;
         if (has_system_share_) participants.push_back(kSystemGroup);
         for (const auto& [group, request] : open_) participants.push_back(group);
@@ -95,6 +96,7 @@ class CommitCoordinator {
         if (host_.byzantine) return attempt_checked();
         if (has_system_share_) return commit_with_system_group();
         TRY(collect_votes());
+        DEBUG_ASSERT(accepted_.size() == participants.size());
         if (participants.size() > 1 || !writes_.parts().empty()) resolve(time_);
         host_.commits.count_commit();
         remember_for_receipt();
@@ -164,6 +166,7 @@ class CommitCoordinator {
 
     Status split_again() {
         voted_.merge(open_);
+        DEBUG_ASSERT(open_.empty());
         accepted_.clear();
         keeping_locks_.clear();
         without_locks_.clear();
@@ -203,6 +206,7 @@ class CommitCoordinator {
 
     /// Sets CommitRequest::written, because SSI needs the keys of all groups. REQUIRES: the request is not yet split.
     Status collect_written_keys() {
+        DEBUG_ASSERT(open_.empty() && writes_.parts().empty());
         const auto keys = std::make_shared<WrittenKeys>();
         request_.written = keys;
         TRY(for_each_key(request_.entry, [&](std::string_view key) { keys->add(key); }));
@@ -220,6 +224,7 @@ class CommitCoordinator {
                                 static_cast<std::uint8_t>(RowLockMode::kUpdate), WaitPolicy::kBlock,
                                 cancel_));
         TRY(collect_votes());
+        DEBUG_ASSERT(open_.empty() && accepted_.size() == voted_.size());
         // Salvage needs the other participants.
         append_write(
             request_.entry,
@@ -334,6 +339,9 @@ class CommitCoordinator {
     }
 
     void resolve(std::optional<OracleTime> commit) {
+        DEBUG_ASSERT(!commit || (open_.empty() && accepted_.size() == voted_.size()));
+        // An abort needs a logged refusal, unless the vote of the system group is missing.
+        DEBUG_ASSERT(commit || has_system_share_ || accepted_.size() < voted_.size());
         for (const GroupId group : accepted_)
             groups_.client().send(group, {id_, commit, has_moved_});
         if (commit) await_parts(*commit);

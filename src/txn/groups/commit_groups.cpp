@@ -26,6 +26,7 @@ CommitGroups::CommitGroups(CommitGroupsHost host, std::uint32_t requested,
 // Each task can block on another node, and must not delay the others.
 void CommitGroups::start() {
     const std::lock_guard lock(mutex_);
+    DEBUG_ASSERT(services_.empty());
     Scheduler& scheduler = host_.runtime.scheduler;
     services_.push_back(scheduler.start_service({"groups"}, [this] { return stamp_commits(); }));
     const auto every = [&](int millis, std::function<void()> task) {
@@ -210,6 +211,7 @@ GlobalTransactionId CommitGroups::begin_transaction() {
 
 void CommitGroups::end_transaction(GlobalTransactionId id) {
     const std::lock_guard lock(mutex_);
+    DEBUG_ASSERT(running_.contains(id.number));
     running_.erase(id.number);
 }
 

@@ -1,6 +1,7 @@
 #include "txn/groups/group_activation.h"
 
 #include "cluster/shards/group_directory.h"
+#include "common/mutex_held.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/leader/activation_gate.h"
 #include "txn/leader/leader_errors.h"
@@ -30,6 +31,8 @@ void GroupActivation::start() {
 }
 
 void GroupActivation::start_service() {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(is_running_ && !service_);
     service_ = host_.runtime.scheduler.start_service({"groups", {}, std::chrono::milliseconds(100)},
                                                      [this] {
                                                          (void)step();  // the next round retries
@@ -80,6 +83,7 @@ static bool is_early_session(const GatewaySession& session) {
 
 bool GroupActivation::is_early(const LockOwner& owner) {
     const std::lock_guard lock(mutex_);  // waits for follow_store()
+    DEBUG_ASSERT(is_active_);
     return is_early_session(GatewayLocks::session_of(owner));
 }
 

@@ -1,12 +1,14 @@
 #include "txn/groups/group_leader.h"
 
 #include "cluster/replica/pending_proposal.h"
+#include "common/mutex_held.h"
 #include "txn/groups/group_rows.h"
 #include "txn/leader/leader_errors.h"
 
 namespace aerolith {
 
 Status GroupLeader::recover(CancelToken& cancel) {
+    DEBUG_ASSERT(first_index_ == 0);
     PendingProposal first(*replica_, encode_entry(GroupCommit{}), {.term = term_});
     TRY(first.await_or_fail(cancel, [this] { return is_current(); }));
     const Lock lock(mutex_);
@@ -36,6 +38,8 @@ Status GroupLeader::recover(CancelToken& cancel) {
 }
 
 Status GroupLeader::recover_holds() {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(locks_.holders().empty());
     const std::string prefix = state_names::group_record(group(), kHoldRecord);
     const auto records = host_.store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
@@ -58,12 +62,14 @@ bool GroupLeader::is_current() const {
 }
 
 Status GroupLeader::check_lease() const {
+    DEBUG_ASSERT(first_index_ != 0);
     if ((replica_->holds_lease(term_) || !guards(GroupGuard::kLeaseCheck)) && is_current())
         return {};
     return no_leader_error();
 }
 
 void GroupLeader::propose_entry(std::string entry, std::function<void()> applied) {
+    DEBUG_ASSERT(is_held(mutex_));
     if (!is_current()) {
         ended_ = true;
         return;
@@ -79,6 +85,7 @@ void GroupLeader::propose_entry(std::string entry, std::function<void()> applied
 }
 
 bool GroupLeader::await(Lock& lock, PendingCommit& commit, Deadline deadline, CancelToken& cancel) {
+    DEBUG_ASSERT(lock.owns_lock());
     if (deadline.passed()) return false;
     const std::shared_ptr<Event> progress = commit.waiters.emplace_back(std::make_shared<Event>());
     lock.unlock();
@@ -88,10 +95,17 @@ bool GroupLeader::await(Lock& lock, PendingCommit& commit, Deadline deadline, Ca
 }
 
 ResolvedTimestamp GroupLeader::resolved_at(Timestamp issued) {
+    DEBUG_ASSERT(is_held(mutex_));
     issued_ = std::max(issued_, issued);
     for (const auto& [id, commit] : pending_)
         if (guards(GroupGuard::kResolvedBelowPending))
             issued = std::min(issued, Timestamp{commit->time.timestamp.value - 1});
+    // Only a Byzantine node can cause a pending timestamp of 0.
+    DEBUG_ASSERT(!guards(GroupGuard::kResolvedBelowPending) ||
+                 std::ranges::all_of(pending_, [&](const auto& each) {
+                     const Timestamp pending = each.second->time.timestamp;
+                     return issued < pending || pending == Timestamp();
+                 }));
     return {issued, replica_->applied_index()};
 }
 

@@ -132,6 +132,9 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     // --- REQUIRES: mutex_ is held.
     /// Waits, without the mutex, for progress of `commit`. Returns false after the deadline or a cancellation.
     static bool await(Lock& lock, PendingCommit& commit, Deadline deadline, CancelToken& cancel);
+    /// Returns whether only the outcome of its commit can release the transaction's locks. For assertions; true for the
+    /// IDs of PreparedHolds, which a Byzantine gateway can claim.
+    bool has_pinned_locks(GlobalTransactionId id) const;
     Status recover_holds();
     Status recover_checks();
     static GroupCommit::Record checked_share_record(const PendingCommit& commit);
@@ -183,29 +186,48 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     const Host host_;
     const std::shared_ptr<RaftReplica> replica_;
     const RaftTerm term_;
+    /// The leader is current only while the store's count equals this one.
     const std::uint64_t replacements_ = host_.store.replacements();
+    /// Never reset. Entries that were proposed earlier can still be applied.
     std::atomic<bool> ended_{false};
-    RaftIndex first_index_ = 0;  // set by recover()
+    /// The index of this leader's first entry. 0 until recover(), which precedes all requests; then constant.
+    RaftIndex first_index_ = 0;
 
-    std::mutex mutex_;
+    /// Protects the fields below.
+    mutable std::mutex mutex_;
+    /// A transaction's holder `is_committing` from admit() until the commit is withdrawn or its outcome is applied. It
+    /// loses no lock meanwhile.
     KeyLockTable locks_;
+    /// Each hold has one holder in `locks_`, with the node PreparedHolds::kNoGateway.
     PreparedHolds holds_{locks_};
+    /// At most one commit per transaction, whose phase only advances. No two admitted commits write the same key.
     PendingCommits pending_;
+    /// The commits of `pending_` in phase kMarked that take_unstamped() has not returned. Empty if `is_checked_`.
     std::vector<PendingCommitPtr> unstamped_;
+    /// The parts of an admitted commit are logged, and leave only by being applied while it is pending.
     StagedWrites staged_;
-    /// A large commit that waits for conflicting ones. Later commits must not starve it.
+    /// A large commit that waits for conflicting ones, and is not in `pending_`. Later commits must not starve it.
     PendingCommitPtr next_large_;
-    OracleTime newest_;  // at or above every applied commit
-    Timestamp issued_;   // the newest timestamp that a reader has reported
+    /// At or above every applied commit. Never decreases.
+    OracleTime newest_;
+    /// The newest timestamp that a reader or the oracle has reported. At or above every resolved timestamp.
+    Timestamp issued_;
+    /// The last period before which forget_votes_before() has found no vote. Never decreases.
     std::string forgotten_before_;
-    GroupOwnership
-        ownership_;  // as applied, except that `owned` shrinks when a release is proposed
+    /// As applied, except that `owned` shrinks when a release is proposed. Its clock and timestamps never decrease.
+    GroupOwnership ownership_;
+    /// Whether a ChangeOwnership is in flight. There is at most one.
     bool is_changing_ownership_ = false;
-    std::optional<KeySpan> draining_;  // keys that no further transactions may use
+    /// Keys that no further transactions may use. Set only while release() waits.
+    std::optional<KeySpan> draining_;
+    /// The numbers of releases and adoptions that this leader has proposed.
     std::uint64_t releases_ = 0, adoptions_ = 0;
+    /// The highest AdoptKeys::map_index that this leader has accepted.
     RaftIndex map_index_ = 0;
+    /// Changes only while no admitted commit is pending. May be read without the mutex.
     std::atomic<bool> is_checked_{false};
     enum class ModeChange : std::uint8_t { kNone, kDue, kProposed };
+    /// Only recover() sets kDue, which becomes kProposed and then kNone. Commits are admitted only in kNone.
     ModeChange mode_change_ = ModeChange::kNone;
 };
 

@@ -1,4 +1,5 @@
 
+#include "common/mutex_held.h"
 #include "txn/groups/group_leader.h"
 #include "txn/leader/leader_errors.h"
 
@@ -13,6 +14,7 @@ static bool gives_way(const PendingCommit& commit, const PendingCommit& other) {
 }
 
 PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
+    DEBUG_ASSERT(is_held(mutex_));
     const auto conflicts = [&](const PendingCommit& other) {
         return (commit.share.prepared_id && commit.share.prepared_id == other.share.prepared_id) ||
                other.overwrites(commit);
@@ -26,6 +28,7 @@ PendingCommitPtr GroupLeader::find_conflict(const PendingCommit& commit) const {
 
 Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline deadline,
                                     CancelToken& cancel) {
+    DEBUG_ASSERT(first_index_ != 0);
     using Kind = GroupVote::Kind;
     auto commit = std::make_shared<PendingCommit>();
     commit->id = request.id;
@@ -81,9 +84,15 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
 }
 
 bool GroupLeader::admit(const PendingCommitPtr& commit, const HeldKeyLocks& held) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(mode_change_ == ModeChange::kNone && commit != next_large_);
+    DEBUG_ASSERT(owns(*commit) && !awaits_move(*commit));
+    DEBUG_ASSERT(!find_conflict(*commit));
     KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);
+    DEBUG_ASSERT(!holder.is_committing || commit->id.transaction.node == PreparedHolds::kNoGateway);
     if (!holder.has(held) && guards(GroupGuard::kLockCheck)) return false;
     locks_.truncate(holder, held.count);
+    DEBUG_ASSERT(holder.count() == held.count || !guards(GroupGuard::kLockCheck));
     holder.is_committing = true;
     holds_.set_committing(commit->share, true);
     commit->locks = holder.locks;
@@ -101,6 +110,9 @@ bool GroupLeader::admit(const PendingCommitPtr& commit, const HeldKeyLocks& held
 
 std::vector<PendingCommitPtr> GroupLeader::take_unstamped() {
     const Lock lock(mutex_);
+    DEBUG_ASSERT(std::ranges::all_of(unstamped_, [&](const PendingCommitPtr& commit) {
+        return commit->phase == PendingCommit::Phase::kMarked && pending_.contains(commit);
+    }));
     return std::exchange(unstamped_, {});
 }
 
@@ -110,6 +122,8 @@ void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
         return commit->epoch.is_within(epoch) || !guards(GroupGuard::kTableLockFence);
     };
     const Lock lock(mutex_);
+    DEBUG_ASSERT(!is_checked_);
+    DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kMarked && pending_.contains(commit));
     newest_.raise(time);
     if (time.timestamp > commit->expires || std::ranges::none_of(epochs, covers)) {
         locks_.holder(commit->id.transaction).is_committing = false;
@@ -121,6 +135,10 @@ void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
 }
 
 void GroupLeader::log_acceptance(const PendingCommitPtr& commit, OracleTime time) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kMarked);
+    DEBUG_ASSERT(has_pinned_locks(commit->id.transaction));
+    DEBUG_ASSERT(is_checked_ || time.timestamp <= commit->expires);
     commit->time = time;
     std::set<std::string> lock_records;
     for (const KeyLock& each : commit->locks)
@@ -136,6 +154,7 @@ void GroupLeader::log_acceptance(const PendingCommitPtr& commit, OracleTime time
     entry.records.push_back({kPrepareRecord + commit->id.name(), encode_group_fields(*commit)});
     if (is_checked_) entry.records.push_back(checked_share_record(*commit));
     propose(entry, [commit] {
+        DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kLogging);
         commit->phase = PendingCommit::Phase::kPrepared;
         commit->wake();
     });
@@ -143,6 +162,9 @@ void GroupLeader::log_acceptance(const PendingCommitPtr& commit, OracleTime time
 
 void GroupLeader::refuse(const PendingCommitPtr& commit, GroupVote::Kind reason,
                          bool awaits_large_commit) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(GroupVote{reason}.is_refusal());
+    DEBUG_ASSERT(!pending_.contains(commit->id.transaction));
     commit->staged = {};
     commit->keys.clear();
     commit->time.timestamp = {UINT64_MAX};
@@ -152,6 +174,14 @@ void GroupLeader::refuse(const PendingCommitPtr& commit, GroupVote::Kind reason,
 }
 
 void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, GroupCommit entry) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(pending_.contains(commit));
+    DEBUG_ASSERT(commit->phase != PendingCommit::Phase::kLogging &&
+                 commit->phase != PendingCommit::Phase::kResolving);
+    DEBUG_ASSERT(vote.is_refusal() || vote.kind == GroupVote::Kind::kAccepted);
+    // Only the sole participant commits without a `Prepare` record.
+    DEBUG_ASSERT(vote.is_refusal() || commit->phase == PendingCommit::Phase::kApplying ||
+                 commit->share.participants.size() == 1);
     commit->phase = PendingCommit::Phase::kResolving;
     if (vote.is_refusal() || commit->share.participants.size() == 1 ||
         guards(GroupGuard::kKeptVote))
@@ -169,6 +199,10 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
                                                      : encode_group_fields(PreparedHolds::Record{
                                                            commit->locks, commit->spilled_locks})});
     propose(entry, [this, commit, &share, changes_hold, vote] {
+        DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kResolving &&
+                     pending_.contains(commit));
+        DEBUG_ASSERT(vote.is_refusal() || has_pinned_locks(commit->id.transaction));
+        DEBUG_ASSERT(vote.is_refusal() || newest_.timestamp >= vote.time.timestamp);
         if (!changes_hold)
             holds_.set_committing(share, false);
         else if (share.ends_prepared)
@@ -205,6 +239,10 @@ void GroupLeader::resolve(const ResolveCommit& outcome) {
 }
 
 void GroupLeader::log_outcome(const PendingCommitPtr& commit, GroupVote outcome) {
+    DEBUG_ASSERT(is_held(mutex_));
+    // A commit cannot be refused once any of its parts may have been applied.
+    DEBUG_ASSERT(commit->phase == (outcome.is_refusal() ? PendingCommit::Phase::kPrepared
+                                                        : PendingCommit::Phase::kApplying));
     GroupCommit entry;
     entry.records.push_back({kPrepareRecord + commit->id.name(), {}});
     if (!outcome.is_refusal() && !commit->share.writes.empty())

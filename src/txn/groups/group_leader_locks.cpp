@@ -1,4 +1,5 @@
 
+#include "common/mutex_held.h"
 #include "txn/groups/group_leader.h"
 #include "txn/leader/leader_errors.h"
 
@@ -11,13 +12,22 @@ std::string GroupLeader::lock_record(std::string_view key) {
     return kLockRecord + encode_group_fields(static_cast<std::uint16_t>(hash % kBuckets));
 }
 
+bool GroupLeader::has_pinned_locks(GlobalTransactionId id) const {
+    if (id.node == PreparedHolds::kNoGateway) return true;
+    const auto found = locks_.holders().find(id);
+    return found != locks_.holders().end() && found->second.is_committing;
+}
+
 bool GroupLeader::has_pending_write(std::string_view key) const {
+    DEBUG_ASSERT(is_held(mutex_));
     return pending_.writer_of(key) != nullptr;
 }
 
 // A lost lock is as good as held if no other holder has committed since the grant. An unchanged row does not prove that:
 // a transaction may have locked it to insert a row that references it.
 Result<bool> GroupLeader::may_relock(const KeyLock& lock) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(lock.granted != Timestamp());
     if (!guards(GroupGuard::kRelockCheck)) return true;
     if (ownership_.adopted_at > lock.granted) return false;  // lock records do not move
     if (TRY(read_record<Timestamp>(kLockRecord)).value_or(Timestamp()) > lock.granted) return false;
@@ -30,6 +40,8 @@ Result<bool> GroupLeader::may_relock(const KeyLock& lock) {
 }
 
 Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys& request) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(!holder.is_committing && holder.count() >= request.held.count);
     if (!request.queues) locks_.truncate(holder, holder.count());
     if (holder.awaited) return false;
     for (std::size_t i = holder.count() - request.held.count; i < request.locks.size(); ++i) {
@@ -54,6 +66,7 @@ Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys&
 
 // The limit also keeps the `Prepare` record small, which has the locks that are in memory.
 Status GroupLeader::spill_locks(Lock& lock, const LockKeys& request) {
+    DEBUG_ASSERT(lock.owns_lock());
     constexpr std::size_t kMaxBytes = 8u << 20;
     if (!host_.spill || ended_ || request.locks.empty()) return {};
     KeyLockTable::Holder& holder = locks_.holder(request.transaction);
@@ -70,12 +83,14 @@ Status GroupLeader::spill_locks(Lock& lock, const LockKeys& request) {
     // The transaction may have released locks, or ended.
     KeyLockTable::Holder& current = locks_.holder(request.transaction);
     if (current.file != file) return {};
+    DEBUG_ASSERT(current.spilling);
     if (written.ok()) locks_.evict(current, *current.spilling);
     current.spilling.reset();
     return written;
 }
 
 Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken& cancel) {
+    DEBUG_ASSERT(first_index_ != 0);
     using State = LockKeys::Answer::State;
     const Deadline deadline =
         Deadline::after(std::min(kGroupWaitSlice, std::chrono::milliseconds(request.wait_millis)));

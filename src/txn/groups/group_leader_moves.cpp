@@ -1,3 +1,4 @@
+#include "common/mutex_held.h"
 #include "txn/groups/group_leader.h"
 #include "txn/groups/group_rows.h"
 #include "txn/leader/leader_errors.h"
@@ -12,10 +13,12 @@ constexpr std::size_t kMaxHandoverBytes = 256u << 20;
 constexpr std::size_t kMaxCheckedHandoverBytes = 32u << 20;
 
 bool GroupLeader::owns(const RowReadRequest& read) const {
+    DEBUG_ASSERT(is_held(mutex_));
     return reads_within(read, ownership_.owned) || !guards(GroupGuard::kOwnerCheck);
 }
 
 bool GroupLeader::owns(const PendingCommit& commit) const {
+    DEBUG_ASSERT(is_held(mutex_));
     const SpanSet& owned = ownership_.owned;
     for (const KeySpan& span : commit.reads)
         if (!owned.covers(span)) return false;
@@ -25,6 +28,7 @@ bool GroupLeader::owns(const PendingCommit& commit) const {
 }
 
 bool GroupLeader::has_draining_lock(GlobalTransactionId id) const {
+    DEBUG_ASSERT(is_held(mutex_) && draining_);
     const auto found = locks_.holders().find(id);
     if (found == locks_.holders().end()) return false;
     const auto drains = [&](const KeyLock& lock) { return draining_->contains(lock.key); };
@@ -33,6 +37,7 @@ bool GroupLeader::has_draining_lock(GlobalTransactionId id) const {
 }
 
 bool GroupLeader::may_lock(const LockKeys& request) const {
+    DEBUG_ASSERT(is_held(mutex_));
     bool drains = false;
     for (const KeyLock& lock : request.locks) {
         if (!ownership_.owned.contains(lock.key) && guards(GroupGuard::kOwnerCheck)) return false;
@@ -43,11 +48,13 @@ bool GroupLeader::may_lock(const LockKeys& request) const {
 }
 
 bool GroupLeader::awaits_move(const PendingCommit& commit) const {
+    DEBUG_ASSERT(is_held(mutex_));
     if (!draining_ || commit.share.ends_prepared) return false;
     return commit.writes_in(*draining_) && !has_draining_lock(commit.id.transaction);
 }
 
 GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
+    DEBUG_ASSERT(is_held(mutex_));
     KeysInUse used;
     if (!guards(GroupGuard::kDrain)) return used;
     const auto add = [&](const KeySpan& span, bool may_end_soon) {
@@ -83,6 +90,7 @@ GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
 // Polling keeps the bookkeeping for moves out of locks and commits.
 bool GroupLeader::await_condition(Lock& lock, const std::function<bool()>& condition,
                                   CancelToken& cancel) {
+    DEBUG_ASSERT(lock.owns_lock());
     const Deadline deadline = Deadline::after(kGroupWaitSlice);
     for (std::chrono::milliseconds pause{1}; !condition(); ++pause) {
         if (deadline.passed() || cancel.is_cancelled() || ended_) return false;
@@ -103,8 +111,13 @@ Status GroupLeader::await_ownership(Lock& lock, CancelToken& cancel) {
 
 Status GroupLeader::change_ownership(Lock& lock, const ChangeOwnership& entry,
                                      CancelToken& cancel) {
+    DEBUG_ASSERT(lock.owns_lock() && !is_changing_ownership_);
+    DEBUG_ASSERT(entry.next.clock.of(group()) >= ownership_.clock.of(group()));
+    DEBUG_ASSERT(entry.next.adopted_at >= ownership_.adopted_at &&
+                 entry.next.horizon >= ownership_.horizon);
     is_changing_ownership_ = true;
     propose(entry, [this, next = entry.next] {
+        DEBUG_ASSERT(is_changing_ownership_);
         ownership_ = next;
         is_changing_ownership_ = false;
     });
@@ -140,8 +153,10 @@ static Result<KeySpan> widen_to_stored_rows(MvccStore& store, const KeySpan& spa
 
 Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
                                          CancelToken& cancel) {
+    DEBUG_ASSERT(recipient != group() && recipient != kSystemGroup);
     KeySpan keys = TRY(measure_leading_rows(host_.store, span, kHandoverBytes)).span;
     Lock lock(mutex_);
+    DEBUG_ASSERT(!draining_);
     draining_ = keys;
     (void)await_condition(
         lock, [&] { return !is_changing_ownership_ && !keys_in_use(keys).may_end_soon; }, cancel);
@@ -159,6 +174,8 @@ Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
     const MeasuredSpan part = TRY(measure_leading_rows(host_.store, keys, 2 * kHandoverBytes));
     if (part.bytes > (is_checked_ ? kMaxCheckedHandoverBytes : kMaxHandoverBytes))
         return part.span.end;
+    DEBUG_ASSERT(ownership_.owned.covers(part.span));
+    DEBUG_ASSERT(!keys_in_use(part.span).span);
     ownership_.owned.remove(part.span);
     ++releases_;
     ChangeOwnership entry{ownership_};

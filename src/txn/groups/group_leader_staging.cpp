@@ -1,4 +1,5 @@
 // The parts of large transactions at a group's leader.
+#include "common/mutex_held.h"
 #include "txn/groups/group_leader.h"
 #include "txn/leader/leader_errors.h"
 
@@ -42,11 +43,16 @@ Result<bool> GroupLeader::serve(const FinishCommit& request, CancelToken& cancel
 // One entry at a time, so that other commits pass in between. The `Prepare` record stays until the end: after a
 // failover, the next leader finds the same outcome, and applies the remaining parts.
 void GroupLeader::apply_parts(const PendingCommitPtr& commit, OracleTime time, std::size_t next) {
+    DEBUG_ASSERT(is_held(mutex_));
+    DEBUG_ASSERT(pending_.contains(commit) && has_pinned_locks(commit->id.transaction));
+    DEBUG_ASSERT(commit->phase ==
+                 (next == 0 ? PendingCommit::Phase::kPrepared : PendingCommit::Phase::kApplying));
     commit->phase = PendingCommit::Phase::kApplying;
     newest_.raise(time);
     for (; next < commit->share.parts.size(); ++next) {
         const auto part = staged_.find(commit->id.transaction, commit->share.parts[next]);
         if (!part) continue;
+        DEBUG_ASSERT(part->is_logged);
         GroupCommit entry;
         entry.commit = time.timestamp;
         entry.logged = LoggedWrites{replica_->applied_index(), part->digest};
@@ -60,6 +66,7 @@ void GroupLeader::apply_parts(const PendingCommitPtr& commit, OracleTime time, s
 }
 
 void GroupLeader::discard_parts(GlobalTransactionId id) {
+    DEBUG_ASSERT(is_held(mutex_));
     if (pending_.contains(id)) return;
     GroupCommit entry;
     for (const auto& [number, part] : staged_.take(id)) part->erase_in(entry);

@@ -49,6 +49,7 @@ Result<LockKeys::Answer> GroupLocks::ask(GroupId group, const LockKeys& request)
 
 void GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
                         std::size_t index) {
+    DEBUG_ASSERT(index < request.locks.size() && index < answer.versions.size());
     Held& held = held_[group].emplace_back(Held{request.locks[index], answer.versions[index]});
     held.lock.granted = answer.time.timestamp;
     by_key_.emplace(held.lock.key, &held);
@@ -59,7 +60,10 @@ void GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::
 
 void GroupLocks::unindex(const Held& held) {
     const auto [first, end] = by_key_.equal_range(held.lock.key);
-    by_key_.erase(std::find_if(first, end, [&](const auto& each) { return each.second == &held; }));
+    const auto entry =
+        std::find_if(first, end, [&](const auto& each) { return each.second == &held; });
+    DEBUG_ASSERT(entry != end);
+    by_key_.erase(entry);
     bytes_ -= memory_of(held.lock);
 }
 
@@ -70,6 +74,7 @@ void GroupLocks::bound_memory() {
     if (!spill || bytes_ <= std::max(kMinBytes, spill->lock_bytes())) return;
     for (const std::size_t goal = bytes_ / 2; bytes_ > goal;) {
         const GroupId group = order_[order_.size() - by_key_.size()];
+        DEBUG_ASSERT(!held_[group].empty());
         unindex(held_[group].front());
         held_[group].pop_front();
         ++evicted_[group];
@@ -227,6 +232,7 @@ void GroupLocks::release_after(std::size_t position) {
     std::set<GroupId> changed;
     for (; order_.size() > position; order_.pop_back()) {
         std::deque<Held>& locks = held_[order_.back()];
+        DEBUG_ASSERT(!locks.empty() || evicted_.contains(order_.back()));
         if (!locks.empty()) {
             unindex(locks.back());
             locks.pop_back();
@@ -235,6 +241,7 @@ void GroupLocks::release_after(std::size_t position) {
         }
         if (!handed_over_.contains(order_.back())) changed.insert(order_.back());
     }
+    DEBUG_ASSERT(!order_.empty() || (by_key_.empty() && evicted_.empty() && bytes_ == 0));
     if (!changed.empty()) release_unrecorded(changed);
 }
 

@@ -1,5 +1,7 @@
 #include "txn/groups/group_routes.h"
 
+#include "common/mutex_held.h"
+
 namespace aerolith {
 
 GroupId GroupRoutes::group_of(std::string_view key) const {
@@ -34,6 +36,7 @@ bool GroupRoutes::matches(const std::vector<Shard>& shards) const {
 }
 
 void GroupRoutes::assign(const KeySpan& span, GroupId group) {
+    DEBUG_ASSERT(is_held(mutex_));
     // A Byzantine leader can claim any keys.
     if (const KeySpan all = data_keys();
         span.start < all.start || span.end > all.end || span.start >= span.end)

@@ -3,6 +3,7 @@
 namespace aerolith {
 
 KeyLockTable::Holder& KeyLockTable::holder(GlobalTransactionId id) {
+    DEBUG_ASSERT(last_token_.leader != 0);
     const auto [found, is_new] = holders_.try_emplace(id);
     if (is_new) {
         ++last_token_.number;
@@ -36,12 +37,15 @@ void KeyLockTable::grant(Holder& holder, KeyLock lock) {
 
 void KeyLockTable::revoke(Holder& holder, const KeyLock& lock) {
     auto& grants = rows_.at(lock.key).grants;
-    grants.erase(std::ranges::find(grants, std::pair(&std::as_const(holder), lock.mode)));
+    const auto granted = std::ranges::find(grants, std::pair(&std::as_const(holder), lock.mode));
+    DEBUG_ASSERT(granted != grants.end());
+    grants.erase(granted);
     holder.bytes -= memory_of(lock);
 }
 
 void KeyLockTable::erase_if_unused(const std::string& key) {
     const auto row = rows_.find(key);
+    DEBUG_ASSERT(row != rows_.end());
     if (row->second.is_unused()) rows_.erase(row);
 }
 
@@ -53,6 +57,7 @@ void KeyLockTable::restore(Holder& holder, const KeyLockRanges& spilled,
 }
 
 void KeyLockTable::evict(Holder& holder, std::size_t count) {
+    DEBUG_ASSERT(holder.file && count <= holder.count());
     if (holder.spilled.count == 0 && count > 0) with_spilled_.push_back(&holder);
     auto lock = holder.locks.begin();
     for (; holder.spilled.count < count; ++lock) {
@@ -68,6 +73,7 @@ void KeyLockTable::close_files() {
 }
 
 void KeyLockTable::enqueue(Holder& holder, const KeyLock& lock) {
+    DEBUG_ASSERT(!holder.awaited);
     holder.awaited = lock;
     holder.has_waited = true;
     holder.arrival = ++arrivals_;
@@ -103,6 +109,7 @@ void KeyLockTable::grant_waiters(const std::string& key) {
     const auto row = rows_.find(key);
     if (row == rows_.end()) return;
     for (Holder* waiter : std::exchange(row->second.queue, {})) {
+        DEBUG_ASSERT(waiter->awaited && waiter->awaited->key == key);
         if (!conflicts(*waiter, *waiter->awaited).empty()) {
             row->second.queue.push_back(waiter);
             continue;
@@ -117,6 +124,7 @@ void KeyLockTable::remove(GlobalTransactionId id) {
     const auto found = holders_.find(id);
     if (found == holders_.end()) return;
     truncate(found->second, 0);
+    DEBUG_ASSERT(found->second.count() == 0 && found->second.bytes == 0 && !found->second.awaited);
     holders_.erase(found);
 }
 

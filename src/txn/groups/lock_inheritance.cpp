@@ -7,12 +7,14 @@
 namespace aerolith {
 
 Result<std::optional<LeaderIdentity>> GroupLeader::predecessor() {
+    DEBUG_ASSERT(first_index_ != 0);
     const auto last = TRY(read_record<LeaderIdentity>(kLeaderRecord));
     if (last && last->first_index > first_index_) return no_leader_error();
     return last;
 }
 
 Status GroupLeader::log_identity(CancelToken& cancel) {
+    DEBUG_ASSERT(first_index_ != 0);
     GroupCommit entry;
     entry.records.push_back(
         {kLeaderRecord, encode_group_fields(LeaderIdentity{replica_->self(), first_index_})});
@@ -50,6 +52,8 @@ Result<InheritLocks::Answer> GroupLeader::serve(const InheritLocks& request, Can
 
 Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
     const Lock lock(mutex_);
+    // The first request follows advance(), which raises both timestamps.
+    DEBUG_ASSERT(first_index_ != 0 && newest_.timestamp == Timestamp() && issued_ == Timestamp());
     for (const InheritLocks::Holder& each : holders) {
         if (each.commit) {
             const auto vote = TRY(read_record<GroupVote>(kVoteRecord + each.commit->name()));
@@ -67,6 +71,7 @@ Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
     for (const InheritLocks::Holder& each : holders) {
         if (!each.awaited || each.commit) continue;
         KeyLockTable::Holder& holder = locks_.holder(each.id);
+        if (holder.awaited) continue;  // a Byzantine predecessor can list a holder twice
         if (locks_.conflicts(holder, *each.awaited).empty())
             locks_.grant(holder, *each.awaited);
         else

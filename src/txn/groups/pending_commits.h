@@ -15,9 +15,15 @@ class PendingCommits {
     bool empty() const { return commits_.empty(); }
     auto find(GlobalTransactionId id) const { return commits_.find(id); }
     bool contains(GlobalTransactionId id) const { return commits_.contains(id); }
+    /// Returns whether `commit` itself, and not another attempt of its transaction, is pending.
+    bool contains(const PendingCommitPtr& commit) const {
+        const auto found = commits_.find(commit->id.transaction);
+        return found != commits_.end() && found->second == commit;
+    }
 
     /// Replaces any earlier commit of the transaction. REQUIRES: its keys and parts do not change until erase().
     void add(const PendingCommitPtr& commit) {
+        DEBUG_ASSERT(std::ranges::is_sorted(commit->keys));
         erase(commit->id.transaction);
         commits_.emplace(commit->id.transaction, commit);
         if (commit->is_large()) ++large_commits_;
@@ -27,9 +33,13 @@ class PendingCommits {
         const auto node = commits_.extract(id);
         if (!node) return;
         if (node.mapped()->is_large()) --large_commits_;
-        for (const std::string_view key : node.mapped()->keys)
-            if (const auto found = writes_by_hash_.find(hash_of(key)); --found->second == 0)
-                writes_by_hash_.erase(found);
+        for (const std::string_view key : node.mapped()->keys) {
+            const auto found = writes_by_hash_.find(hash_of(key));
+            DEBUG_ASSERT(found != writes_by_hash_.end());
+            if (--found->second == 0) writes_by_hash_.erase(found);
+        }
+        DEBUG_ASSERT(large_commits_ <= commits_.size());
+        DEBUG_ASSERT(!commits_.empty() || writes_by_hash_.empty());
     }
 
     /// Returns a commit that writes `key`, or nullptr.

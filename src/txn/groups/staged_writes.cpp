@@ -48,6 +48,7 @@ std::shared_ptr<StagedPart> StagedWrites::find(GlobalTransactionId id, std::uint
 
 void StagedWrites::remove(const StagedPart& part) {
     const auto parts = parts_.find(part.transaction);
+    DEBUG_ASSERT(parts != parts_.end() && parts->second.contains(part.number));
     parts->second.erase(part.number);
     if (parts->second.empty()) parts_.erase(parts);
 }

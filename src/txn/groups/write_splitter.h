@@ -21,9 +21,13 @@ class WriteSplitter {
     /// Returns CommitShare::parts for each group that has any.
     const std::map<GroupId, std::vector<std::uint32_t>>& parts() const { return parts_; }
     /// Returns LoggedWrites::hash() of a staged part. REQUIRES: byzantine mode.
-    const std::string& digest_of_part(std::uint32_t number) const { return digests_.at(number); }
+    const std::string& digest_of_part(std::uint32_t number) const {
+        DEBUG_ASSERT(groups_.host().byzantine);
+        return digests_.at(number);
+    }
     /// Returns the groups to which the keys of the group's staged parts belong. REQUIRES: byzantine mode.
     AssignedGroups assigned_groups(GroupId group) const {
+        DEBUG_ASSERT(groups_.host().byzantine);
         return assigned_.contains(group) ? assigned_.at(group) : AssignedGroups();
     }
 

@@ -133,6 +133,7 @@ Status CheckedAttempt::add_decisions() {
 }
 
 Status CheckedAttempt::commit() {
+    DEBUG_ASSERT(prepared_.size() == asked_.size());
     TRY(add_decisions());
     request_.sync = true;
     Status outcome = host_.system_commits().commit(owner_, std::move(request_));

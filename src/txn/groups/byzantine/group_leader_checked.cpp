@@ -1,6 +1,7 @@
 // The leader of a group whose members check its entries; see check_group_entry().
 #include "cluster/state/checked_share.h"
 #include "cluster/state/group_entry_checker.h"
+#include "common/mutex_held.h"
 #include "txn/groups/group_leader.h"
 
 namespace aerolith {
@@ -11,6 +12,7 @@ static std::optional<std::uint64_t> wanted_checked_epoch(const RaftReplica& repl
 }
 
 Status GroupLeader::recover_checks() {
+    DEBUG_ASSERT(is_held(mutex_));
     static_assert(*kPrepareRecord == *checked_records::kPrepare &&
                   *StagedPart::kWritesRecord == *checked_records::kPartWrites &&
                   *StagedPart::kHeadRecord == *checked_records::kPartHead);
@@ -28,6 +30,7 @@ void GroupLeader::follow_mode() {
     mode_change_ = ModeChange::kProposed;
     const std::optional<std::uint64_t> epoch = wanted_checked_epoch(*replica_);
     propose_entry(checked_epoch_entry(epoch), [this, epoch] {
+        DEBUG_ASSERT(mode_change_ == ModeChange::kProposed && unstamped_.empty());
         is_checked_ = epoch.has_value();
         mode_change_ = ModeChange::kNone;
     });
