@@ -18,6 +18,7 @@ void LogRetention::truncate_below(RaftIndex first) {
         bytes_ -= sizes_.front().second;
         sizes_.pop_front();
     }
+    DEBUG_ASSERT(!empty() || bytes_ == 0);
     truncated_to_ = first - 1;
 }
 

@@ -5,6 +5,7 @@
 #include <span>
 
 #include "cluster/raft/raft_core.h"
+#include "common/assert.h"
 #include "runtime/clock.h"
 
 namespace aerolith {
@@ -27,8 +28,14 @@ class LogRetention {
     void publish_truncation() { droppable_index_.store(truncated_to_); }
     bool empty() const { return sizes_.empty(); }
     /// REQUIRES: !empty(), as for last_index() and first_to_retain().
-    RaftIndex first_index() const { return sizes_.front().first; }
-    RaftIndex last_index() const { return sizes_.back().first; }
+    RaftIndex first_index() const {
+        DEBUG_ASSERT(!empty());
+        return sizes_.front().first;
+    }
+    RaftIndex last_index() const {
+        DEBUG_ASSERT(!empty());
+        return sizes_.back().first;
+    }
     /// Returns the first index left after truncating to `target_bytes`, but removing no entry after `last`.
     RaftIndex first_to_retain(std::size_t target_bytes, RaftIndex last) const;
     /// Returns whether a leader may retain further entries for followers that are alive but slow.

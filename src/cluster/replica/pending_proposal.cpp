@@ -20,6 +20,7 @@ PendingProposal::PendingProposal(Replica& replica, std::string entry, ProposeOpt
     options.index = &state_->index;
     replica.propose(std::move(entry), options, [state = state_](const Status& outcome) {
         std::unique_lock lock(state->mutex);
+        DEBUG_ASSERT(!state->has_outcome);
         if (!outcome.ok()) state->outcome = outcome.error().clone();
         state->has_outcome = true;
         const Replica::OnApplied then = std::exchange(state->then, nullptr);
@@ -70,6 +71,7 @@ void PendingProposal::when_decided(Replica::OnApplied then) {
     {
         const std::lock_guard lock(state_->mutex);
         if (!state_->has_outcome) {
+            DEBUG_ASSERT(!state_->then);
             state_->then = std::move(then);
             return;
         }
@@ -78,6 +80,7 @@ void PendingProposal::when_decided(Replica::OnApplied then) {
 }
 
 std::uint64_t PendingProposal::index() const {
+    DEBUG_ASSERT(is_decided() && state_->outcome.ok());
     return state_->index;
 }
 

@@ -1,8 +1,11 @@
 #include "cluster/replica/snapshot_recovery.h"
 
+#include "common/assert.h"
+
 namespace aerolith {
 
 ChainAnchor SnapshotRecovery::target_anchor() const {
+    DEBUG_ASSERT(target_);
     const RaftSnapshot& snapshot = *target_;
     ChainAnchor anchor{snapshot.index, snapshot.term, {}};
     if (snapshot.data->size() >= anchor.head.size())

@@ -27,6 +27,7 @@ void CertificateTracker::take_certificates(RaftNode from, std::vector<Certificat
 }
 
 void CertificateTracker::adopt(Certificate certificate) {
+    DEBUG_ASSERT(certificate.rank() > certificate_.rank());
     certificate_ = std::move(certificate);
     certified_ = std::max(confirmed_, certificate_.index);
     wants_stored_ = true;

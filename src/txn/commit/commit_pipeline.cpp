@@ -6,6 +6,7 @@
 #include "cluster/commands/parts.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
+#include "common/mutex_held.h"
 #include "runtime/statement_cancel.h"
 #include "txn/commit/large_commit.h"
 #include "txn/commit/read_spans.h"
@@ -114,6 +115,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwn
     if (recording() || request.read_spans) ended = TRY(footprint_of(request, inner));
     if (request.read_spans)
         ended.overwritten_at = TRY(check_serializable(owner, request, *ended.writes));
+    DEBUG_ASSERT(oracle_.last() >= last_commit_);
     const Timestamp commit = ended.at = ended.horizon = last_commit_ = oracle_.next();
     WriteTransactionBuilder::set_timestamp(request.entry, commit, inner);
     if (ended.writes) {
@@ -128,6 +130,7 @@ Result<CommitPipeline::Proposed> CommitPipeline::order_and_propose(const LockOwn
 
 Result<RecentCommits::Ended> CommitPipeline::footprint_of(const CommitRequest& request,
                                                           std::size_t inner) const {
+    DEBUG_ASSERT(is_held(mutex_));
     RecentCommits::Ended ended;
     // As in PostgreSQL, SSI ignores the rows written at lower isolation levels.
     if (!uses_ssi_ || request.read_spans || !request.ends_prepared.empty())
@@ -150,6 +153,7 @@ Result<RecentCommits::Ended> CommitPipeline::footprint_of(const CommitRequest& r
 }
 
 bool CommitPipeline::recording() {
+    DEBUG_ASSERT(is_held(mutex_));
     if (record_until_ == 0) return false;
     if (!serializable_.empty() || clock_.monotonic_nanos() < record_until_) return true;
     record_until_ = 0;
@@ -159,6 +163,7 @@ bool CommitPipeline::recording() {
 
 /// Drops the recorded commits that no transaction needs. Future snapshots are at or above visible().
 void CommitPipeline::discard_old() {
+    DEBUG_ASSERT(is_held(mutex_));
     Timestamp needed = replica_.visible();
     if (!serializable_.empty()) needed = std::min(needed, *serializable_.begin());
     recent_.discard_up_to(needed);
@@ -209,6 +214,7 @@ Result<Timestamp> CommitPipeline::begin_serializable() {
 
 void CommitPipeline::end_serializable(Timestamp snapshot) {
     std::lock_guard lock(mutex_);
+    DEBUG_ASSERT(serializable_.contains(snapshot));
     serializable_.erase(serializable_.find(snapshot));
     if (serializable_.empty()) record_until_ = clock_.monotonic_nanos() + kLingerNanos;
     discard_old();

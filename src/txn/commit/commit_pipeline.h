@@ -121,7 +121,7 @@ class CommitPipeline final : public CommitManager {
 
     Replica& replica_;
     Clock& clock_;
-    std::mutex mutex_;
+    mutable std::mutex mutex_;
     TimestampOracle oracle_;
     PreparedLocks& prepared_;
     LockTable& locks_;

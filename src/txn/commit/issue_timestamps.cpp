@@ -12,6 +12,11 @@ Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count,
     // Below the election timeout, so that timestamps stay close to the wall clock after a failover.
     constexpr std::chrono::milliseconds kReserve{350};
     std::unique_lock lock(mutex_);
+    // A faulty leader can use up the timestamps, and they must not wrap around.
+    if (oracle_.last().value >= UINT64_MAX - count) [[unlikely]]
+        return Error(SqlState::kProgramLimitExceeded,
+                     "could not issue a timestamp: no timestamps are left")
+            .hint("Move the data to a new cluster with pg_dump.");
     const Timestamp last{oracle_.next().value + count - 1};
     oracle_.advance_to(last);
     const Timestamp commit = last_commit_;

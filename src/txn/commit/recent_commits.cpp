@@ -78,6 +78,7 @@ static std::size_t recorded_bytes(const RecentCommits::Ended& ended) {
 }
 
 void RecentCommits::add(Ended ended) {
+    DEBUG_ASSERT(ended_.empty() || ended_.back().at <= ended.at);
     bytes_ += ended.bytes = recorded_bytes(ended);
     ended_.push_back(std::move(ended));
     for (; bytes_ > max_bytes_; drop_oldest()) summarize(ended_.front());
@@ -94,6 +95,7 @@ void RecentCommits::summarize(const Ended& ended) {
 }
 
 void RecentCommits::drop_oldest() {
+    DEBUG_ASSERT(!ended_.empty() && bytes_ >= ended_.front().bytes);
     bytes_ -= ended_.front().bytes;
     ended_.pop_front();
 }

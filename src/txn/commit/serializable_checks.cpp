@@ -1,5 +1,6 @@
 // How the commit pipeline tracks and validates serializable transactions.
 #include "cluster/commands/timestamp_advance.h"
+#include "common/mutex_held.h"
 #include "txn/commit/commit_pipeline.h"
 #include "txn/transaction.h"
 
@@ -75,6 +76,7 @@ class CommitPipeline::Tracked final : public SsiTransaction {
   private:
     /// Only a transaction with an older snapshot can be a pivot for a reader. REQUIRES: the pipeline's mutex is held.
     void decide_safety() {
+        DEBUG_ASSERT(is_held(pipeline_.mutex_));
         if (!is_safe_.has_value() && !pipeline_.running_.has_older_than(snapshot_))
             is_safe_ = !pipeline_.recent_.has_pivot_for(snapshot_);
     }
@@ -120,6 +122,7 @@ Result<Timestamp> CommitPipeline::begin_deferrable(LockOwner& owner, CancelToken
 
 Result<std::optional<Timestamp>> CommitPipeline::check_dependencies(
     const LockOwner& owner, RecentCommits::Candidate candidate) {
+    DEBUG_ASSERT(is_held(mutex_));
     const RunningTransactions::Entry* entry = running_.find(owner);
     // Snapshots are declared safe on the assumption that only registered transactions become pivots.
     if (!entry) candidate.may_be_reordered = false;
@@ -133,6 +136,7 @@ Result<std::optional<Timestamp>> CommitPipeline::check_dependencies(
 Result<std::optional<Timestamp>> CommitPipeline::check_serializable(const LockOwner& owner,
                                                                     const CommitRequest& request,
                                                                     const WrittenKeys& writes) {
+    DEBUG_ASSERT(is_held(mutex_) && request.read_spans);
     // A prepared transaction cannot abort and outlives this pipeline, so it must never become a pivot.
     Result<std::optional<Timestamp>> checked = check_dependencies(
         owner, {request.snapshot, *request.read_spans, &writes, !request.prepares});

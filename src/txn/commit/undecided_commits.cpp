@@ -3,6 +3,7 @@
 #include <list>
 #include <mutex>
 
+#include "common/mutex_held.h"
 #include "txn/locks/lock_table.h"
 
 namespace aerolith {
@@ -12,6 +13,7 @@ struct UndecidedCommits::State {
 
     /// REQUIRES: mutex is held.
     void release(Holders::iterator holder) {
+        DEBUG_ASSERT(is_held(mutex) && table);
         table->release_after(*holder, 0);
         table->detach(*holder);
         holders.erase(holder);

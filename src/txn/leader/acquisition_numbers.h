@@ -4,6 +4,8 @@
 #include <cstdint>
 #include <vector>
 
+#include "common/assert.h"
+
 namespace aerolith {
 
 /// The request numbers of a transaction's lock acquisitions, in the order of acquisition (see LockOwner::position()). A
@@ -14,11 +16,15 @@ class AcquisitionNumbers {
     bool empty() const { return size_ == 0; }
     /// Returns the request number of the acquisition at `position`. REQUIRES: position < size()
     std::uint64_t at(std::uint64_t position) const {
+        DEBUG_ASSERT(position < size_);
         const Run& run = *std::prev(std::ranges::upper_bound(runs_, position, {}, &Run::position));
         return run.number + (position - run.position);
     }
     /// Returns the request number of the last acquisition. REQUIRES: !empty()
-    std::uint64_t back() const { return runs_.back().number + (size_ - 1 - runs_.back().position); }
+    std::uint64_t back() const {
+        DEBUG_ASSERT(!empty());
+        return runs_.back().number + (size_ - 1 - runs_.back().position);
+    }
     /// Returns the first position whose number is not below `number`, or size().
     std::uint64_t lower_bound(std::uint64_t number) const {
         const auto next = std::ranges::upper_bound(runs_, number, {}, &Run::number);

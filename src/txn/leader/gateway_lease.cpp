@@ -1,5 +1,6 @@
 // Grants row locks on this node, under a lease from the leader.
 #include "common/fast_paths.h"
+#include "common/mutex_held.h"
 #include "txn/leader/gateway_locks.h"
 
 namespace aerolith {
@@ -7,6 +8,7 @@ namespace {
 
 /// Returns whether all rows are locked afterwards. REQUIRES: session.mutex is held.
 bool grant_leased_rows(GatewaySession& session, std::span<const LockManager::Wanted>& rows) {
+    DEBUG_ASSERT(is_held(session.mutex));
     for (; !rows.empty() && !session.lost; rows = rows.subspan(1)) {
         const auto& [tag, mode] = rows.front();
         if (session.covers(tag, mode)) continue;

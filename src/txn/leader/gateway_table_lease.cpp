@@ -2,6 +2,7 @@
 #include "txn/leader/gateway_table_lease.h"
 
 #include "common/fast_paths.h"
+#include "common/mutex_held.h"
 #include "txn/leader/gateway_locks.h"
 
 namespace aerolith {
@@ -39,6 +40,7 @@ void GatewayTableLease::confirm_return(TableLeaseId id) {
 
 Result<std::optional<TableLeaseId>> GatewayLocks::usable_table_lease(
     GatewaySession& session, const Leadership& leader, std::span<const LockName> tables) {
+    DEBUG_ASSERT(is_held(session.mutex));
     const std::optional<TableLeaseId> none, lease = table_lease_.covering(tables);
     if (!is_enabled(FastPath::kLockLease) || !lease || lease->term != leader.term) return none;
     // The leader applies the row locks of an index lease first, so they must not alternate with table locks.

@@ -103,6 +103,7 @@ Status LeaderTerm::check_last_change() const {
 }
 
 Status LeaderTerm::propose_change(std::string entry) {
+    DEBUG_ASSERT(changing_map_.is_locked());
     return last_change_.emplace(replica_, std::move(entry))
         .await_or_fail(statement_cancel_token(), [this] { return !ended_.load(); });
 }

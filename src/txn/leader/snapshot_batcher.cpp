@@ -31,6 +31,7 @@ Result<SnapshotBatcher::Answer> SnapshotBatcher::join_or_send(CancelToken& cance
 
 Result<SnapshotBatcher::Answer> SnapshotBatcher::send(std::unique_lock<std::mutex> lock,
                                                       CancelToken& cancel) {
+    DEBUG_ASSERT(lock.owns_lock() && !open_);
     // With a limit of one request, two busy sessions would always wait for each other.
     constexpr std::size_t kMaxInFlight = 2;
     // Bounds the added latency if the leader is far away.

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "cluster/raft/raft_types.h"
+#include "common/mutex_held.h"
 #include "txn/locks/lock_table.h"
 
 namespace aerolith {
@@ -66,6 +67,7 @@ class TableLeases {
     Status recall_and_wait(const Filter& matches, Deadline deadline, CancelToken& cancel);
     /// REQUIRES: mutex_ is held.
     void start_grace_period() {
+        DEBUG_ASSERT(is_held(mutex_) && grace_period_);
         grace_ends_ = {clock_->monotonic_nanos() + grace_period_->count()};
     }
     Status await_grace_period(CancelToken& cancel);

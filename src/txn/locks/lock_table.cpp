@@ -96,6 +96,7 @@ LockMask LockTable::add_grant(const LockTag& tag, LockOwner& owner, LockMask mas
 
 LockMask LockTable::add_grant(Partition& partition, const LockTag& tag, LockOwner& owner,
                               LockMask mask) {
+    DEBUG_ASSERT(is_held(partition.mutex));
     if (tag.lock_class == LockClass::kRow) move_claim_here(partition, tag);
     Entry& entry = partition.entries[tag];
     if (Grant* grant = find_grant(entry, owner))
@@ -360,6 +361,7 @@ void LockTable::release_shared(const LockTag& tag, LockOwner& owner, LockMask ta
 
 void LockTable::remove_grant(Partition& partition, const LockTag& tag, LockOwner& owner,
                              LockMask taken) {
+    DEBUG_ASSERT(is_held(partition.mutex));
     if (taken == 0) return;
     auto found = partition.entries.find(tag);
     ASSERT(found != partition.entries.end());

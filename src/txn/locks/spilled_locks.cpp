@@ -3,6 +3,7 @@
 #include <boost/sort/pdqsort/pdqsort.hpp>
 
 #include "common/bytes.h"
+#include "common/mutex_held.h"
 
 namespace aerolith {
 namespace {
@@ -25,6 +26,7 @@ struct SpilledLockKey {
 }  // namespace
 
 std::shared_ptr<SpilledLocks::OfOwner> SpilledLocks::find(const LockOwner& owner) const {
+    DEBUG_ASSERT(is_held(mutex_));
     const auto found = std::ranges::find(owners_, &owner, &OfOwner::owner);
     return found == owners_.end() ? nullptr : *found;
 }

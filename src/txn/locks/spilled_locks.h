@@ -72,7 +72,7 @@ class SpilledLocks {
     /// Returns the owner's spilled locks, or nullptr if it has none. REQUIRES: mutex_ is held.
     std::shared_ptr<OfOwner> find(const LockOwner& owner) const;
 
-    std::mutex mutex_;
+    mutable std::mutex mutex_;
     std::vector<std::shared_ptr<OfOwner>> owners_;
     std::atomic<std::size_t> owner_count_{0};
     std::atomic<std::uint64_t> epoch_{0};

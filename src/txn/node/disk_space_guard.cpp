@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <filesystem>
 
+#include "common/mutex_held.h"
 #include "runtime/disk.h"
 
 namespace aerolith {
@@ -55,12 +56,14 @@ DiskSpaceGuard::DiskSpaceGuard(Disk& disk, const std::string& directory, Probe p
 }
 
 std::int64_t DiskSpaceGuard::spare_bytes() const {
+    DEBUG_ASSERT(space_);
     const std::uint64_t wanted = ballast_bytes(*space_);
     const std::uint64_t missing = wanted - std::min(wanted, reserved_.load());
     return static_cast<std::int64_t>(space_->available) - static_cast<std::int64_t>(missing);
 }
 
 void DiskSpaceGuard::measure() {
+    DEBUG_ASSERT(is_held(mutex_));
     space_ = probe_();
     const std::int64_t headroom = space_ ? headroom_bytes(*space_) : 0;
     const bool was_low = is_low_;
@@ -133,6 +136,7 @@ void DiskSpaceGuard::refresh() {
 
 // A failure is not reported: reserved_bytes() shows it, and refresh() retries.
 void DiskSpaceGuard::resize_reserve(std::uint64_t bytes) {
+    DEBUG_ASSERT(is_held(mutex_));
     const Result<std::unique_ptr<File>> file = disk_.open(path_, OpenMode::kCreate);
     if (!file.ok()) return;
     if ((bytes < reserved_ ? (*file)->truncate(bytes) : (*file)->reserve(bytes)).ok())

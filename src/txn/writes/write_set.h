@@ -38,7 +38,10 @@ class WriteSet {
     Status spill(SpillSpace& space, const Pause& pause);
     bool has_spilled() const { return spilled_ != nullptr; }
     /// Merges the sorted runs on disk if a merge is due; see SpillSet. REQUIRES: has_spilled()
-    Status merge_if_due(const Pause& pause) { return spilled_->merge_if_due(pause); }
+    Status merge_if_due(const Pause& pause) {
+        DEBUG_ASSERT(has_spilled());
+        return spilled_->merge_if_due(pause);
+    }
 
     /// Finds the newest version written by a command before `visible_before`, and copies its row to `out`. Returns
     /// nullopt if there is none.
