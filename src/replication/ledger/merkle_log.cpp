@@ -48,6 +48,8 @@ Digest merkle_leaf_hash(std::string_view leaf) {
 
 Result<MerkleFrontier> MerkleFrontier::read(std::uint64_t begin, std::uint64_t end,
                                             const SubtreeReader& subtree) {
+    DEBUG_ASSERT(begin <= end);
+    DEBUG_ASSERT(begin == 0 || begin % std::bit_ceil(end - begin) == 0);
     MerkleFrontier frontier;
     frontier.size_ = end - begin;
     for (; begin < end; begin += std::bit_floor(end - begin)) {
@@ -58,6 +60,7 @@ Result<MerkleFrontier> MerkleFrontier::read(std::uint64_t begin, std::uint64_t e
 }
 
 std::vector<Digest> MerkleFrontier::append(const Digest& leaf) {
+    DEBUG_ASSERT(std::ssize(roots_) == std::popcount(size_));
     std::vector<Digest> completed{leaf};
     for (std::uint64_t before = size_++; before % 2 == 1; before /= 2) {
         completed.push_back(merkle_parent(roots_.back(), completed.back()));
@@ -76,6 +79,7 @@ Digest MerkleFrontier::root() const {
 
 Result<std::vector<Digest>> prove_inclusion(std::uint64_t position, std::uint64_t size,
                                             const SubtreeReader& subtree) {
+    DEBUG_ASSERT(position < size);
     const std::vector<LeafRange> path = merkle_descent(position, size, true);
     return subtree_roots(std::span(path).subspan(1), subtree);
 }
@@ -93,6 +97,7 @@ bool verify_inclusion(std::uint64_t position, Digest leaf, std::span<const Diges
 
 Result<std::vector<Digest>> prove_consistency(std::uint64_t old, std::uint64_t size,
                                               const SubtreeReader& subtree) {
+    DEBUG_ASSERT(0 < old && old <= size);
     const std::vector<LeafRange> path = merkle_descent(old - 1, size, false);
     // The verifier already has the old root.
     return subtree_roots(std::span(path).subspan(path[0].begin == 0 ? 1 : 0), subtree);

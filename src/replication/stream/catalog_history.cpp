@@ -25,6 +25,7 @@ Status add_version_bounds(StoreIterator& history, std::string_view key, Timestam
 }  // namespace
 
 Status CatalogHistory::find_changes(Oid scope, Timestamp until) {
+    DEBUG_ASSERT(until > searched_);
     std::string start = index_prefix(kDescriptorIndex);
     append_big(start, scope);
     MvccStore& store = transactions_.store();
@@ -47,6 +48,7 @@ Status CatalogHistory::find_changes(Oid scope, Timestamp until) {
 }
 
 Status CatalogHistory::search_through(Timestamp moment) {
+    DEBUG_ASSERT(catalog_);
     if (moment <= searched_) return {};
     const Timestamp until = std::max(moment, stream_end(transactions_));
     for (const Oid scope : {kInvalidOid, database_}) TRY(find_changes(scope, until));

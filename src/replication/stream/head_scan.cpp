@@ -19,6 +19,7 @@ Result<StoredHead> decode_head(std::string_view key, std::string_view row) {
 
 Result<Timestamp> read_heads(MvccStore& store, Timestamp after, Timestamp until,
                              KeyValueBatch& batch) {
+    DEBUG_ASSERT(after < until);
     constexpr std::size_t kMaxHeads = 1024;
     const std::string start = change_head_key({after.value + 1});
     const std::string end = change_head_key({until.value + 1});

@@ -40,6 +40,7 @@ Status HeldSlot::await_unrecorded_writers() {
 }
 
 Status HeldSlot::find_consistent_point() {
+    DEBUG_ASSERT(lock_ && state_.consistent == Timestamp());
     TRY(await_unrecorded_writers());
     snapshot_session_ = host_.transactions.attach_session(0, &lock_->session().cancel());
     snapshot_ = host_.transactions.begin(*snapshot_session_, {.read_only = true});
@@ -63,6 +64,7 @@ Status HeldSlot::update(SessionSlot& session, const std::function<void(SlotState
 }
 
 Result<std::unique_ptr<ChangeReader>> HeldSlot::read(Lsn start) {
+    DEBUG_ASSERT(lock_);
     snapshot_.reset();
     CancelToken& cancel = lock_->session().cancel();
     TRY(check_slot_valid(state_));
@@ -86,11 +88,13 @@ Status HeldSlot::confirm(Lsn position, CancelToken* cancel) {
         slot.total_transactions += progress_->transactions;
         slot.total_bytes += progress_->bytes;
     }));
+    DEBUG_ASSERT(state_.confirmed >= position && !state_.invalidated);
     progress_->transactions = progress_->bytes = 0;
     return {};
 }
 
 Status HeldSlot::drop() {
+    DEBUG_ASSERT(lock_);
     dropped_();
     const std::shared_ptr<SlotLock> lock = std::move(lock_);
     TRY(update_slot(host_.transactions, lock->session(), state_.definition.name,

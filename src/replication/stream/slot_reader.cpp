@@ -129,6 +129,7 @@ Result<const StreamTransaction*> SlotReader::next_transaction(Timestamp limit) {
             if (heads_.empty()) limit = until;
             continue;
         }
+        DEBUG_ASSERT(next_head_ < heads_.size());
         const StoredHead stored =
             TRY(decode_head(heads_.key(next_head_), heads_.value(next_head_)));
         progress_->resolved =
@@ -142,6 +143,7 @@ Result<const StreamTransaction*> SlotReader::next_transaction(Timestamp limit) {
 }
 
 Status SlotReader::begin(const StoredHead& stored) {
+    DEBUG_ASSERT(!is_open_ && !own_catalog_);
     head_ = stored.head;
     // A consumer must not receive a transaction that a crash could still undo.
     if ((head_.flags & ChangeHead::kAsynchronous) && stored.commit > synced_) {
@@ -170,6 +172,7 @@ Status SlotReader::finish() {
 }
 
 Status SlotReader::next_chunk() {
+    DEBUG_ASSERT(is_open_);
     const std::uint32_t number = next_chunk_++;
     if (number > head_.chunks) return corrupt();
     rest_ = head_.tail;
@@ -211,6 +214,7 @@ Result<const StreamChange*> SlotReader::next_change() {
 }
 
 Result<bool> SlotReader::read_record() {
+    DEBUG_ASSERT(is_open_ && !rest_.empty());
     const std::string_view start = TRY(take(1 + sizeof(std::uint32_t)));
     const auto number = load_little<std::uint32_t>(start.data() + 1);
     switch (const auto kind = static_cast<ChangeRecordKind>(start[0])) {

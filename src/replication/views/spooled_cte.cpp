@@ -28,6 +28,7 @@ Result<std::vector<Value>> unpack_values(std::string_view bytes, std::span<const
 }
 
 Status SpooledCte::add(std::span<const Value> row) {
+    DEBUG_ASSERT(!is_finished_);
     constexpr std::size_t kChunkRows = 256;
     if (last_.size == 0)
         for (const Type& type : spool_.types()) last_.columns.emplace_back(type, kChunkRows);

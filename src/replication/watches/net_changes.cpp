@@ -78,6 +78,7 @@ std::uint64_t NetChanges::supersede(std::uint64_t writer, std::uint64_t sequence
     constexpr std::size_t kMaxFinalRowBytes = 8 << 20;
     Edit &first = edits_[writer], &second = edits_[sequence];
     first.hides_new = second.hides_old = true;
+    DEBUG_ASSERT(!first.final_row || final_row_bytes_ >= changed_row_bytes(*first.final_row));
     if (first.final_row) final_row_bytes_ -= changed_row_bytes(*first.final_row);
     first.final_row.reset();
     // A new key must keep its place, after the change that has freed it. The two changes become a delete and an insert.
@@ -91,6 +92,7 @@ std::uint64_t NetChanges::supersede(std::uint64_t writer, std::uint64_t sequence
 }
 
 NetChanges::Rows NetChanges::rows_of(std::uint64_t sequence, const StreamChange& change) const {
+    DEBUG_ASSERT(has_rows());
     Rows rows{change.kind == StreamChange::Kind::kInsert ? nullptr : &change.old_row,
               change.kind == StreamChange::Kind::kDelete ? nullptr : &change.new_row};
     const auto found = edits_.find(sequence);

@@ -56,6 +56,7 @@ bool LogWriter::step() {
 
 /// Spins, because the delay is shorter than any sleep.
 void LogWriter::await_more(std::unique_lock<std::mutex>& lock) {
+    DEBUG_ASSERT(lock.owns_lock() && !is_writing_);
     const std::size_t queued = queue_.size(), wanted = delay_.wanted(queued);
     is_writing_ = true;
     while (queue_.size() < wanted && clock_.monotonic_nanos() < delay_.deadline()) {
@@ -91,6 +92,7 @@ bool LogWriter::write_queued(std::unique_lock<std::mutex>& lock) {
     if (has_written) delay_.note_batch(synced, began, began + took.count());
     lock.lock();
     if (has_written) slow_writes_ = took < kQuickTime ? 0 : std::min(slow_writes_ + 1, kSlowWrites);
+    DEBUG_ASSERT(is_writing_);
     is_writing_ = false;
     return !queue_.empty();
 }

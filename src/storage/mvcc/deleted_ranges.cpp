@@ -1,6 +1,7 @@
 #include "storage/mvcc/deleted_ranges.h"
 
 #include "common/fast_paths.h"
+#include "common/mutex_held.h"
 #include "common/unmetered.h"
 #include "storage/cache/index_summary.h"
 #include "storage/mvcc/mvcc_format.h"
@@ -24,12 +25,14 @@ DeletedRanges::Shard& DeletedRanges::shard_of(std::string_view key) {
 
 DeletedRanges::Ranges::iterator DeletedRanges::first_ending_after(Shard& shard,
                                                                   std::string_view key) {
+    DEBUG_ASSERT(is_held(shard.mutex));
     const auto next = shard.ranges.upper_bound(key);
     const bool is_inside = next != shard.ranges.begin() && key < std::prev(next)->second.end;
     return is_inside ? std::prev(next) : next;
 }
 
 DeletedRanges::Ranges::iterator DeletedRanges::erase(Shard& shard, Ranges::iterator range) {
+    DEBUG_ASSERT(is_held(shard.mutex));
     --size_;
     const auto next = shard.ranges.erase(range);
     if (shard.ranges.empty()) shard.is_used.store(false);
@@ -133,6 +136,7 @@ void DeletedRanges::evict() {
 }
 
 void DeletedRanges::cut(Shard& shard, const KeySpan& span) {
+    DEBUG_ASSERT(is_held(shard.mutex));
     auto range = first_ending_after(shard, span.start);
     while (range != shard.ranges.end() && (span.end.empty() || range->first < span.end)) {
         if (!span.end.empty() && range->second.end > span.end) {

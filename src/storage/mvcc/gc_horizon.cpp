@@ -1,6 +1,7 @@
 #include "storage/mvcc/gc_horizon.h"
 
 #include "common/bytes.h"
+#include "common/mutex_held.h"
 #include "storage/encoding/crc32c.h"
 
 namespace aerolith {
@@ -79,6 +80,7 @@ void GcHorizon::set_target_exceptions(std::map<std::uint32_t, Timestamp> excepti
 
 // The flag is written first and read last, so a reader never applies a general horizon to a new exception.
 void GcHorizon::publish() {
+    DEBUG_ASSERT(is_held(mutex_));
     has_exceptions_ = !target_.exceptions.empty() || !inherited_.exceptions.empty() ||
                       !recorded_.exceptions.empty();
     general_target_ = target_.general.value;
@@ -126,6 +128,7 @@ Status GcHorizon::record(IndexHorizons horizons) {
     horizons.raise(before);
     if (disk_ && horizons != before) TRY(disk_->replace_file(path_, horizons.encode()));
     const std::lock_guard lock(mutex_);
+    DEBUG_ASSERT(horizons.general >= recorded_.general);
     recorded_ = std::move(horizons);
     publish();
     return {};
