@@ -124,7 +124,7 @@ Status apply_shares_of_group(MvccStore& store, GroupId group, const LogTail& tai
         const TailCommit& votes = tail.commits.at(name);
         const Timestamp commit = votes.time.timestamp;
         // The timestamp of an undecided commit is only a lower bound, which another commit can have too.
-        const bool awaits_system = pending.share.participants.front() == kSystemGroup &&
+        const bool awaits_system = std::ranges::count(pending.share.participants, kSystemGroup) &&
                                    !votes.accepted.contains(kSystemGroup);
         if (!kept.contains(commit) || votes.is_refused || awaits_system) return {};
         for (const std::uint32_t number : pending.share.parts) {

@@ -24,6 +24,8 @@ Status GroupLeader::recover(CancelToken& cancel) {
         const auto commit = std::make_shared<PendingCommit>(
             TRY(decode_group_fields<PendingCommit>(records->value())));
         TRY(commit->index_keys());
+        // A Byzantine predecessor can log a commit without participants.
+        if (commit->share.participants.empty()) commit->share.participants = {group()};
         // Missing parts have been applied.
         (void)staged_.collect_spans(commit->id.transaction, commit->share.parts, commit->staged);
         commit->phase = PendingCommit::Phase::kPrepared;

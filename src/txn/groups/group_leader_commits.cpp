@@ -30,6 +30,7 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
                                     CancelToken& cancel) {
     DEBUG_ASSERT(first_index_ != 0);
     using Kind = GroupVote::Kind;
+    if (request.share && request.share->participants.empty()) return FieldReader::corrupt();
     auto commit = std::make_shared<PendingCommit>();
     commit->id = request.id;
     commit->share = request.share.value_or(CommitShare());

@@ -108,6 +108,9 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
             holder.transaction_id = request.transaction_id;
             holder.has_waited = false;
         }
+        // A faulty peer can repeat a request number with fewer locks than it was granted under that number.
+        if (holder.count() - request.held.count + holder.awaited.has_value() > request.locks.size())
+            return LockKeys::Answer{State::kLocksMissing};
         if (!may_lock(request)) {
             locks_.truncate(holder, request.held.count);
             if (holder.count() == 0) locks_.remove(request.transaction);
