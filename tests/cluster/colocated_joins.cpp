@@ -6,6 +6,7 @@
 #include <random>
 
 #include "harness/cluster_queries.h"
+#include "harness/connection.h"
 #include "harness/timing.h"
 
 using namespace aerolith::testing;
@@ -111,34 +112,63 @@ void expect_plans(Cluster& cluster) {
            "a join that ignores padding is colocated");
 }
 
+/// Returns the bytes that all nodes have sent, less an allowance for each message. The allowance covers heartbeats,
+/// whose number depends on the elapsed time, and is much smaller than a row of the table `body`.
+long bulk_bytes_sent(Cluster& cluster) {
+    return std::stol(scalar(cluster, 1,
+                            "SELECT sum(value) FILTER (WHERE name = 'peer_bytes_sent') - "
+                            "128 * sum(value) FILTER (WHERE name = 'peer_frames_sent') "
+                            "FROM aerolith.node_metrics"));
+}
+
+/// Waits until each node can read all existing snapshots from its own replicas. Until then, the node receives log
+/// entries, and its scans fetch rows from the leaders.
+void await_local_snapshots(Cluster& cluster) {
+    const std::string marker =
+        scalar(cluster, 1, "INSERT INTO marker SELECT count(*) + 1 FROM marker RETURNING n");
+    for (int node = 1; node <= cluster.size(); ++node) {
+        // The snapshot of a local read is one that all commit groups of the node have applied.
+        std::string problem;
+        const auto local =
+            Connection::open(cluster.conninfo(node) + " options='-c read_from=local'", &problem);
+        expect(local != nullptr, problem);
+        Answer answer;
+        wait_until(
+            [&] {
+                answer = local->execute("SELECT FROM marker WHERE n = " + marker);
+                return answer.ok() && !answer.rows.empty();
+            },
+            [&] { return fmt::format("node {} lacks the marker: {}", node, answer.summary()); });
+    }
+}
+
 /// The traffic of a join must not grow with the rows.
 void expect_no_rows_sent(Cluster& cluster) {
-    const auto traffic = [&] {
-        return std::stol(
-            scalar(cluster, 1,
-                   "SELECT sum(value) FROM aerolith.node_metrics WHERE name = 'peer_bytes_sent'"));
-    };
     (void)scalar(cluster, 1,
-                 "CREATE TABLE body (t int PRIMARY KEY, pad text) WITH (sharding = hash, "
-                 "colocated_with = tenant, replicas = 3)");
+                 "CREATE TABLE marker (n bigint); CREATE TABLE body (t int PRIMARY KEY, pad text) "
+                 "WITH (sharding = hash, colocated_with = tenant, replicas = 3)");
+    std::string problem;
+    const auto reader = Connection::open(cluster.conninfo(1), &problem);
+    expect(reader != nullptr, problem);
+    const auto execute = [&](const std::string& sql) {
+        const Answer answer = reader->execute(sql);
+        expect(answer.ok(), sql + ": " + answer.summary());
+    };
+    execute(kDistributed);
     for (const int rows : {2000, 8000}) {
         (void)scalar(cluster, 1,
                      fmt::format("INSERT INTO body SELECT generate_series(1, {}), repeat('x', "
                                  "1000) ON CONFLICT DO NOTHING; ANALYZE body",
                                  rows));
         await_complete_replicas(cluster);
-        long sent = 0;  // also counts the replication of the INSERT, until that has ended
-        const auto sends_little = [&] {
-            const long before = traffic();
-            (void)scalar(
-                cluster, 1,
-                kDistributed +
-                    "SELECT max(length(a.pad || b.pad)) FROM body a FULL JOIN body b USING (t)");
-            sent = traffic() - before;
-            return sent < 200'000;
-        };
-        wait_until(sends_little, [&] { return fmt::format("the join sends {} bytes", sent); });
+        execute("BEGIN ISOLATION LEVEL REPEATABLE READ; TABLE marker");  // takes the snapshot
+        await_local_snapshots(cluster);
+        const long before = bulk_bytes_sent(cluster);
+        execute("SELECT max(length(a.pad || b.pad)) FROM body a FULL JOIN body b USING (t)");
+        const long sent = bulk_bytes_sent(cluster) - before;
+        execute("COMMIT");
         std::printf("a join of %d kB sends %ld kB\n", 2 * rows, sent / 1000);
+        expect(sent < 200'000, fmt::format("the join sends its input: {} bytes", sent));
     }
 }
 
@@ -160,7 +190,8 @@ int main(int argc, char** argv) {
     const unsigned seed = argc > 2 ? static_cast<unsigned>(std::stoul(argv[2])) : 1;
     std::printf("seed %u\n", seed);
     return run_test([&] {
-        Cluster cluster(argv[1], 4, {kStableLeader, "--commit-groups=1"});
+        // A shard that is split for its load could move while expect_no_rows_sent() measures the traffic.
+        Cluster cluster(argv[1], 4, {kStableLeader, "--commit-groups=1", "--shard-writes=0"});
         await(cluster, 1, "SELECT count(*) FROM aerolith.nodes WHERE role <> 'spare'", "4");
         (void)scalar(cluster, 1, kSchema);
         await_complete_replicas(cluster);
