@@ -86,7 +86,7 @@ struct InDoubt {
 
 /// As a coordinator would: what is promised is committed, whoever has heard of it.
 Outcome settle(Connection& connection, InDoubt& doubt, std::string& wrong) {
-    for (;;) {
+    for (;; pace_client()) {
         Answer answer = connection.execute(fmt::format(
             "{} PREPARED 'transfer {}'", doubt.is_promised ? "COMMIT" : "ROLLBACK", doubt.id));
         if (!connection.alive()) return Outcome::kUnknown;
