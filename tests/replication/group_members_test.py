@@ -55,6 +55,7 @@ def test_a_node_deletes_the_rows_of_a_group_that_it_leaves(cluster):
 
 
 def test_a_node_gets_the_rows_back_from_a_snapshot(cluster):
+    retry(cluster.nodes[1], "CHECKPOINT")  # Otherwise the crash could undo the deletion, which is not flushed at once.
     cluster.nodes[1].kill()
     cluster.nodes[1].start(wait=False)
     for number in 6, 5, 4:
@@ -67,8 +68,7 @@ def test_a_node_gets_the_rows_back_from_a_snapshot(cluster):
         wait_until(is_removed, f"the removal of node {number}")
     wait_for_copies(cluster, {"123"})
     for node in cluster.nodes[:3]:
-        # The crash may have undone the deletion, which is not flushed at once.
-        assert node is cluster.nodes[1] or "installed a snapshot of commit group 3" in node.log.read_text()
+        assert "installed a snapshot of commit group 3" in node.log.read_text()
         equal(retry(node, "SELECT count(*), sum(n) FROM item"), [(400, 800)])
 
 
