@@ -6,6 +6,7 @@
 #include <string>
 #include <utility>
 
+#include "common/format_instances.h"
 #include "common/sqlstate.h"
 
 namespace aerolith {
@@ -73,10 +74,18 @@ inline std::string_view code_of(const Diagnostic& diagnostic) {
                                           : diagnostic.custom_code;
 }
 
+template <class T>
+class Result;
+
 /// An error as a value. Cheap to move; never empty except after a move.
 class [[nodiscard]] Error {
   public:
     [[gnu::cold]] Error(RaisedState raised, std::string message);
+    Error(Error&& other) noexcept : diagnostic_(other.diagnostic_) { other.diagnostic_ = nullptr; }
+    Error& operator=(Error&& other) noexcept;
+    ~Error() {
+        if (diagnostic_) destroy(diagnostic_);
+    }
 
     const Diagnostic& diagnostic() const { return *diagnostic_; }
     Diagnostic& diagnostic() { return *diagnostic_; }
@@ -84,39 +93,14 @@ class [[nodiscard]] Error {
     const std::string& message() const { return diagnostic_->message; }
 
     /// Sets the DETAIL field. Like the other setters, returns the error itself, so that calls can be chained.
-    Error&& detail(std::string text) && {
-        diagnostic_->detail = std::move(text);
-        return std::move(*this);
-    }
-    Error&& hint(std::string text) && {
-        diagnostic_->hint = std::move(text);
-        return std::move(*this);
-    }
-    Error&& context(std::string text) && {
-        diagnostic_->context = std::move(text);
-        return std::move(*this);
-    }
-    Error&& severity(Severity severity) && {
-        diagnostic_->severity = severity;
-        return std::move(*this);
-    }
-    Error&& table(std::string schema, std::string table) && {
-        diagnostic_->schema_name = std::move(schema);
-        diagnostic_->table_name = std::move(table);
-        return std::move(*this);
-    }
-    Error&& column(std::string name) && {
-        diagnostic_->column_name = std::move(name);
-        return std::move(*this);
-    }
-    Error&& constraint(std::string name) && {
-        diagnostic_->constraint_name = std::move(name);
-        return std::move(*this);
-    }
-    Error&& data_type(std::string name) && {
-        diagnostic_->data_type_name = std::move(name);
-        return std::move(*this);
-    }
+    Error&& detail(std::string text) &&;
+    Error&& hint(std::string text) &&;
+    Error&& context(std::string text) &&;
+    Error&& severity(Severity severity) &&;
+    Error&& table(std::string schema, std::string table) &&;
+    Error&& column(std::string name) &&;
+    Error&& constraint(std::string name) &&;
+    Error&& data_type(std::string name) &&;
     /// Sets the error position (a byte offset into the statement text), unless a callee has already set a more exact
     /// one.
     Error&& at(int position) && {
@@ -128,23 +112,28 @@ class [[nodiscard]] Error {
     Error clone() const;
 
   private:
+    friend class Result<void>;
+
+    Error() = default;
     /// Defined out of line so that the destructor code is not duplicated in every TRY.
-    struct Delete {
-        void operator()(Diagnostic* diagnostic) const;
-    };
-    std::unique_ptr<Diagnostic, Delete> diagnostic_;
+    static void destroy(Diagnostic* diagnostic) noexcept;
+
+    /// Owned. The compiler would have to inline the many layers of std::unique_ptr into every TRY.
+    Diagnostic* diagnostic_ = nullptr;
 };
+
+namespace detail {
+[[gnu::cold]] Error format_error(RaisedState state, fmt::string_view format, fmt::format_args args);
+}
 
 /// Returns an Error with a formatted message. For example:
 /// error(SqlState::kUndefinedTable, "relation \"{}\" does not exist", name)
 template <class... Args>
 [[gnu::cold]] Error error(RaisedState state, fmt::format_string<Args...> format, Args&&... args) {
-    return Error(state, fmt::format(format, std::forward<Args>(args)...));
+    return detail::format_error(state, format, fmt::make_format_args(args...));
 }
 
 /// Returns the 0A000 error "<what> is not supported yet", for syntax that is recognized but not implemented.
-inline Error not_supported(std::string_view what, int position = -1) {
-    return error(SqlState::kFeatureNotSupported, "{} is not supported yet", what).at(position);
-}
+[[gnu::cold]] Error not_supported(std::string_view what, int position = -1);
 
 }  // namespace aerolith

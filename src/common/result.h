@@ -92,27 +92,28 @@ class [[nodiscard]] Result<void> {
     using ValueType = void;
 
     Result() = default;
-    Result(Error error) : error_(std::move(error)) {}
+    Result(Error error) : error_(std::move(error)), is_ok_(false) {}
 
-    bool ok() const { return !error_.has_value(); }
+    bool ok() const { return is_ok_; }
     explicit operator bool() const { return ok(); }
     void value() const { ASSERT(ok()); }
 
     Error& error() & {
         ASSERT(!ok());
-        return *error_;
+        return error_;
     }
     const Error& error() const& {
         ASSERT(!ok());
-        return *error_;
+        return error_;
     }
     Error take_error() {
         ASSERT(!ok());
-        return std::move(*error_);
+        return std::move(error_);
     }
 
   private:
-    std::optional<Error> error_;
+    Error error_;
+    bool is_ok_ = true;
 };
 
 using Status = Result<void>;

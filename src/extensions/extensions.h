@@ -29,7 +29,7 @@ struct BuiltInExtension {
 /// Returns the extensions of list.def, which live as long as the process.
 std::span<const BuiltInExtension> built_in_extensions();
 
-#define AEROLITH_EXTENSION(name) BuiltInExtension name##_extension();
+#define AEROLITH_EXTENSION(name) [[gnu::cold]] BuiltInExtension name##_extension();
 #include "extensions/list.def"
 #undef AEROLITH_EXTENSION
 

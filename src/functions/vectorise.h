@@ -39,6 +39,7 @@ template <class F>
 struct Plain;
 template <class R, class... Args>
 struct Plain<R (*)(Args...)> {
+    using Pointer = R (*)(Args...);
     using Parameters = std::tuple<Args...>;
     using Return = typename Unwrapped<R>::Type;
     static constexpr bool kFails = Unwrapped<R>::kFails;
@@ -70,10 +71,10 @@ Status check_vector_memory(Vector& vector, std::size_t rows);
 /// Sets to NULL every row of `out` in which any argument is NULL. Returns false if no argument contains a NULL.
 bool propagate_nulls(std::span<const Vector> arguments, std::size_t count, Vector& out);
 
-template <auto fn, std::size_t... i>
-auto call(EvalContext& context, const VectorView* views, std::size_t row, std::string& bytes,
-          std::index_sequence<i...>) {
-    using P = Plain<decltype(fn)>;
+template <class P, std::size_t... i>
+[[gnu::always_inline]] inline auto call(typename P::Pointer fn, EvalContext& context, const VectorView* views,
+                                        std::size_t row, std::string& bytes,
+                                        std::index_sequence<i...>) {
     (void)views;
     (void)row;
     (void)bytes;
@@ -99,16 +100,15 @@ constexpr auto result_slot() {
         return std::type_identity<R>{};
 }
 
-}  // namespace detail
-
-template <auto fn>
-Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
-                 Vector& out) {
-    using P = detail::Plain<decltype(fn)>;
-    using Slot = typename decltype(detail::result_slot<P>())::type;
+/// Calls `fn`, whose signature `P` describes, for each row without a NULL argument. `fn` is a function pointer, or a
+/// std::integral_constant of one.
+template <class P, class Function>
+Status for_rows(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                Vector& out, Function fn) {
+    using Slot = typename decltype(result_slot<P>())::type;
     VectorView views[P::kArguments + 1];
     for (std::size_t i = 0; i < P::kArguments; ++i) views[i] = arguments[i].view();
-    bool has_nulls = detail::propagate_nulls(arguments, count, out);
+    bool has_nulls = propagate_nulls(arguments, count, out);
     if constexpr (std::is_same_v<Slot, std::string_view> && !P::kWrites) {
         for (const Vector& argument : arguments) out.keep_alive(argument);
     }
@@ -118,7 +118,7 @@ Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::s
         if (has_nulls && out.is_null(row)) continue;
         bytes.clear();
         auto invoke = [&] {
-            return detail::call<fn>(context, views, row, bytes,
+            return call<P>(fn, context, views, row, bytes,
                                     std::make_index_sequence<P::kArguments>());
         };
         auto store = [&](auto&& result) {
@@ -128,7 +128,7 @@ Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::s
                     slots[row] = out.copy_bytes(bytes);
                 else
                     out.set_null(row);
-            } else if constexpr (detail::IsOptional<R>::value) {
+            } else if constexpr (IsOptional<R>::value) {
                 if (result)
                     slots[row] = *result;
                 else
@@ -152,11 +152,25 @@ Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::s
             store(invoke());
         }
         if constexpr (P::kWrites) {
-            if (bytes.size() >= detail::kLargeValue) [[unlikely]]
-                TRY(detail::check_vector_memory(out, count));
+            if (bytes.size() >= kLargeValue) [[unlikely]]
+                TRY(check_vector_memory(out, count));
         }
     }
     return {};
+}
+
+}  // namespace detail
+
+template <auto fn>
+Status vectorise(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                 Vector& out) {
+    using P = detail::Plain<decltype(fn)>;
+    // An indirect call costs little beside writing bytes, so such functions share one loop for each signature.
+    if constexpr (P::kWrites)
+        return detail::for_rows<P>(context, arguments, count, out, fn);
+    else
+        return detail::for_rows<P>(context, arguments, count, out,
+                                   std::integral_constant<decltype(fn), fn>());
 }
 
 namespace detail {

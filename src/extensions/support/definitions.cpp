@@ -59,6 +59,19 @@ Status send_kernel(EvalContext&, std::span<const Vector> arguments, std::size_t 
     return {};
 }
 
+Status call_by_row(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                   Vector& out, RowFunction fn, Nulls nulls) {
+    std::vector<Value> values(arguments.size());
+    for (std::size_t row = 0; row < count; ++row) {
+        for (std::size_t i = 0; i < values.size(); ++i) values[i] = arguments[i].value(row);
+        if (nulls == Nulls::kReturnNull && std::ranges::any_of(values, &Value::is_null))
+            out.set_null(row);
+        else
+            out.set_value(row, TRY(fn(context, values)));
+    }
+    return {};
+}
+
 std::vector<NullableBytes> byte_elements(std::string_view array) {
     std::vector<NullableBytes> elements;
     for (auto element = ArrayView(array).elements(); element.next();)

@@ -59,19 +59,15 @@ Status commuted(EvalContext& context, std::span<const Vector> arguments, std::si
 /// A function of one row that needs the types of its arguments, their number, or NULLs. An empty Value is NULL.
 using RowFunction = Result<Value> (*)(EvalContext& context, std::span<const Value> arguments);
 
+/// Calls `fn` for each row, and stores its results in `out`.
+Status call_by_row(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
+                   Vector& out, RowFunction fn, Nulls nulls);
+
 /// Kernel that calls `fn` for each row.
 template <RowFunction fn, Nulls nulls = Nulls::kReturnNull>
 Status by_row(EvalContext& context, std::span<const Vector> arguments, std::size_t count,
               Vector& out) {
-    std::vector<Value> values(arguments.size());
-    for (std::size_t row = 0; row < count; ++row) {
-        for (std::size_t i = 0; i < values.size(); ++i) values[i] = arguments[i].value(row);
-        if (nulls == Nulls::kReturnNull && std::ranges::any_of(values, &Value::is_null))
-            out.set_null(row);
-        else
-            out.set_value(row, TRY(fn(context, values)));
-    }
-    return {};
+    return call_by_row(context, arguments, count, out, fn, nulls);
 }
 
 /// A nullable value of a type that is stored as bytes.

@@ -238,7 +238,7 @@ struct FloatMoments {
     }
 };
 
-enum class Moment {
+enum class Statistic {
     kAverage,
     kVarianceSample,
     kVariancePopulation,
@@ -246,7 +246,7 @@ enum class Moment {
     kDeviationPopulation
 };
 
-template <class T, Moment moment>
+template <class T, Statistic statistic>
 struct FloatMoment : FloatMoments {
     Status add(const VectorView* arguments, std::size_t row, Arena&) {
         return add_value(arguments[0].get<T>(row));
@@ -254,18 +254,18 @@ struct FloatMoment : FloatMoments {
     Status merge(const FloatMoment& other, Arena&) { return merge_moments(other); }
     void finish(Vector& out, std::size_t row) const {
         constexpr bool kSample =
-            moment == Moment::kVarianceSample || moment == Moment::kDeviationSample;
+            statistic == Statistic::kVarianceSample || statistic == Statistic::kDeviationSample;
         if (count == 0 || (kSample && count <= 1)) return out.set_null(row);
         double result =
-            moment == Moment::kAverage ? sum / count : squares / (kSample ? count - 1 : count);
-        if (moment == Moment::kDeviationSample || moment == Moment::kDeviationPopulation)
+            statistic == Statistic::kAverage ? sum / count : squares / (kSample ? count - 1 : count);
+        if (statistic == Statistic::kDeviationSample || statistic == Statistic::kDeviationPopulation)
             result = std::sqrt(result);
         out.data<double>()[row] = result;
     }
 };
 
 /// Exact moments of integers and numerics: sum and sum of squares as numerics.
-template <class T, Moment moment>
+template <class T, Statistic statistic>
 struct ExactMoment {
     NumericSum sum, squares;
     void fields(auto& archive) { archive(sum, squares); }
@@ -291,7 +291,7 @@ struct ExactMoment {
     }
     Status finish(Vector& out, std::size_t row) const {
         constexpr bool kSample =
-            moment == Moment::kVarianceSample || moment == Moment::kDeviationSample;
+            statistic == Statistic::kVarianceSample || statistic == Statistic::kDeviationSample;
         if (sum.count == 0 || (kSample && sum.count <= 1)) {
             out.set_null(row);
             return {};
@@ -309,7 +309,7 @@ struct ExactMoment {
         if (numerator.sign() <= 0) return Numeric::of(0);
         Numeric denominator = TRY(multiply_numerics(count, Numeric::of(sum.count - sample)));
         Numeric variance = TRY(divide_numerics(numerator, denominator));
-        if (moment == Moment::kDeviationSample || moment == Moment::kDeviationPopulation)
+        if (statistic == Statistic::kDeviationSample || statistic == Statistic::kDeviationPopulation)
             return sqrt_to_scale(variance, variance.scale);
         return variance;
     }
@@ -319,7 +319,7 @@ using Int2 = std::int16_t;
 using Int4 = std::int32_t;
 using Int8 = std::int64_t;
 using Bytes = std::string_view;
-using enum Moment;
+using enum Statistic;
 
 constexpr AggregateSpec kSums[] = {
     aggregate(2803, "count() -> bigint", kAggregateCode<CountRows>, "Number of rows.",
