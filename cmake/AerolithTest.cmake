@@ -2,19 +2,14 @@
 set(server $<TARGET_FILE:aerolith>)
 
 include_directories(${CMAKE_SOURCE_DIR}/tests)
-aerolith_precompiled_header(tests -O0)
+add_library(enable_asserts OBJECT ${CMAKE_SOURCE_DIR}/tests/harness/enable_asserts.cpp)
 
-# Optimizing test code takes longer than running it.
-function(aerolith_unoptimized target)
-  target_compile_options(${target} PRIVATE -O0)
-  target_link_libraries(${target} PRIVATE fmt::fmt)
-  aerolith_use_precompiled_header(${target} tests)
-endfunction()
-
-# aerolith_test_target(<name> <source files or globs> [LIBRARY] [OPTIMIZED] [EXCLUDE <regex>] [DEPENDS <libraries>])
-# Builds a test program, or a static library for several of them, as one unity batch.
+# aerolith_test_target(<name> <source files or globs> [LIBRARY] [OPTIMIZED] [PCH <name>] [EXCLUDE <regex>]
+#                      [DEPENDS <libraries>])
+# Builds a test program, or a static library for several of them, as one unity batch. Optimizing most test code would
+# take longer than running it.
 function(aerolith_test_target name)
-  cmake_parse_arguments(T "LIBRARY;OPTIMIZED" "" "DEPENDS;EXCLUDE" ${ARGN})
+  cmake_parse_arguments(T "LIBRARY;OPTIMIZED" "PCH" "DEPENDS;EXCLUDE" ${ARGN})
   file(GLOB sources CONFIGURE_DEPENDS RELATIVE ${CMAKE_CURRENT_SOURCE_DIR} ${T_UNPARSED_ARGUMENTS})
   if(T_EXCLUDE)
     list(FILTER sources EXCLUDE REGEX ${T_EXCLUDE})
@@ -24,41 +19,75 @@ function(aerolith_test_target name)
     add_library(${name} STATIC ${batches})
   else()
     add_executable(${name} ${batches})
+    target_link_libraries(${name} PRIVATE enable_asserts)
   endif()
   target_link_libraries(${name} PUBLIC fmt::fmt ${T_DEPENDS})
-  if(T_OPTIMIZED)
-    aerolith_use_precompiled_header(${name} standard)
+  if(NOT T_OPTIMIZED OR AEROLITH_SANITIZE)
+    target_compile_options(${name} PRIVATE ${AEROLITH_UNOPTIMIZED})
   else()
-    aerolith_unoptimized(${name})
+    target_compile_options(${name} PRIVATE ${AEROLITH_COMPACT})
   endif()
+  if(NOT T_PCH)
+    set(T_PCH tests)
+  endif()
+  aerolith_use_precompiled_header(${name} ${T_PCH})
 endfunction()
 
-# aerolith_suite(<name> <program> <arguments> [COST <seconds>] [DISK] [LABELS <labels>] [ENVIRONMENT <name=value>])
-#   COST    approximate duration; the longest suites start first
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/costs.txt)
+file(STRINGS ${CMAKE_SOURCE_DIR}/tests/costs.txt entries REGEX "^[a-z]")
+foreach(entry ${entries})
+  if(entry MATCHES "^([^ ]+) +([0-9]+) +([1-9][0-9]*) +(all|[0-5]+)$")
+    set(cost_of_${CMAKE_MATCH_1} ${CMAKE_MATCH_2} ${CMAKE_MATCH_3} ${CMAKE_MATCH_4})
+  endif()
+endforeach()
+
+# Schedules a suite by its entry in tests/costs.txt: sets its turns, its place in the order, and its share of the machine.
+function(aerolith_schedule name)
+  set(cost ${cost_of_${name}} 3 4 all)  # The last three are for a suite that has not been measured yet.
+  list(POP_FRONT cost cpu wall turns)
+  string(REPLACE all 012345 turns ${turns})
+  string(REGEX REPLACE "[0-5]" ";turn\\0" turns ${turns})
+  set_property(TEST ${name} APPEND PROPERTY LABELS ${turns})
+  # One of CTest's processors is a quarter of a core. Suites that mostly wait still have bursts, so they count as half.
+  math(EXPR quarters "(4 * ${cpu} + ${wall} - 1) / ${wall}")
+  if(quarters LESS 2)
+    set(quarters 2)
+  endif()
+  set_tests_properties(${name} PROPERTIES COST ${wall} PROCESSORS ${quarters})
+  set_property(GLOBAL APPEND_STRING PROPERTY AEROLITH_SUITES "${name}\n")
+endfunction()
+
+# Makes the target suites_<label> build <program>.
+function(aerolith_build_for_label label program)
+  if(NOT TARGET suites_${label})
+    add_custom_target(suites_${label})
+  endif()
+  add_dependencies(suites_${label} ${program})
+endfunction()
+
+# aerolith_suite(<name> <program> <arguments> [DISK] [LABELS <labels>] [ENVIRONMENT <name=value>])
 #   DISK    its data directories are on a real disk and not in memory
 #   LABELS  each label also gets a target suites_<label> that builds the programs of its suites
 function(aerolith_suite name program)
-  cmake_parse_arguments(S "DISK" "COST" "LABELS;ENVIRONMENT" ${ARGN})
+  cmake_parse_arguments(S "DISK" "" "LABELS;ENVIRONMENT" ${ARGN})
   if(TARGET ${program})
     foreach(label ${S_LABELS})
-      if(NOT TARGET suites_${label})
-        add_custom_target(suites_${label})
-      endif()
-      add_dependencies(suites_${label} ${program})
+      aerolith_build_for_label(${label} ${program})
     endforeach()
     set(program $<TARGET_FILE:${program}>)
   endif()
   if(S_DISK)
     list(APPEND S_ENVIRONMENT AEROLITH_TEST_TMPFS=)
   endif()
-  if(NOT S_COST)
-    set(S_COST 1)
-  endif()
-  set(timeout 1200)
-  if(NOT CMAKE_BUILD_TYPE STREQUAL "Release")
-    set(timeout 5400)
-  endif()
   add_test(NAME ${name} COMMAND ${CMAKE_SOURCE_DIR}/tests/harness/isolate.sh ${program} ${S_UNPARSED_ARGUMENTS})
-  set_tests_properties(${name} PROPERTIES TIMEOUT ${timeout} COST ${S_COST} SKIP_RETURN_CODE 77
-    LABELS "${S_LABELS}" ENVIRONMENT "${S_ENVIRONMENT}")
+  set_tests_properties(${name} PROPERTIES SKIP_RETURN_CODE 77 LABELS "${S_LABELS}" ENVIRONMENT "${S_ENVIRONMENT}")
+  aerolith_schedule(${name})
+endfunction()
+
+# aerolith_sanitized_suite(<preset> <name> <program> <options of aerolith_suite>): adds the suite <preset>.<name>, which
+# runs the program of the build of a sanitizer preset. The program may link only the layers up to `txn`.
+function(aerolith_sanitized_suite preset name program)
+  file(RELATIVE_PATH folder ${CMAKE_BINARY_DIR} ${CMAKE_CURRENT_BINARY_DIR})
+  aerolith_build_for_label(${preset} ${program})
+  aerolith_suite(${preset}.${name} ${CMAKE_SOURCE_DIR}/build/${preset}/${folder}/${program} ${ARGN} LABELS ${preset})
 endfunction()

@@ -1,17 +1,11 @@
 # Compiler flags, sanitizers, ccache and a fast linker. Included before any target exists.
 find_program(CCACHE ccache)
-if(CCACHE)
-  # Precompiled headers need the sloppiness options. CCACHE_BASEDIR makes paths relative, so that clones share the
-  # cache.
-  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_COMMAND} -E env CCACHE_SLOPPINESS=pch_defines,time_macros,include_file_mtime,include_file_ctime
-      CCACHE_BASEDIR=${CMAKE_SOURCE_DIR} CCACHE_NOHASHDIR=1 ${CCACHE})
-  if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    add_compile_options(-fpch-preprocess)
-  endif()
+if(CCACHE AND CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  set(CMAKE_CXX_COMPILER_LAUNCHER ${CMAKE_CURRENT_LIST_DIR}/compile.sh ${CMAKE_SOURCE_DIR})
 endif()
 find_program(MOLD mold)
 find_program(LLD ld.lld)
-if(MOLD AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" OR MOLD AND CMAKE_CXX_COMPILER_ID MATCHES "Clang")
+if(MOLD)
   add_link_options(-fuse-ld=mold)
 elseif(LLD)
   add_link_options(-fuse-ld=lld)
@@ -35,20 +29,35 @@ if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
   add_compile_options(-Wno-subobject-linkage)
   # By default, GCC's garbage collector starts at 128 MB, which costs about 6 % of a batch's compile time.
   add_compile_options(--param=ggc-min-heapsize=786432)
+else()
+  # libstdc++ 12 calls its own deprecated get_temporary_buffer.
+  add_compile_options(-Wno-deprecated-declarations)
+  # A designated initializer omits the fields that keep their defaults.
+  add_compile_options(-Wno-missing-designated-field-initializers)
 endif()
 
-set(AEROLITH_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread")
+# The options of code that is never hot, and of most test code. Such code uses the precompiled headers of optimized
+# code, which Clang must be told to accept; Ninja keeps them up to date. GCC cannot, and so optimizes everything.
+if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang")
+  # Hidden, so that shared libraries do not call these copies of inline functions instead of their own.
+  set(AEROLITH_UNOPTIMIZED -O0 -fvisibility-inlines-hidden "SHELL:-Xclang -fno-validate-pch")
+  # The options of code without tight loops over rows. Clang's default inlining makes it larger, and slower to compile.
+  set(AEROLITH_COMPACT -fno-unroll-loops -fno-slp-vectorize -mllvm=-inline-threshold=75 -mllvm=-inlinehint-threshold=150)
+endif()
+
+set(AEROLITH_SANITIZE "" CACHE STRING "Comma-separated sanitizers: address,undefined or thread (Clang only)")
 if(AEROLITH_SANITIZE)
   # UBSan continues after a report, so one run finds them all; tests/harness/isolate.sh then fails the suite.
   # ASan covers the object-size check.
-  add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -fno-sanitize=object-size -Og -g1)
+  add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -fno-sanitize=object-size -O1 -g1)
   add_link_options(-fsanitize=${AEROLITH_SANITIZE})
-  # With GCC's shared runtimes, UBSan ignores log_path when ASan is loaded too.
-  add_link_options("$<$<CXX_COMPILER_ID:GNU>:-static-libasan;-static-libubsan>")
-endif()
-
-if(AEROLITH_SANITIZE OR CMAKE_BUILD_TYPE STREQUAL "Debug")
-  add_compile_definitions(AEROLITH_DEBUG_ASSERTS)
+  # The sources test GCC's macros, which Clang does not define.
+  if(AEROLITH_SANITIZE MATCHES "thread")
+    add_compile_definitions(__SANITIZE_THREAD__)
+    add_link_options(-fno-sanitize-link-c++-runtime)  # Its operator new cannot be replaced.
+  else()
+    add_compile_definitions(__SANITIZE_ADDRESS__)
+  endif()
 endif()
 
 if(AEROLITH_COVERAGE)
@@ -57,7 +66,5 @@ if(AEROLITH_COVERAGE)
 endif()
 
 if(AEROLITH_FUZZ)
-  # The sources test GCC's macro, which clang does not define.
-  add_compile_definitions(__SANITIZE_ADDRESS__)
   add_compile_options(-fsanitize=fuzzer-no-link -fno-sanitize-recover=all)
 endif()

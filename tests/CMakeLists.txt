@@ -2,19 +2,33 @@ include(${CMAKE_SOURCE_DIR}/cmake/AerolithTest.cmake)
 
 aerolith_test_target(doctest_main unit_main.cpp LIBRARY DEPENDS pkg_doctest)
 
-set(base ${CMAKE_SOURCE_DIR}/src)
-file(GLOB_RECURSE sources CONFIGURE_DEPENDS RELATIVE ${base} ${base}/*_test.cpp)
-aerolith_batches(batches NAME unit BASE ${base} SOURCES ${sources}
-  SPLIT_AT cluster/ cluster/replica/t cluster/state/ common/ ddl/ functions/ parser/ planner/ runtime/ storage/ txn/ txn/p types/)
-add_executable(unit_tests ${batches})
-aerolith_unoptimized(unit_tests)
-get_property(libraries GLOBAL PROPERTY AEROLITH_LIBRARIES)
-list(REVERSE libraries)
-target_link_libraries(unit_tests PRIVATE ${libraries} doctest_main)
+# unit_tests(<program> <precompiled header> <files in src/> SPLIT_AT <prefixes>)
+function(unit_tests program header)
+  aerolith_batches(batches NAME ${program} BASE ${CMAKE_SOURCE_DIR}/src SOURCES ${ARGN})
+  add_executable(${program} ${batches})
+  target_compile_options(${program} PRIVATE ${AEROLITH_UNOPTIMIZED})
+  target_link_libraries(${program} PRIVATE doctest_main enable_asserts)
+  aerolith_use_precompiled_header(${program} ${header})
+endfunction()
+
+# The layers up to `txn` have their own program, which is cheap to build with a sanitizer.
+file(GLOB_RECURSE upper CONFIGURE_DEPENDS RELATIVE ${CMAKE_SOURCE_DIR}/src ${CMAKE_SOURCE_DIR}/src/*_test.cpp)
+aerolith_files_with_prefixes(lower "${upper}" common/ runtime/ security/ types/ storage/ cluster/ txn/)
+list(REMOVE_ITEM upper ${lower})
+unit_tests(lower_unit_tests txn ${lower} SPLIT_AT cluster/replica/t cluster/state/ common/ storage/ txn/ txn/p types/)
+target_link_libraries(lower_unit_tests PRIVATE aerolith_txn)
+unit_tests(upper_unit_tests session ${upper} SPLIT_AT ddl/ functions/ parser/ planner/)
+aerolith_link_layers(upper_unit_tests)
 # prediction_test.cpp looks for costly decisions in the generated parser. The path is relative to the test program.
-target_compile_definitions(unit_tests PRIVATE AEROLITH_GENERATED_SQL_PARSER="../src/parser/antlr/aerolith_sql_grammar/SqlParser.cpp")
-aerolith_suite(unit unit_tests COST 60 LABELS quick sanitize)
+target_compile_definitions(upper_unit_tests PRIVATE AEROLITH_GENERATED_SQL_PARSER="../src/parser/antlr/aerolith_sql_grammar/SqlParser.cpp")
+aerolith_suite(unit.lower lower_unit_tests LABELS quick)
+aerolith_suite(unit.upper upper_unit_tests LABELS quick)
+aerolith_sanitized_suite(asan-ubsan unit lower_unit_tests)
+aerolith_sanitized_suite(tsan unit lower_unit_tests)
 
 foreach(folder harness api cluster demo drivers dump examples fuzz isolation kill limits operations psql random replication sim sql storage tidy wire)
   add_subdirectory(${folder})
 endforeach()
+
+get_property(suites GLOBAL PROPERTY AEROLITH_SUITES)
+file(WRITE ${CMAKE_BINARY_DIR}/suites.txt "${suites}")  # for tests/tidy

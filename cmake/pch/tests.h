@@ -1,7 +1,6 @@
 #pragma once
 
 // Precompiled for test programs.
-#include <filesystem>
 #include <fstream>
 #include <future>
 #include <random>

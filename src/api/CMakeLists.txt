@@ -1,6 +1,8 @@
 aerolith_package(jwt HEADER jwt/algorithm.hpp)
 aerolith_library(api DEPENDS aerolith_wire aerolith_session pkg_curl pkg_jwt
-  PCH catalog SPLIT_AT graphql grpc http)
+  PCH session
+  SPLIT_AT graphql/ rest/
+  COLD rest/openapi/ schema/lineage schema/model_builder)
 
 aerolith_antlr(aerolith_graphql_grammar NAMESPACE aerolith::graphql_syntax
   LEXER ${CMAKE_SOURCE_DIR}/grammar/GraphQlLexer.g4

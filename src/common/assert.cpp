@@ -16,7 +16,14 @@ const char* in_tree(const char* file) {
     return source ? source + 1 : file;
 }
 
+bool is_set(const char* variable) {
+    const char* value = std::getenv(variable);
+    return value && std::strcmp(value, "1") == 0;
+}
+
 }  // namespace
+
+const bool detail::kDebugAsserts = is_set("AEROLITH_DEBUG_ASSERTS");
 
 void assertion_failed(const char* condition, const char* file, int line) {
     if (can_end_statement()) {

@@ -10,12 +10,15 @@ namespace aerolith {
 /// code, and on the node's background threads. See common/statement_boundary.h.
 [[noreturn]] void assertion_failed(const char* condition, const char* file, int line);
 
-/// Whether DEBUG_ASSERT evaluates its condition.
-#ifdef AEROLITH_DEBUG_ASSERTS
-inline constexpr bool kDebugAsserts = true;
-#else
-inline constexpr bool kDebugAsserts = false;
-#endif
+namespace detail {
+extern const bool kDebugAsserts;
+}
+
+/// Returns whether DEBUG_ASSERT evaluates its condition: whether the process started with the environment variable
+/// AEROLITH_DEBUG_ASSERTS=1. May return false during static initialization.
+inline bool debug_asserts_enabled() {
+    return detail::kDebugAsserts;
+}
 
 }  // namespace aerolith
 
@@ -27,10 +30,12 @@ inline constexpr bool kDebugAsserts = false;
     } while (false)
 #define UNREACHABLE() ::aerolith::assertion_failed("unreachable", __FILE__, __LINE__)
 
-/// An ASSERT for debug and sanitizer builds, used for documented preconditions and expensive checks. Other builds
-/// type-check the condition without evaluating it, so the program must not depend on its side effects.
-#define DEBUG_ASSERT(...)                                                   \
-    do {                                                                    \
-        if (::aerolith::kDebugAsserts && !(__VA_ARGS__))                    \
-            ::aerolith::assertion_failed(#__VA_ARGS__, __FILE__, __LINE__); \
+/// An ASSERT for documented preconditions and expensive checks. Every build contains it, and every test enables it; see
+/// debug_asserts_enabled(). The program must not depend on side effects of the condition.
+#define DEBUG_ASSERT(...)                                                       \
+    do {                                                                        \
+        if (::aerolith::debug_asserts_enabled()) [[unlikely]] {                 \
+            if (!(__VA_ARGS__))                                                 \
+                ::aerolith::assertion_failed(#__VA_ARGS__, __FILE__, __LINE__); \
+        }                                                                       \
     } while (false)

@@ -11,7 +11,7 @@ namespace aerolith {
 TEST_CASE("DEBUG_ASSERT evaluates its condition only when debug assertions are enabled") {
     int evaluations = 0;
     DEBUG_ASSERT(++evaluations > 0);
-    CHECK(evaluations == (kDebugAsserts ? 1 : 0));
+    CHECK(evaluations == (debug_asserts_enabled() ? 1 : 0));
 }
 
 TEST_CASE("is_held is true only on the thread that locked the mutex") {

@@ -16,31 +16,56 @@ extern const char __stop_vital_text[] __attribute__((weak));
 namespace aerolith {
 namespace {
 
-/// Reads the exception table that GCC makes for a function (LSDA; "Exception Handling Tables" by
-/// Ian Lance Taylor describes it).
+/// Reads the exception table of a function (LSDA; "Exception Handling Tables" by Ian Lance Taylor describes it).
 class CallSites {
   public:
     explicit CallSites(const std::uint8_t* table) : at_(table) {}
 
-    /// Returns whether an exception can propagate through the call at `call_offset`. The C++ runtime terminates the
-    /// process if the table does not list the call, which is how noexcept is implemented.
+    /// Returns whether an exception is certain to propagate through the call at `call_offset`. To implement noexcept,
+    /// GCC omits the call from the table, and Clang gives it a catch-all handler that terminates the process.
     bool let_pass(std::uint64_t call_offset) {
         constexpr std::uint8_t kOmitted = 0xFF;
-        if (*at_++ != kOmitted) return false;  // explicit landing pad base: not GCC's
-        if (*at_++ != kOmitted) read_uleb();
-        encoding_ = *at_++;
+        if (*at_++ != kOmitted) return false;  // an explicit landing pad base: neither compiler's
+        type_encoding_ = *at_++;
+        if (type_encoding_ != kOmitted) {
+            const std::uint64_t distance = read_uleb();
+            types_end_ = at_ + distance;
+        }
+        const std::uint8_t encoding = *at_++;
         const std::uint64_t length = read_uleb();
         for (const std::uint8_t* end = at_ + length; at_ < end;) {
-            const std::uint64_t start = read_number(), size = read_number();
-            read_number();  // landing pad
-            read_uleb();    // action
+            const std::uint64_t start = read_number(encoding), size = read_number(encoding);
+            read_number(encoding);  // landing pad
+            const std::uint64_t action = read_uleb();
             if (call_offset < start) return false;
-            if (call_offset < start + size) return true;
+            if (call_offset < start + size) return action == 0 || !catches_all(end + action - 1);
         }
         return false;
     }
 
   private:
+    /// Returns whether the chain of actions that begins at `action` has a handler without a type.
+    bool catches_all(const std::uint8_t* action) {
+        const std::int64_t type_bytes = (type_encoding_ & 0x07) == 0x03 ? 4 : 8;
+        for (;;) {
+            at_ = action;
+            const std::int64_t type = read_sleb();  // 0 for a cleanup
+            const std::uint8_t* link = at_;
+            const std::int64_t next = read_sleb();
+            if (type > 0) {
+                at_ = types_end_ - type * type_bytes;
+                if (read_number(type_encoding_) == 0) return true;
+            }
+            if (next == 0) return false;
+            action = link + next;
+        }
+    }
+    std::int64_t read_sleb() {
+        const std::uint8_t* first = at_;
+        const std::uint64_t bits = read_uleb();
+        const auto unused = 64 - 7 * (at_ - first);
+        return static_cast<std::int64_t>(bits << unused) >> unused;
+    }
     std::uint64_t read_uleb() {
         std::uint64_t value = 0;
         for (int shift = 0;; shift += 7) {
@@ -56,8 +81,9 @@ class CallSites {
         at_ += sizeof value;
         return value;
     }
-    std::uint64_t read_number() {
-        switch (encoding_ & 0x0F) {
+    /// Reads a number in a DW_EH_PE encoding, without extending its sign.
+    std::uint64_t read_number(std::uint8_t encoding) {
+        switch (encoding & 0x07) {
             case 0x01:
                 return read_uleb();
             case 0x02:
@@ -70,7 +96,8 @@ class CallSites {
     }
 
     const std::uint8_t* at_;
-    std::uint8_t encoding_ = 0;
+    const std::uint8_t* types_end_ = nullptr;  ///< the type table grows downwards from here
+    std::uint8_t type_encoding_ = 0;
 };
 
 template <class Function>

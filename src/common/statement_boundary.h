@@ -13,7 +13,8 @@ struct StatementFailure {
 };
 
 /// Returns whether an exception thrown by the caller would reach a guarded() without unwinding through a noexcept
-/// function, a destructor, vital code, or code without unwind tables. Walks the stack, which takes a few microseconds.
+/// function, a destructor, a `catch (...)`, vital code, or code without unwind tables. Walks the stack, which takes a
+/// few microseconds.
 ///
 /// Vital code is a critical section: interrupting it would leave shared state inconsistent. It comprises the folders
 /// that call aerolith_vital() in their CMakeLists.txt and any code that runs inside vital().

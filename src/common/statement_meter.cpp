@@ -137,7 +137,7 @@ void stop_point() {
     aerolith::StatementMeter* meter = aerolith::running_meter;
     if (meter && meter->needs_check(size)) [[unlikely]]
         meter->look(size);
-#if defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
+#if defined(__SANITIZE_ADDRESS__)
     // The sanitizer's own operator, so that it still matches each delete with its new.
     void* block = operator new(size, std::nothrow);
 #else
@@ -148,7 +148,7 @@ void stop_point() {
     if (meter) meter->fail_allocation(size);
     throw std::bad_alloc();
 }
-#if !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
+#if !defined(__SANITIZE_ADDRESS__)
 [[gnu::noinline]] void* operator new[](std::size_t size) {
     return operator new(size);
 }

@@ -1,2 +1,2 @@
-aerolith_library(copy DEPENDS aerolith_ddl aerolith_portal
-  PCH catalog)
+aerolith_library(copy TIGHT_LOOPS DEPENDS aerolith_ddl aerolith_portal
+  PCH executor)

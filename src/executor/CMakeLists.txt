@@ -1,5 +1,5 @@
-aerolith_library(executor DEPENDS aerolith_planner aerolith_jobs pkg_hnswlib pkg_lz4 pkg_zstd
-  PCH catalog
-  SPLIT_AT expression/ joins/ overflow/ spill/ vectors/
+aerolith_library(executor TIGHT_LOOPS DEPENDS aerolith_planner aerolith_jobs pkg_hnswlib pkg_lz4 pkg_zstd
+  PCH executor
+  SPLIT_AT foreign_keys/ operators/ parallel/
   SEPARATE vectors/graph.cpp)
 aerolith_always_optimize(vectors/graph.cpp)

@@ -1,5 +1,5 @@
 aerolith_library(extensions DEPENDS aerolith_catalog pkg_crypt pkg_zlib OpenSSL::Crypto
-  SPLIT_AT intarray/ pgcrypto/ vector/
+  PCH functions
   SEPARATE vector/code_distances.cpp)
 aerolith_always_optimize(vector/code_distances.cpp)
 target_link_libraries(aerolith_extensions PRIVATE postgresql_facts)

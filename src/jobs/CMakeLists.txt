@@ -1,1 +1,2 @@
-aerolith_library(jobs DEPENDS aerolith_txn)
+aerolith_library(jobs DEPENDS aerolith_txn
+  PCH txn)

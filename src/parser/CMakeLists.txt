@@ -11,5 +11,7 @@ aerolith_antlr(aerolith_plpgsql_grammar NAMESPACE aerolith::plpgsql
   TOKENS_OF aerolith_sql_grammar
   PARSER ${CMAKE_SOURCE_DIR}/grammar/PlPgSqlParser.g4)
 aerolith_library(parser DEPENDS aerolith_common aerolith_sql_grammar aerolith_jsonpath_grammar aerolith_plpgsql_grammar
-  SPLIT_AT build/m)
+  COLD build/administration build/alter build/backup build/constraints build/create_ build/definitions build/foreign
+    build/grants build/job build/language build/objects build/operator_classes build/policies build/publications
+    build/routines build/rules build/statistics build/subscriptions build/tablespaces build/text_search build/user_types)
 target_link_libraries(aerolith_parser PRIVATE aerolith_types)

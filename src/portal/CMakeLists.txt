@@ -1,2 +1,2 @@
 aerolith_library(portal DEPENDS aerolith_executor
-  PCH catalog)
+  PCH executor)

@@ -2,8 +2,7 @@ aerolith_library(runtime DEPENDS aerolith_common Boost::headers Boost::context T
   SEPARATE fiber.cpp)
 aerolith_vital(runtime)
 if(AEROLITH_SANITIZE MATCHES "thread")
-  target_compile_options(aerolith_runtime PUBLIC -Wno-tsan)  # Asio's fences, which the sanitizer does not model
   # Its functions are entered on one fiber and left on another: the sanitizer's own stacks of calls would run empty.
   set_source_files_properties(fiber.cpp PROPERTIES SKIP_PRECOMPILE_HEADERS ON
-    COMPILE_OPTIONS "$<$<CXX_COMPILER_ID:GNU>:--param=tsan-instrument-func-entry-exit=0>")
+    COMPILE_OPTIONS "-mllvm;-tsan-instrument-func-entry-exit=0")
 endif()

@@ -1,5 +1,6 @@
 aerolith_library(server DEPENDS aerolith_api aerolith_wire aerolith_sysviews aerolith_session pkg_spdlog
-  PCH catalog)
+  PCH session
+  COLD api_option backup certificate cluster completion decrypt demo doc migrate program re server service start ver)
 aerolith_package(cli11 HEADER CLI/CLI.hpp)
 target_link_libraries(aerolith_server PRIVATE pkg_cli11 pkg_pq pkg_curl pkg_sodium)
 target_compile_definitions(aerolith_server PRIVATE AEROLITH_VERSION="${PROJECT_VERSION}")
@@ -19,7 +20,7 @@ target_link_libraries(aerolith_server PRIVATE aerolith_build_info)
 
 add_executable(aerolith main.cpp)
 set_target_properties(aerolith PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${CMAKE_BINARY_DIR})
-target_link_libraries(aerolith PRIVATE aerolith_server)
+aerolith_link_layers(aerolith)
 if(NOT AEROLITH_SANITIZE)  # sanitizers bring an allocator of their own
   target_link_libraries(aerolith PRIVATE pkg_jemalloc)
 endif()

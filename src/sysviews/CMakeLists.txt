@@ -1,4 +1,4 @@
 aerolith_library(sysviews DEPENDS aerolith_session
-  PCH catalog
-  SPLIT_AT pg_catalog/)
+  PCH session
+  COLD aerolith/ information_schema/)
 target_link_libraries(aerolith_sysviews PRIVATE postgresql_facts)

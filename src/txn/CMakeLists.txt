@@ -1,5 +1,6 @@
 aerolith_library(txn DEPENDS aerolith_cluster pkg_absl
-  SPLIT_AT locks/ prepared/
+  PCH txn
+  SPLIT_AT groups/group_leader leader/ locks/
   SEPARATE writes/write_buffer.cpp)
 aerolith_vital(txn)
 # Abseil's assertions compare every key three times.

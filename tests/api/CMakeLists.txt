@@ -2,5 +2,5 @@
 file(GLOB scripts CONFIGURE_DEPENDS *_test.py)
 foreach(script ${scripts})
   string(REGEX REPLACE ".*/(.*)_test\\.py$" "\\1" name ${script})
-  aerolith_suite(api.${name} /usr/bin/python3 -B ${script} ${server} COST 10)
+  aerolith_suite(api.${name} /usr/bin/python3 -B ${script} ${server} LABELS sanitize)
 endforeach()

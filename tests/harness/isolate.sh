@@ -20,12 +20,14 @@ TMPDIR=$(mktemp -d "${AEROLITH_TEST_TMPFS:-${TMPDIR:-/tmp}}/suite-XXXXXX") || ex
 export TMPDIR
 chmod 1777 "$TMPDIR"  # PostgreSQL runs as another user.
 
+export AEROLITH_DEBUG_ASSERTS=${AEROLITH_DEBUG_ASSERTS:-1}
+
 common=log_path=$TMPDIR/sanitizer:allocator_may_return_null=1
 export ASAN_OPTIONS=$common:handle_abort=1:malloc_context_size=10:${ASAN_OPTIONS:-}
 export UBSAN_OPTIONS=$common:print_stacktrace=1:${UBSAN_OPTIONS:-}
 export TSAN_OPTIONS=$common:handle_abort=1:suppressions=$tests/tsan.supp:${TSAN_OPTIONS:-}
 
-# `./dev package` tests another server binary than the one that the suites name.
+# `./dev package` and `./dev sanitize` test another server binary than the one that the suites name.
 command=()
 for word; do
     [[ $word == */aerolith && ! -d $word ]] && word=${AEROLITH_TEST_BINARY:-$word}

@@ -9,7 +9,7 @@ aerolith_suite(cluster.isolation isolation_runner --server cluster
   --binary ${server} ${cluster_specs} LABELS sanitize package
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 file(GLOB oracle_specs CONFIGURE_DEPENDS *.spec lone_node/*.spec)  # without newer/
-aerolith_suite(oracle.isolation isolation_runner --server postgres ${oracle_specs} COST 50)
+aerolith_suite(oracle.isolation isolation_runner --server postgres ${oracle_specs})
 # In byzantine mode the replicas must reject no commit that an honest leader has ordered.
 set(byzantine_specs lost_update new_indexes own_new_index shifted_keys unique_key_reuse upserts waited_ddl write_skew)
 list(TRANSFORM byzantine_specs REPLACE ".+" "${CMAKE_CURRENT_SOURCE_DIR}/\\0.spec")
@@ -20,11 +20,10 @@ foreach(kind aerolith cluster)
   aerolith_suite(isolation.spilling.${kind} isolation_runner --server ${kind} --binary ${server} ${CMAKE_CURRENT_SOURCE_DIR}/many_row_locks.spec
     --option=--write-memory=16KB LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 endforeach()
-# Neighbouring keys in different commit groups. Each suite runs a quarter of the files, because shard moves slow down
+# Neighbouring keys in different commit groups. Each suite runs a sixth of the files, because shard moves slow down
 # while the key ranges of dropped tables accumulate.
-foreach(quarter RANGE 3)
-  math(EXPR turn "${quarter} % 3")
-  aerolith_suite(cluster.isolation.groups.${quarter} isolation_runner --server cluster --binary ${server}
-    ${cluster_specs} --sample ${quarter}/4 COST 60 LABELS turn${turn}
+foreach(slice RANGE 5)
+  aerolith_suite(cluster.isolation.groups.${slice} isolation_runner --server cluster --binary ${server}
+    ${cluster_specs} --sample ${slice}/6
     ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1)
 endforeach()

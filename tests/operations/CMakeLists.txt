@@ -6,10 +6,10 @@ set(names
 aerolith_test_target(operations *.cpp DEPENDS test_harness pkg_curl)
 target_compile_definitions(operations PRIVATE AEROLITH_TESTS="${CMAKE_SOURCE_DIR}/tests")
 foreach(name ${names})
-  aerolith_suite(operations.${name} operations ${server} ${name} COST 50)
+  aerolith_suite(operations.${name} operations ${server} ${name})
 endforeach()
 aerolith_suite(operations.every_function operations ${server} every_function LABELS sanitize)
-aerolith_suite(operations.encryption /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/encryption_test.py ${server} COST 30)
+aerolith_suite(operations.encryption /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/encryption_test.py ${server})
 aerolith_suite(operations.full_disk ${CMAKE_CURRENT_SOURCE_DIR}/full_disk.sh ${server})
 aerolith_suite(operations.connection_limits
   with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/connection_limits.sh)

@@ -12,9 +12,9 @@ list(REMOVE_DUPLICATES folders)
 foreach(folder ${folders})
   file(GLOB files CONFIGURE_DEPENDS ${CMAKE_CURRENT_SOURCE_DIR}/${folder}/*.slt)
   string(REPLACE "/" "." name ${folder})
-  aerolith_suite(sql.${name} sql_runner --binary ${server} ${files} COST 90 LABELS quick sanitize package)
+  aerolith_suite(sql.${name} sql_runner --binary ${server} ${files} LABELS quick sanitize package)
   if(folder MATCHES "^pg")
-    aerolith_suite(oracle.${name} sql_runner --server postgres ${files} COST 80)
+    aerolith_suite(oracle.${name} sql_runner --server postgres ${files})
   endif()
 endforeach()
 
@@ -35,11 +35,6 @@ set(placed ${CMAKE_CURRENT_SOURCE_DIR}/aerolith/replicas.slt ${CMAKE_CURRENT_SOU
 list(REMOVE_ITEM replicated ${placed})
 aerolith_suite(cluster.sql.placed sql_runner --server cluster --binary ${server} ${placed}
                LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
-# As one suite, it would come close to the time limit. An unplanned election would skip sequence values.
-foreach(third 0 1 2)
-  aerolith_suite(cluster.sql.${third} sql_runner --server cluster --binary ${server} --sample ${third}/3 ${replicated}
-    COST 100 LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=10)
-endforeach()
 
 # Writes, locks and queued events on disk, in each way of committing.
 foreach(kind aerolith cluster byzantine)
@@ -47,18 +42,15 @@ foreach(kind aerolith cluster byzantine)
     --option=--write-memory=16KB --option=--work-mem=65536 LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 endforeach()
 
-# Further configurations, each in three suites. `./dev test` runs one third, chosen by the commit; `--full` runs all.
-# The thirds differ in cost, so each configuration starts its rotation at another one.
-set(offset 0)
-set(slices 3)
+# Each configuration is divided into six suites, of which tests/costs.txt gives one to each turn.
+set(slices 6)
 function(configuration name)
-  foreach(turn 0 1 2)
-    math(EXPR third "(${turn} + ${offset}) % 3")
-    aerolith_suite(${name}.${third} sql_runner --binary ${server} --sample ${third}/${slices} ${ARGN} COST 100 LABELS turn${turn})
+  foreach(slice RANGE 5)
+    aerolith_suite(${name}.${slice} sql_runner --binary ${server} --sample ${slice}/${slices} ${ARGN})
   endforeach()
-  math(EXPR offset "${offset} + 1")
-  return(PROPAGATE offset)
 endfunction()
+# Three nodes. An unplanned election would skip sequence values.
+configuration(cluster.sql --server cluster ${replicated} LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=10)
 set(corpus ${CMAKE_CURRENT_SOURCE_DIR}/pg)
 # Every sort and hash spills to disk, and so do the writes and locks of all but small transactions.
 # With --tiny-segments every scan builds and reads column segments of 100 rows.
@@ -74,11 +66,11 @@ configuration(cluster.sql.tiny_shards --server cluster ${corpus}
   --option=--shard-size=64KB --option=--tiny-segments
   ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5 "PGOPTIONS=-c aerolith.default_replicas=1 -c aerolith.min_online_alter_size=0")
 # Distributed plans wherever they are possible, over keys in three commit groups. Each new table moves keys, which is
-# slow, so the three suites cover half of the files.
-set(slices 6)
+# slow, so the six suites cover half of the files.
+set(slices 12)
 configuration(cluster.scattered --server cluster ${corpus} --option=--tiny-segments ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5
   AEROLITH_COMMIT_GROUPS=3 AEROLITH_SCATTER_KEYS=1
   "PGOPTIONS=-c aerolith.min_distributed_scan_size=0 -c aerolith.distributed_setup_cost=0 -c aerolith.distributed_tuple_cost=0")
-set(slices 3)
+set(slices 6)
 # Repeated failover, with clients on the other nodes. A node that registers late with the new leader loses its locks.
 configuration(cluster.sql.kill_leader --server cluster --kill-leader 2 ${replicated} ENVIRONMENT AEROLITH_TIMEOUT_SCALE=3)

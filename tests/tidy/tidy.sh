@@ -1,8 +1,8 @@
 #!/bin/bash
-# The rules of the house that a machine can check: `tidy.sh <source folder>`. Prints each breach as
-# file:line: what, then "N passed, M failed" (rules).
+# The rules of the house that a machine can check: `tidy.sh <source folder> <configured build folder>`. Prints each
+# breach as file:line: what, then "N passed, M failed" (rules).
 set -uo pipefail
-cd "$1" || exit
+build=$(realpath -e "${2:?usage: tidy.sh <source folder> <configured build folder>}") && cd "$1" || exit
 readonly here=tests/tidy
 passed=0 failed=0
 
@@ -111,6 +111,15 @@ rule "THIRD_PARTY.md lists every package that building or running needs" "$(grep
     | while read -r place package _; do
         grep -qF "\`$package\`" THIRD_PARTY.md || echo "packages.txt:${place%:*}: $package is not in THIRD_PARTY.md"
     done)"
+
+rule "Every suite has a measured cost, and every turn fits the budget (tests/costs.txt)" \
+    "$(awk -f "$here/budget.awk" "$build/suites.txt" tests/costs.txt 2>&1)"
+
+rule "A unity batch has at most 10,000 lines: add a prefix to SPLIT_AT" "$(cat "$build"/src/*/translation_units.txt \
+    | grep /batches/ | while read -r batch; do
+        lines=$(sed -E 's|#include "(.*)"|src/\1|' "$batch" | xargs cat | wc -l)
+        [[ $lines -le 10000 ]] || echo "$batch: $lines lines"
+    done 2>&1)"
 
 echo "$passed passed, $failed failed"
 [[ $failed -eq 0 ]]

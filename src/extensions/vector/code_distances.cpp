@@ -36,7 +36,7 @@ float comparable(float sum) {
 }
 
 template <Term term>
-float dense_sum(std::string_view a, std::string_view b) {
+[[gnu::always_inline]] inline float dense_sum(std::string_view a, std::string_view b) {
     const auto add = [&](Floats& sum, std::size_t at) {
         Floats left, right;
         std::memcpy(&left, a.data() + at, sizeof left);

@@ -123,7 +123,7 @@ Result<Rows> each_lexeme(EvalContext&, Arguments arguments) {
         ArrayBuilder positions(type_oid::kInt2), weights(type_oid::kText);
         for (auto [at, weight] : lexeme.positions) {
             positions.add(Datum::of(static_cast<std::int16_t>(at)));
-            weights.add(Datum::of(std::string_view("DCBA" + weight, 1)));
+            weights.add(Datum::of(std::string_view("DCBA").substr(weight, 1)));
         }
         auto unless_empty = [](const ArrayBuilder& array, Oid type) {
             return array.size() > 0 ? array_value(array, type) : Value::null({type});

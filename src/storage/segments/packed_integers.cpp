@@ -36,20 +36,20 @@ struct Unpacker {
         store_little(out + i * sizeof(T), static_cast<T>(least + distance));
     }
     /// `at(row)` returns the row's offset from the minimum.
-    void each(auto at, std::size_t first = 0) const {
+    [[gnu::always_inline]] void each(auto at, std::size_t first = 0) const {
         if (rows.picked)
             for (std::size_t i = first; i < rows.count; ++i) put(i, at(rows.picked[i]));
         else
             for (std::size_t i = first; i < rows.count; ++i) put(i, at(rows.from + i));
     }
     template <class Distance>
-    void whole_bytes() const {
+    [[gnu::always_inline]] void whole_bytes() const {
         each([this](std::size_t row) {
             return load_little<Distance>(bytes + row * sizeof(Distance));
         });
     }
 
-    void loose_bits(std::size_t bits) const {
+    [[gnu::always_inline]] void loose_bits(std::size_t bits) const {
         using Four = std::uint64_t __attribute__((vector_size(32)));
         typedef T Narrow __attribute__((vector_size(4 * sizeof(T))));
         const std::uint64_t mask = (std::uint64_t{1} << bits) - 1;
@@ -65,7 +65,7 @@ struct Unpacker {
         each([&](std::size_t row) { return word_at(bytes, row * bits) & mask; }, together);
     }
 
-    void runs(std::uint32_t count) const {
+    [[gnu::always_inline]] void runs(std::uint32_t count) const {
         auto end_of = [this](std::uint32_t run) {
             return load_little<std::uint32_t>(bytes + run * sizeof(std::uint32_t));
         };
@@ -83,7 +83,7 @@ struct Unpacker {
         }
     }
 
-    void run(const Head& head) const {
+    [[gnu::always_inline]] void run(const Head& head) const {
         if (head.runs > 0) return runs(head.runs);
         switch (head.bits) {
             case 0:

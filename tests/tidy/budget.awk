@@ -1,0 +1,24 @@
+# awk -f budget.awk <suites.txt of the build> tests/costs.txt: prints each breach of the test budget.
+FILENAME == ARGV[1] { is_suite[$1] = 1; next }
+/^#/ || NF == 0 { next }
+$1 == "budget" { budget = $2; next }
+{
+    place = FILENAME ":" FNR ": " $1
+    if (!($1 in is_suite)) print place " is not a suite: delete its entry"
+    if ($1 in has_entry) print place " has two entries"
+    has_entry[$1] = 1
+    if (NF != 4 || $2 !~ /^[1-9][0-9]*$/ || $3 !~ /^[1-9][0-9]*$/ || $4 !~ /^(all|[0-5]+)$/) {
+        print place " needs CPU seconds, wall seconds and turns"
+        next
+    }
+    for (turn = 0; turn < 6; turn++)
+        if ($4 == "all" || index($4, turn)) total[turn] += $2
+}
+END {
+    for (suite in is_suite)
+        if (!(suite in has_entry)) print FILENAME ": " suite " has no entry: run ./dev test --record -R '^" suite "$'"
+    for (turn = 0; turn < 6; turn++)
+        if (total[turn] > budget)
+            print FILENAME ": turn " turn " takes " total[turn] " CPU seconds, and the budget is " budget \
+                ": make suites cheaper, or rotate long variants"
+}
