@@ -53,7 +53,7 @@ def cpu_micros(pid):
     """Returns the CPU time of all threads of a process. /proc has it only in steps of 10 ms."""
     clock = ctypes.c_int()
     if ctypes.CDLL(None).clock_getcpuclockid(pid, ctypes.byref(clock)) != 0:
-        sys.exit(f"scale-out: the node with process ID {pid} has exited")
+        sys.exit(f"bench: the node with process ID {pid} has exited")
     return time.clock_gettime(clock.value) * 1e6
 
 
@@ -65,8 +65,8 @@ def can_disable_polling(binary):
 class Cluster:
     """The processes of `aerolith demo`, or a standalone node. Nodes are numbered from 1."""
 
-    def __init__(self, binary, size, folder):
-        self.nodes, self.folder, self.port = range(1, size + 1), folder, random.randrange(20_000, 28_000)
+    def __init__(self, binary, size, folder, port=None):
+        self.nodes, self.folder, self.port = range(1, size + 1), folder, port or random.randrange(20_000, 28_000)
         self.pids, self.sessions, self.idle = [], [], None
         command = ["start"] if size == 1 else ["demo", f"--nodes={size}"]
         flags = []
@@ -98,7 +98,7 @@ class Cluster:
             psql = ["psql", "-XqAt", "-v", "ON_ERROR_STOP=1", self.conninfo(node)]
             while subprocess.run([*psql, "-c", "SELECT 1"], capture_output=True).returncode != 0:
                 if self.demo.poll() is not None or time.monotonic() > deadline:
-                    sys.exit(f"scale-out: node {node} did not start\n{(self.folder / 'log').read_text()}")
+                    sys.exit(f"bench: node {node} did not start\n{(self.folder / 'log').read_text()}")
                 time.sleep(0.3)
             self.sessions.append(subprocess.Popen(psql, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True))
             self.pids.append(self.demo.pid if len(self.nodes) == 1 else int(subprocess.check_output(
@@ -110,7 +110,7 @@ class Cluster:
         print(f"{text};\n\\echo done", file=session.stdin, flush=True)
         while (line := session.stdout.readline()) != "done\n":
             if not line:
-                sys.exit(f"scale-out: a statement failed on node {node}: {text[:100]}")
+                sys.exit(f"bench: a statement failed on node {node}: {text[:100]}")
             lines.append(line)
         return "".join(lines).strip()
 
@@ -181,7 +181,7 @@ def measure_load(cluster, layout, load, clients, length):
         runs = [subprocess.Popen(["pgbench", "-n", "-Mprepared", f"-c{clients}", f"-t{each}", f"-f{script}",
                                   cluster.conninfo(node, layout)], stdout=subprocess.DEVNULL) for node in cluster.nodes]
         if any([process.wait() for process in runs]):
-            sys.exit(f"scale-out: pgbench failed: {layout}, {load}")
+            sys.exit(f"bench: pgbench failed: {layout}, {load}")
 
     cpu, frames, entries, syncs = cluster.net_work(run, each * clients * len(cluster.nodes))
     busiest = max(cpu) or math.nan  # if background work has distorted the idle measurement

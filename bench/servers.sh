@@ -37,10 +37,7 @@ profile_worst() {
 rounded() { awk -F '|' -v OFS='|' '{ for (i = 1; i <= NF; i++) { sub(/ +$/, "", $i); if ($i ~ /^-?[0-9.]+$/) $i = sprintf("%.9g", $i) } print }' | sort; }
 
 # generate_tpc <tpch or tpcds> <scale>: writes the benchmark's data and queries into $work.
-generate_tpc() {
-    micromamba create --quiet --yes --prefix "$work/duckdb" --override-channels --channel conda-forge python-duckdb=0.10.3 > /dev/null
-    (cd "$work" && duckdb/bin/python "$here/$1/generate.py" "$2")
-}
+generate_tpc() { "$here/generate-tpc.sh" "$1" "$2" "$work"; }
 
 # restart_as_cluster <nodes>: replaces our server with a cluster on consecutive ports, unless <nodes> is 1. Sets the array our_pids.
 restart_as_cluster() {

@@ -10,6 +10,13 @@ SECONDS_PER_WORKLOAD = 0.1
 MAX_RUNS = 300
 
 
+def read_workloads(path):
+    """Returns the name and the SQL of each line of a file such as shop.txt."""
+    with open(path) as file:
+        lines = [line.strip().split(": ", 1) for line in file if line.strip() and not line.startswith("#")]
+    return [(name, f"BEGIN; {sql}; ROLLBACK" if name.startswith("write") else sql) for name, sql in lines]
+
+
 def instance(sql, run):
     return sql.replace("{n}", str(run * 377 % 1000 + 1))
 
@@ -28,15 +35,11 @@ def main(workloads, pattern, our_pid, our_conninfo, their_conninfo):
     servers = Server(our_conninfo, our_pid), Server(their_conninfo)
     ratios = []
     print(f"{'workload':32}{'ours, us':>12}{'PostgreSQL':>12}{'ratio':>8}")
-    with open(workloads) as file:
-        lines = [line.strip().split(": ", 1) for line in file if line.strip() and not line.startswith("#")]
-    for name, sql in lines:
+    for name, sql in read_workloads(workloads):
         if name == "setup":
             for server in servers:
                 server.run(sql)
         elif re.search(pattern, name):
-            if name.startswith("write"):
-                sql = f"BEGIN; {sql}; ROLLBACK"
             (our_rows, ours), (their_rows, theirs) = (measure(server, sql) for server in servers)
             if our_rows != their_rows:
                 sys.exit(f"{name}: {our_rows} rows, but PostgreSQL returns {their_rows}")
@@ -48,4 +51,5 @@ def main(workloads, pattern, our_pid, our_conninfo, their_conninfo):
               f"{sum(r > 3 for r in ratios)} above 3 times, {sum(r > 10 for r in ratios)} above 10 times")
 
 
-main(*sys.argv[1:])
+if __name__ == "__main__":
+    main(*sys.argv[1:])
