@@ -128,6 +128,12 @@ struct Portal {
     Chunk& pass(Chunk& chunk);
 };
 
+/// Fails with 0A000 if Bind has fixed one format per column, and the result now has more columns than formats.
+inline Status check_formats_fit(const Portal& portal, std::size_t columns) {
+    if (portal.formats.size() <= 1 || columns <= portal.formats.size()) return {};
+    return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
+}
+
 using PortalPtr = std::shared_ptr<Portal>;
 
 /// Returns true for the statements that have a plan: SELECT, INSERT, UPDATE, DELETE and MERGE.

@@ -90,12 +90,6 @@ std::vector<Oid> with_own_row_types(std::span<const Oid> types) {
     return own;
 }
 
-/// The cursor of a FETCH or the statement of an EXECUTE can be replaced after Bind has fixed one format per column.
-Status check_formats_fit(const Portal& portal, std::size_t columns) {
-    if (portal.formats.size() <= 1 || columns <= portal.formats.size()) return {};
-    return Error(SqlState::kFeatureNotSupported, "cached plan must not change result type");
-}
-
 /// Adapts the responses of a utility statement to Execute. Drops RowDescription, which Describe has sent. Sends rows in
 /// the portal's formats, or buffers them in the portal.
 class PortalClient final : public ForwardingClient {

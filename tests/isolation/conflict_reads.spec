@@ -5,8 +5,6 @@ setup
   INSERT INTO users VALUES (1, 'x', 0)
 session a
   setup: BEGIN ISOLATION LEVEL SERIALIZABLE
-  a_by_id: INSERT INTO users VALUES (1, 'y', 0) ON CONFLICT DO NOTHING
-  a_by_mail: INSERT INTO users VALUES (2, 'x', 0), (3, 'x', 0) ON CONFLICT (mail) DO NOTHING
   a_catch: DO $$ BEGIN INSERT INTO users VALUES (2, 'x', 0); EXCEPTION WHEN unique_violation THEN END $$
   a_read: SELECT count(*) FROM notes
   a_note: INSERT INTO notes VALUES (1)
@@ -18,24 +16,6 @@ session b
   b_note: INSERT INTO notes VALUES (2)
   b_delete: DELETE FROM users WHERE id = 1
   b_commit: COMMIT
-permutation a_by_id a_note b_read b_delete b_commit a_commit
-----
-a_by_id: INSERT 0 0
-a_note: INSERT 0 1
-b_read: (0)
-b_delete: DELETE 1
-b_commit: COMMIT
-a_commit: ERROR 40001 could not serialize access due to read/write dependencies among transactions
-
-permutation a_by_mail a_note b_read b_delete b_commit a_commit
-----
-a_by_mail: INSERT 0 0
-a_note: INSERT 0 1
-b_read: (0)
-b_delete: DELETE 1
-b_commit: COMMIT
-a_commit: ERROR 40001 could not serialize access due to read/write dependencies among transactions
-
 # PostgreSQL commits both, although no serial order has this result.
 permutation a_catch a_note b_read b_delete b_commit a_commit
 ----

@@ -154,8 +154,10 @@ std::string PathSource::statement() {
         "jsonb_path_query_array", "jsonb_path_query_first",    "jsonb_path_exists",
         "jsonb_path_match",       "jsonb_path_query_array_tz", "jsonb_path_match_tz"};
     std::uint32_t kind = choices_.below(10);
-    if (kind == 9) return "SELECT " + target + " @? " + followed;
-    if (kind == 8) return "SELECT " + target + " @@ " + followed;
+    // The operators take no variables, and PostgreSQL's minor releases differ on an undefined one.
+    const bool has_variable = followed.find("$x") != std::string::npos;
+    if (kind == 9 && !has_variable) return "SELECT " + target + " @? " + followed;
+    if (kind == 8 && !has_variable) return "SELECT " + target + " @@ " + followed;
     if (kind == 7) return "SELECT " + followed + "::jsonpath";
     std::string more = ", " + sql_literal("{\"x\": " + document(1) + "}");
     if (choices_.happens(50)) more += ", true";

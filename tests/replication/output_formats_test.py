@@ -5,7 +5,7 @@ import re
 
 import psycopg2
 
-from servers import Node, Postgres, equal, run_tests
+from servers import PG_BIN, Node, Postgres, equal, run, run_tests
 
 SCHEMA = """
 CREATE SCHEMA "Odd s";
@@ -158,4 +158,10 @@ def prepared(server):
     return server
 
 
-run_tests(prepared(Node()), prepared(Postgres(output_plugin_libraries="pgoutput,test_decoding,wal2json")))
+def postgres_with_plugins():
+    """Since 15.19 a setting lists the permitted output plugins. Earlier releases do not start if it is set."""
+    has_setting = "output_plugin_libraries" in run(PG_BIN / "postgres", "--describe-config")
+    return Postgres(output_plugin_libraries="pgoutput,test_decoding,wal2json") if has_setting else Postgres()
+
+
+run_tests(prepared(Node()), prepared(postgres_with_plugins()))
