@@ -66,7 +66,7 @@ check "a clean tree again" "0 $expected,100230 100239 $three" "$(soak 10 groups)
 check "an unknown mode" 2 "$(soak 10 nonsense)"
 check "a failing mode does not stop the others" "1 $expected,100230 100240 $three" "$(FAIL=100000 soak 1) $(ranges)"
 check "every simulator with fixed seeds has a mode" \
-    "$(sed -nE 's/^aerolith_suite\([a-z.]+ ([a-z_]+( --[a-z-]+)?) [0-9]+ [0-9]+.*/\1/p' "$here/CMakeLists.txt" | sort -u)" \
+    "$(sed -nE 's/^[a-z]+_suite\([a-z.]+ ([a-z_]+( --[a-z-]+)?) [0-9]+ [0-9]+.*/\1/p' "$here/CMakeLists.txt" | sort -u)" \
     "$(sed -E 's/ [0-9]+ [0-9]+$//' "$CALLS" | sort)"
 
 echo "$passed passed, $failed failed"
