@@ -113,11 +113,11 @@ void expect_plans(Cluster& cluster) {
 }
 
 /// Returns the bytes that all nodes have sent, less an allowance for each message. The allowance covers heartbeats,
-/// whose number depends on the elapsed time, and is much smaller than a row of the table `body`.
+/// whose number depends on the elapsed time, and which average 250 bytes. A row of the table `body` has 1,000.
 long bulk_bytes_sent(Cluster& cluster) {
     return std::stol(scalar(cluster, 1,
                             "SELECT sum(value) FILTER (WHERE name = 'peer_bytes_sent') - "
-                            "128 * sum(value) FILTER (WHERE name = 'peer_frames_sent') "
+                            "320 * sum(value) FILTER (WHERE name = 'peer_frames_sent') "
                             "FROM aerolith.node_metrics"));
 }
 
@@ -167,7 +167,7 @@ void expect_no_rows_sent(Cluster& cluster) {
         execute("SELECT max(length(a.pad || b.pad)) FROM body a FULL JOIN body b USING (t)");
         const long sent = bulk_bytes_sent(cluster) - before;
         execute("COMMIT");
-        std::printf("a join of %d kB sends %ld kB\n", 2 * rows, sent / 1000);
+        std::printf("a join of %d kB sends %+ld kB beyond the allowance\n", 2 * rows, sent / 1000);
         expect(sent < 200'000, fmt::format("the join sends its input: {} bytes", sent));
     }
 }
