@@ -195,6 +195,7 @@ def test_initial_scan_outlives_its_snapshot(_):
     wait_until(lambda: [(op, row["id"]) for op, row in changes(received("late"))]
                in ([("d", 1), ("r", 2)], [("r", 1), ("r", 2), ("d", 1)]))
     node.sql(f"CANCEL JOB {job}")
+    node.kill()
 
 
 def test_kafka(node):

@@ -211,7 +211,7 @@ def test_transfers_are_atomic_while_nodes_crash(cluster):
     sums, stopped = [], threading.Event()
 
     def transfer(node, account):
-        while not stopped.is_set():
+        while not stopped.wait(0.01):
             account = account % 19 + 1
             try:
                 sums.append(node.value(f"""UPDATE account SET balance = balance - 1 WHERE id = {account};
