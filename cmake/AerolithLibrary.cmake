@@ -5,7 +5,7 @@
 #   SPLIT_AT    where each unity batch begins (UnityBatches.cmake); tests/tidy limits the size of a batch
 #   COLD        files that run neither for each row nor for each query, and are compiled without optimization
 #   HOT         exceptions to COLD
-#   SEPARATE    files that are compiled alone because they have their own compiler options
+#   SEPARATE    files that are compiled alone, because they have their own compiler options or take long
 #   VECTORIZED  files with loops over plain numbers, which GCC vectorizes fully only at -O3
 #   TIGHT_LOOPS the layer has loops over values, for which the compiler inlines and unrolls as much as it likes
 set_property(GLOBAL PROPERTY AEROLITH_LIBRARIES "")
@@ -78,6 +78,15 @@ endfunction()
 # Compiles a SEPARATE file with -O3 in every build type, for inner loops that are too slow to test otherwise.
 function(aerolith_always_optimize file)
   set_source_files_properties(${file} PROPERTIES COMPILE_OPTIONS -O3 SKIP_PRECOMPILE_HEADERS ON)
+endfunction()
+
+# Sets the options of a SEPARATE file that uses VECTORISED (common/vectorised.h). Clang's clones of a function lose the
+# -m options of the command line, and inline no function that has them (findings/clang-target-clones-lose-options.sh).
+function(aerolith_multiversioned file)
+  aerolith_always_optimize(${file})
+  if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CMAKE_SYSTEM_PROCESSOR STREQUAL "x86_64")
+    set_property(SOURCE ${file} APPEND PROPERTY COMPILE_OPTIONS -mno-sse3 -mno-pclmul)
+  endif()
 endfunction()
 
 # Marks a folder as vital: a failed assertion in it ends the process, whichever layer called it

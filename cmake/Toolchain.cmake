@@ -51,6 +51,8 @@ if(AEROLITH_SANITIZE)
   # ASan covers the object-size check.
   add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -fno-sanitize=object-size -O1 -g1)
   add_link_options(-fsanitize=${AEROLITH_SANITIZE})
+  # Instrumented code is slow to optimize, so only the layers with tight loops are optimized.
+  set(AEROLITH_COMPACT -O0 -Xclang=-fno-validate-pch)
   # The sources test GCC's macros, which Clang does not define.
   if(AEROLITH_SANITIZE MATCHES "thread")
     add_compile_definitions(__SANITIZE_THREAD__)

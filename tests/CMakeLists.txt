@@ -17,7 +17,7 @@ aerolith_files_with_prefixes(lower "${upper}" common/ runtime/ security/ types/ 
 list(REMOVE_ITEM upper ${lower})
 unit_tests(lower_unit_tests txn ${lower} SPLIT_AT cluster/replica/t cluster/state/ common/ storage/ txn/ txn/p types/)
 target_link_libraries(lower_unit_tests PRIVATE aerolith_txn)
-unit_tests(upper_unit_tests session ${upper} SPLIT_AT ddl/ functions/ parser/ planner/)
+unit_tests(upper_unit_tests tests ${upper} SPLIT_AT ddl/ functions/ parser/ planner/)
 aerolith_link_layers(upper_unit_tests)
 # prediction_test.cpp looks for costly decisions in the generated parser. The path is relative to the test program.
 target_compile_definitions(upper_unit_tests PRIVATE AEROLITH_GENERATED_SQL_PARSER="../src/parser/antlr/aerolith_sql_grammar/SqlParser.cpp")

@@ -1,8 +1,8 @@
 aerolith_library(catalog DEPENDS aerolith_functions aerolith_runtime
   PCH functions
-  COLD descriptor_codec references shared_references)
+  COLD references shared_references
+  SEPARATE descriptor_codec.cpp)
 
 aerolith_protobuf(aerolith_catalog_proto ${CMAKE_CURRENT_SOURCE_DIR}/descriptors.proto)
-target_compile_options(aerolith_catalog_proto PRIVATE ${AEROLITH_UNOPTIMIZED})
 target_link_libraries(aerolith_catalog PRIVATE aerolith_catalog_proto)
 target_link_libraries(aerolith_catalog PRIVATE postgresql_facts)

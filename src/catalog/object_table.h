@@ -41,7 +41,7 @@ class ObjectTable {
              at != by_name_.end() && std::get<0>(at->first) == schema &&
              std::get<1>(at->first) == name;
              ++at)
-            found.push_back(at->second);
+            found.push_back(std::static_pointer_cast<const Object>(at->second));
         return found;
     }
     /// Returns the first object with this name in `schema`, or null if there is none.
@@ -71,7 +71,8 @@ class ObjectTable {
 
   private:
     CopyOnWriteMap<Oid, Ptr> by_oid_;
-    CopyOnWriteMap<std::tuple<Oid, std::string, Oid>, Ptr> by_name_;
+    // Untyped, so that all kinds of objects share one instance of the template.
+    CopyOnWriteMap<std::tuple<Oid, std::string, Oid>, std::shared_ptr<const void>> by_name_;
 };
 
 }  // namespace aerolith

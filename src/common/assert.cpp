@@ -30,7 +30,8 @@ void assertion_failed(const char* condition, const char* file, int line) {
         throw StatementFailure{
             error(SqlState::kInternalError, "assertion failed: {} ({}:{})", condition,
                   in_tree(file), line)
-                .hint("This is a bug in the server. Please report it together with the statement.")};
+                .hint(
+                    "This is a bug in the server. Please report it together with the statement.")};
     }
     std::fprintf(stderr, "PANIC: assertion failed: %s (%s:%d)\n", condition, file, line);
     std::abort();

@@ -32,10 +32,9 @@ inline bool debug_asserts_enabled() {
 
 /// An ASSERT for documented preconditions and expensive checks. Every build contains it, and every test enables it; see
 /// debug_asserts_enabled(). The program must not depend on side effects of the condition.
-#define DEBUG_ASSERT(...)                                                       \
-    do {                                                                        \
-        if (::aerolith::debug_asserts_enabled()) [[unlikely]] {                 \
-            if (!(__VA_ARGS__))                                                 \
-                ::aerolith::assertion_failed(#__VA_ARGS__, __FILE__, __LINE__); \
-        }                                                                       \
+#define DEBUG_ASSERT(...)                                                                       \
+    do {                                                                                        \
+        if (::aerolith::debug_asserts_enabled()) [[unlikely]] {                                 \
+            if (!(__VA_ARGS__)) ::aerolith::assertion_failed(#__VA_ARGS__, __FILE__, __LINE__); \
+        }                                                                                       \
     } while (false)

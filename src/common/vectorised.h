@@ -5,8 +5,11 @@
 /// Disabled in sanitizer builds, whose runtime is not yet initialized when the selection runs.
 #if !defined(__x86_64__) || defined(__SANITIZE_ADDRESS__) || defined(__SANITIZE_THREAD__)
 #define VECTORISED
+#elif defined(__clang__) && defined(__SSE4_2__)
+#error "Pass this file to aerolith_multiversioned() in CMakeLists.txt"
 #elif defined(__clang__)
-// Clang rejects `flatten` here, so a large function that contains the loop must be marked always_inline.
+// Clang rejects `flatten` here, so mark a large function that contains the loop as always_inline. Clang 19 also omits
+// inline constructors that only such a function calls, and the link fails.
 #define VECTORISED [[gnu::target_clones("default", "arch=x86-64-v3", "arch=x86-64-v4")]]
 #else
 #define VECTORISED \

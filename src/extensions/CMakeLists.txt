@@ -1,7 +1,7 @@
 aerolith_library(extensions DEPENDS aerolith_catalog pkg_crypt pkg_zlib OpenSSL::Crypto
   PCH functions
   SEPARATE vector/code_distances.cpp)
-aerolith_always_optimize(vector/code_distances.cpp)
+aerolith_multiversioned(vector/code_distances.cpp)
 target_link_libraries(aerolith_extensions PRIVATE postgresql_facts)
 
 # list.cpp defines the functions that the two extension_points.h headers declare, so a program that links

@@ -72,9 +72,9 @@ Status check_vector_memory(Vector& vector, std::size_t rows);
 bool propagate_nulls(std::span<const Vector> arguments, std::size_t count, Vector& out);
 
 template <class P, std::size_t... i>
-[[gnu::always_inline]] inline auto call(typename P::Pointer fn, EvalContext& context, const VectorView* views,
-                                        std::size_t row, std::string& bytes,
-                                        std::index_sequence<i...>) {
+[[gnu::always_inline]] inline auto call(typename P::Pointer fn, EvalContext& context,
+                                        const VectorView* views, std::size_t row,
+                                        std::string& bytes, std::index_sequence<i...>) {
     (void)views;
     (void)row;
     (void)bytes;
@@ -119,7 +119,7 @@ Status for_rows(EvalContext& context, std::span<const Vector> arguments, std::si
         bytes.clear();
         auto invoke = [&] {
             return call<P>(fn, context, views, row, bytes,
-                                    std::make_index_sequence<P::kArguments>());
+                           std::make_index_sequence<P::kArguments>());
         };
         auto store = [&](auto&& result) {
             using R = std::remove_cvref_t<decltype(result)>;

@@ -59,8 +59,8 @@ constexpr const char* kStatements[] = {
     "INSERT INTO ch VALUES (2, 2, 2)",
     "UPDATE p SET c = c + 10",
     "DELETE FROM ch",
-    "MERGE INTO p USING (VALUES (1), (5)) s(n) ON a = n WHEN MATCHED THEN UPDATE SET c = 9 "
-    "WHEN NOT MATCHED THEN INSERT VALUES (n, n)",
+    ("MERGE INTO p USING (VALUES (1), (5)) s(n) ON a = n WHEN MATCHED THEN UPDATE SET c = 9 "
+     "WHEN NOT MATCHED THEN INSERT VALUES (n, n)"),
     "SELECT * FROM p ORDER BY a",
     "SELECT * FROM v ORDER BY a",
     "GRANT SELECT ON p TO PUBLIC",

@@ -39,7 +39,7 @@ Result<MaybeBuiltIn> built_in_function_named(const ast::ObjectReference& referen
     return found;
 }
 
-Result<MaybeBuiltIn> built_in_type_named(const ast::ObjectReference& reference) {
+Result<MaybeBuiltIn> referenced_built_in_type(const ast::ObjectReference& reference) {
     const QualifiedName name(reference.name);
     const TypeInfo* type =
         name.schema.empty() || name.schema == "pg_catalog" ? find_type_by_name(name.name) : nullptr;
@@ -70,7 +70,7 @@ Result<MaybeBuiltIn> find_built_in(ast::ObjectType type, const ast::ObjectRefere
                                    StatementContext& context) {
     if (type == ast::ObjectType::kLanguage)
         return language_named(reference.name.base(), context.catalog());
-    if (type == ast::ObjectType::kType) return built_in_type_named(reference);
+    if (type == ast::ObjectType::kType) return referenced_built_in_type(reference);
     if (type != ast::ObjectType::kFunction && type != ast::ObjectType::kRoutine)
         return MaybeBuiltIn();
     TRY(require_schema_usage(QualifiedName(reference.name).schema, context));

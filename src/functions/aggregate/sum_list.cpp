@@ -256,9 +256,10 @@ struct FloatMoment : FloatMoments {
         constexpr bool kSample =
             statistic == Statistic::kVarianceSample || statistic == Statistic::kDeviationSample;
         if (count == 0 || (kSample && count <= 1)) return out.set_null(row);
-        double result =
-            statistic == Statistic::kAverage ? sum / count : squares / (kSample ? count - 1 : count);
-        if (statistic == Statistic::kDeviationSample || statistic == Statistic::kDeviationPopulation)
+        double result = statistic == Statistic::kAverage ? sum / count
+                                                         : squares / (kSample ? count - 1 : count);
+        if (statistic == Statistic::kDeviationSample ||
+            statistic == Statistic::kDeviationPopulation)
             result = std::sqrt(result);
         out.data<double>()[row] = result;
     }
@@ -309,7 +310,8 @@ struct ExactMoment {
         if (numerator.sign() <= 0) return Numeric::of(0);
         Numeric denominator = TRY(multiply_numerics(count, Numeric::of(sum.count - sample)));
         Numeric variance = TRY(divide_numerics(numerator, denominator));
-        if (statistic == Statistic::kDeviationSample || statistic == Statistic::kDeviationPopulation)
+        if (statistic == Statistic::kDeviationSample ||
+            statistic == Statistic::kDeviationPopulation)
             return sqrt_to_scale(variance, variance.scale);
         return variance;
     }

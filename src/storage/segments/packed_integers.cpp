@@ -1,7 +1,6 @@
 #include "storage/segments/packed_integers.h"
 
 #include <algorithm>
-#include <ranges>
 
 #include "common/vectorised.h"
 #include "types/number_loops.h"
@@ -70,8 +69,14 @@ struct Unpacker {
             return load_little<std::uint32_t>(bytes + run * sizeof(std::uint32_t));
         };
         for (std::uint32_t i = 0; i < rows.count;) {
-            const std::uint32_t run = *std::ranges::partition_point(
-                std::views::iota(0u, count), [&](auto each) { return end_of(each) <= rows[i]; });
+            std::uint32_t run = 0;
+            for (std::uint32_t high = count; run < high;) {
+                const std::uint32_t middle = (run + high) / 2;
+                if (end_of(middle) <= rows[i])
+                    run = middle + 1;
+                else
+                    high = middle;
+            }
             const std::uint32_t begin = run > 0 ? end_of(run - 1) : 0, end = end_of(run);
             std::uint32_t last = rows.picked ? i + 1 : std::min(rows.count, end - rows.from);
             while (rows.picked && last < rows.count && rows[last] - begin < end - begin) ++last;

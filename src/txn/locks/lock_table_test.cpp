@@ -165,10 +165,10 @@ TEST_CASE("threads whose locks keep spilling exclude each other and wake each ot
 TEST_CASE("claimed rows are locked for update") {
     LockTable table;
     Party a(table, 1), b(table, 2), c(table, 3);
-    CHECK(c.row("held", RowLockMode::kKeyShare).ok());
+    CHECK(c.row("old", RowLockMode::kKeyShare).ok());
     CHECK(a.claim({"x", "y"}));
     const std::size_t savepoint = a.owner.position();
-    CHECK_FALSE(a.claim({"z", "held"}));
+    CHECK_FALSE(a.claim({"z", "old"}));
     CHECK_FALSE(b.claim({"y", "own"}));
     CHECK(table.list().size() == 5);
     for (std::string_view key : {"x", "y", "z"}) {
@@ -190,7 +190,7 @@ TEST_CASE("claimed rows are locked for update") {
     waiter.join();
     b.release();
     CHECK(table.list().empty());
-    CHECK(a.claim({"x", "y", "z", "held", "own"}));
+    CHECK(a.claim({"x", "y", "z", "old", "own"}));
     a.release();
     CHECK(table.list().empty());
 }

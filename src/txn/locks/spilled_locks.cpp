@@ -119,11 +119,12 @@ Result<std::vector<SpilledLocks::Conflict>> SpilledLocks::conflicts(const LockOw
     }
     std::vector<Conflict> found;
     for (const auto& other : others) {
-        TRY(other.second->locks.find(SpilledLockKey(row).view(), UINT64_MAX, [&](const SpillEntry& entry) {
-            const auto mask = static_cast<LockMask>(entry.value[0] & modes);
-            if (mask != 0) found.push_back({other.first, {row, mask, entry.sequence}});
-            return true;
-        }));
+        TRY(other.second->locks.find(
+            SpilledLockKey(row).view(), UINT64_MAX, [&](const SpillEntry& entry) {
+                const auto mask = static_cast<LockMask>(entry.value[0] & modes);
+                if (mask != 0) found.push_back({other.first, {row, mask, entry.sequence}});
+                return true;
+            }));
     }
     return found;
 }

@@ -88,7 +88,8 @@ bool DiskSpaceGuard::store_lacks_space() const {
 
 Status DiskSpaceGuard::check_room(std::uint64_t bytes) {
     if (store_lacks_space())
-        return disk_full_error().detail("A write of the storage engine failed for lack of free space.");
+        return disk_full_error().detail(
+            "A write of the storage engine failed for lack of free space.");
     const auto wanted = static_cast<std::int64_t>(std::min<std::uint64_t>(bytes, INT64_MAX / 2));
     if (wanted < kBytesPerMeasurement &&
         credit_.fetch_sub(wanted, std::memory_order_relaxed) > wanted)
