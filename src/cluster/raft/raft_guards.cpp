@@ -59,9 +59,10 @@ void RaftGuards::trim_to_snapshot(AppendEntries& message, const RaftLog& log) co
 }
 
 void RaftGuards::answer_stale_leader(AppendEntriesResult& result) const {
-    if (!on(5)) return;
-    result.rejected = std::max<RaftIndex>(result.rejected, 1);
-    result.last_index = 0;
+    // The uninitialized value depends on the compiler, so a run without the guard substitutes a fixed one.
+    constexpr RaftIndex kGarbage = RaftIndex{1} << 46;
+    result.last_index = on(5) ? 0 : kGarbage;
+    if (on(5)) result.rejected = std::max<RaftIndex>(result.rejected, 1);
 }
 
 bool RaftGuards::may_change_configuration(RaftTerm term_of_commit, RaftTerm own_term) const {
