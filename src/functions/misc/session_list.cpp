@@ -45,12 +45,17 @@ std::int32_t backend_pid(EvalContext& context) {
     return context.backend_pid();
 }
 std::string_view version() {
+#ifdef __clang__
+    static constexpr std::string_view kCompiler = "clang";
+#else
+    static constexpr std::string_view kCompiler = "gcc";
+#endif
     static const std::string text = [] {
         utsname system{};
         uname(&system);
         return fmt::format(
-            "PostgreSQL {} (AerolithDB 0.1.0) on {}-pc-linux-gnu, compiled by gcc, 64-bit",
-            kPostgresVersion, system.machine);
+            "PostgreSQL {} (AerolithDB 0.1.0) on {}-pc-linux-gnu, compiled by {}, 64-bit",
+            kPostgresVersion, system.machine, kCompiler);
     }();
     return text;
 }
