@@ -61,7 +61,9 @@ function(aerolith_cold_library target header)
   add_library(${target}_cold STATIC ${ARGN})
   target_link_libraries(${target}_cold PRIVATE ${target})
   target_link_libraries(${target} INTERFACE $<LINK_ONLY:${target}_cold>)
-  target_include_directories(${target}_cold SYSTEM PRIVATE $<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>)
+  # The compiler and clang-tidy report nothing in system folders, so src must not become one.
+  target_include_directories(${target}_cold SYSTEM PRIVATE
+    "$<FILTER:$<TARGET_PROPERTY:${target},INCLUDE_DIRECTORIES>,EXCLUDE,/(src|cmake)$>")
   target_compile_definitions(${target}_cold PRIVATE $<TARGET_PROPERTY:${target},COMPILE_DEFINITIONS>)
   target_compile_options(${target}_cold PRIVATE ${AEROLITH_UNOPTIMIZED})
   aerolith_use_precompiled_header(${target}_cold ${header})

@@ -9,8 +9,6 @@ separate_arguments(flags UNIX_COMMAND ${AEROLITH_PROFILE_FLAGS})
 # layers would double the build time.
 foreach(folder runtime types storage cluster txn executor ddl portal copy monitoring plpgsql session wire)
   target_compile_options(aerolith_${folder} PRIVATE ${flags} -Wno-error)
-  # Profiles are matched by source file name, and ccache rewrites the names only for compilations that it can cache.
-  set_property(TARGET aerolith_${folder} PROPERTY CXX_COMPILER_LAUNCHER "")
   # LTO would inline vital code into functions in other sections.
   target_compile_options(aerolith_${folder} PRIVATE $<$<BOOL:$<TARGET_PROPERTY:AEROLITH_VITAL>>:-fno-lto>)
 endforeach()

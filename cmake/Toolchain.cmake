@@ -56,7 +56,9 @@ if(AEROLITH_SANITIZE)
   # The sources test GCC's macros, which Clang does not define.
   if(AEROLITH_SANITIZE MATCHES "thread")
     add_compile_definitions(__SANITIZE_THREAD__)
-    add_link_options(-fno-sanitize-link-c++-runtime)  # Its operator new cannot be replaced.
+    # The server cannot replace the operator new of TSan's C++ runtime, and only the C driver omits that runtime.
+    add_link_options(--driver-mode=gcc)
+    string(APPEND CMAKE_CXX_STANDARD_LIBRARIES " -lstdc++")
   else()
     add_compile_definitions(__SANITIZE_ADDRESS__)
   endif()

@@ -14,7 +14,7 @@ rm -f "$folder/digest"
 
 build() {  # flags of the compiler
     packaging/rocksdb.sh "$folder/rocksdb" "$*"
-    cmake --preset packaged -B "$folder" -DAEROLITH_PROFILE_FLAGS="$*" -DAEROLITH_LIB_rocksdb="$folder/rocksdb/build/librocksdb.a" > "$folder/configure.log"
+    cmake --fresh --preset packaged -B "$folder" -DAEROLITH_PROFILE_FLAGS="$*" -DAEROLITH_LIB_rocksdb="$folder/rocksdb/build/librocksdb.a" > "$folder/configure.log"
     ninja -C "$folder" aerolith
 }
 

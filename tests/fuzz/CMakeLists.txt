@@ -6,7 +6,7 @@ function(fuzz_target name)
   cmake_parse_arguments(F "" "" "SOURCES;DEPENDS" ${ARGN})
   add_executable(${name} ${name}.cpp ${F_SOURCES})
   target_include_directories(${name} PRIVATE ${CMAKE_SOURCE_DIR}/tests/wire)
-  target_link_libraries(${name} PRIVATE ${F_DEPENDS})
+  target_link_libraries(${name} PRIVATE enable_asserts ${F_DEPENDS})
   target_link_options(${name} PRIVATE -fsanitize=fuzzer)
 endfunction()
 
