@@ -1,4 +1,4 @@
-# Test programs and suites. tests/README.md describes how `./dev test` selects and schedules them.
+# Test programs and suites. docs/internals/testing.md describes how `./dev test` selects and schedules them.
 set(server $<TARGET_FILE:aerolith>)
 
 include_directories(${CMAKE_SOURCE_DIR}/tests)
@@ -36,7 +36,7 @@ endfunction()
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${CMAKE_SOURCE_DIR}/tests/costs.txt)
 file(STRINGS ${CMAKE_SOURCE_DIR}/tests/costs.txt entries REGEX "^[a-z]")
 foreach(entry ${entries})
-  if(entry MATCHES "^([^ ]+) +([0-9]+) +([1-9][0-9]*) +(all|[0-5]+)$")
+  if(entry MATCHES "^([^ ]+) +([0-9]+) +([1-9][0-9]*) +(all|[0-9]+/[1-9][0-9]*)$")
     set(cost_of_${CMAKE_MATCH_1} ${CMAKE_MATCH_2} ${CMAKE_MATCH_3} ${CMAKE_MATCH_4})
   endif()
 endforeach()
@@ -45,9 +45,12 @@ endforeach()
 function(aerolith_schedule name)
   set(cost ${cost_of_${name}} 3 4 all)  # The last three are for a suite that has not been measured yet.
   list(POP_FRONT cost cpu wall turns)
-  string(REPLACE all 012345 turns ${turns})
-  string(REGEX REPLACE "[0-5]" ";turn\\0" turns ${turns})
-  set_property(TEST ${name} APPEND PROPERTY LABELS ${turns})
+  string(REPLACE all 0/1 turns ${turns})
+  string(REPLACE / ";" turns ${turns})
+  list(POP_FRONT turns first period)
+  foreach(turn RANGE ${first} 11 ${period})
+    set_property(TEST ${name} APPEND PROPERTY LABELS turn${turn})
+  endforeach()
   # One of CTest's processors is a quarter of a core. Suites that mostly wait still have bursts, so they count as half.
   math(EXPR quarters "(4 * ${cpu} + ${wall} - 1) / ${wall}")
   if(quarters LESS 2)

@@ -23,8 +23,13 @@ aerolith_link_layers(upper_unit_tests)
 target_compile_definitions(upper_unit_tests PRIVATE AEROLITH_GENERATED_SQL_PARSER="../src/parser/antlr/aerolith_sql_grammar/SqlParser.cpp")
 aerolith_suite(unit.lower lower_unit_tests LABELS quick)
 aerolith_suite(unit.upper upper_unit_tests LABELS quick)
-aerolith_sanitized_suite(asan-ubsan unit lower_unit_tests)
-aerolith_sanitized_suite(tsan unit lower_unit_tests)
+# These cases process large inputs, which takes minutes with a sanitizer. Only unit.lower runs them.
+string(JOIN , long_cases "a build goes on after a restart*" "a memtable is a map*" "a queue reads a bounded number*"
+  "a write set agrees with*" "frames that are none*" "long requests*" "MVCC over a map agrees*" "no byte of its text*"
+  "scans that skip deleted ranges*" "segments with their deltas*" "Spans are cut into*" "staged rows get their timestamp*"
+  "the garbage collector frees expired*" "written keys: of very many*")
+aerolith_sanitized_suite(asan-ubsan unit lower_unit_tests "--test-case-exclude=${long_cases}")
+aerolith_sanitized_suite(tsan unit lower_unit_tests "--test-case-exclude=${long_cases}")
 
 foreach(folder harness api cluster demo drivers dump examples fuzz isolation kill limits operations psql random replication sim sql storage tidy wire)
   add_subdirectory(${folder})

@@ -9,7 +9,7 @@ readonly here record=$here/seeds.txt
 readonly first_new_seed=100000
 
 # The name of each mode, the number of seeds between two updates of seeds.txt, and the command.
-# A chunk of `liar` must be large enough for the simulator's check that every lie has had its consequence.
+# With over 60 seeds, `liar` may check that every lie has had its consequence, which is reliable only for a whole chunk.
 readonly modes='standalone 2000 sim
 raft 2000 raft_sim
 replica 500 replica_sim
@@ -63,6 +63,7 @@ run_mode() {
     seed=${first:-$(next_seed "$mode")}
     for ((end = seed + count; seed < end; seed += size)); do
         size=$((end - seed < chunk ? end - seed : chunk))
+        [[ $mode != liar || $size -le 60 ]] || size=$chunk
         # The last argument runs one seed of each chunk twice, to check that the run is deterministic.
         if "${command[@]}" "$seed" "$size" 1 2>&1 | tee "$output"; then
             record_pass "$mode" "$seed" $((seed + size - 1))

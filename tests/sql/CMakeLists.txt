@@ -42,7 +42,7 @@ foreach(kind aerolith cluster byzantine)
     --option=--write-memory=16KB --option=--work-mem=65536 LABELS sanitize ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 endforeach()
 
-# Each configuration is divided into six suites, of which tests/costs.txt gives one to each turn.
+# Each configuration is divided into six suites, which take turns (tests/costs.txt).
 set(slices 6)
 function(configuration name)
   foreach(slice RANGE 5)

@@ -7,17 +7,18 @@ $1 == "budget" { budget = $2; next }
     if (!($1 in is_suite)) print place " is not a suite: delete its entry"
     if ($1 in has_entry) print place " has two entries"
     has_entry[$1] = 1
-    if (NF != 4 || $2 !~ /^[1-9][0-9]*$/ || $3 !~ /^[1-9][0-9]*$/ || $4 !~ /^(all|[0-5]+)$/) {
-        print place " needs CPU seconds, wall seconds and turns"
+    split($4 == "all" ? "0/1" : $4, turns, "/")
+    if (NF != 4 || $2 !~ /^[1-9][0-9]*$/ || $3 !~ /^[1-9][0-9]*$/ || $4 !~ /^(all|[0-9]+\/(2|3|4|6|12))$/ \
+        || turns[1] + 0 >= turns[2] + 0) {
+        print place " needs CPU seconds, wall seconds, and turns: all, or k/n with k < n and n a divisor of 12"
         next
     }
-    for (turn = 0; turn < 6; turn++)
-        if ($4 == "all" || index($4, turn)) total[turn] += $2
+    for (turn = turns[1] + 0; turn < 12; turn += turns[2]) total[turn] += $2
 }
 END {
     for (suite in is_suite)
         if (!(suite in has_entry)) print FILENAME ": " suite " has no entry: run ./dev test --record -R '^" suite "$'"
-    for (turn = 0; turn < 6; turn++)
+    for (turn = 0; turn < 12; turn++)
         if (total[turn] > budget)
             print FILENAME ": turn " turn " takes " total[turn] " CPU seconds, and the budget is " budget \
                 ": make suites cheaper, or rotate long variants"
