@@ -45,7 +45,10 @@ void add_migrate_options(CLI::App& command, migrate::MigrationOptions& options) 
         command.add_flag("--verify", options.verify, "Compare both sides by checksum"),
         command.add_flag(
             "--cutover", options.cutover,
-            "Verify, close the source, transfer the last changes and the sequences, and clean up"),
+            "Finish a migration: verify, close the source, transfer the last changes and the "
+            "sequences, and clean up"),
+        command.add_flag("--all-steps", options.all_steps,
+                         "Start or resume a migration and cut over, which closes the source"),
         command.add_flag("--abort", options.abort,
                          "Remove the subscription, the replication slot and the publication")};
     for (std::size_t i = 0; i < actions.size(); ++i) {

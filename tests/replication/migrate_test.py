@@ -68,8 +68,28 @@ def test_report_precedes_changes(postgres, node):
     equal(node.sql(names), before)
     equal(migration.source.sql("SELECT FROM pg_publication UNION ALL SELECT FROM pg_replication_slots"), [])
     node.create_database("report")
-    migration.run("--cutover", "--skip-unsupported")
+    migration.run("--all-steps", "--skip-unsupported")
     equal(migration.target.sql("TABLE summary"), [(1,)])
+    migration.check_cleaned_up()
+
+
+def test_steps_out_of_order_leave_source_open(postgres, node):
+    migration = Migration(postgres, node, "ordered", "CREATE TABLE t (id int PRIMARY KEY)")
+    target, wrong = migration.target, node.database("wrong")
+
+    def check_rejected(*phrases):
+        for action in "--cutover", "--verify", "--abort", "--accept-schema":
+            contains(migration.run(action, status=1), *phrases)
+
+    check_rejected('no migration into database "ordered"', "without an action")
+    migration.run()
+    migration.target = wrong
+    check_rejected('no migration into database "wrong"', "migrations to other targets")
+    assert migration.is_source_open()
+    equal(node.sql("SELECT FROM pg_database WHERE datname = 'wrong'"), [])
+    migration.target = target
+    migration.run("--cutover")
+    check_rejected("A completed cutover leaves the source closed")
     migration.check_cleaned_up()
 
 
@@ -77,7 +97,7 @@ def cut_over_with_kills(migration):
     """Kills the command whenever it announces a step for the first time, and runs it again."""
     seen = set()
     while True:
-        with migration.spawn("--cutover") as process:
+        with migration.spawn("--all-steps") as process:
             output = ""
             for line in process.stdout:
                 output += line

@@ -13,6 +13,7 @@ struct MigrationOptions {
     bool follow = false;
     bool verify = false;
     bool cutover = false;
+    bool all_steps = false;
     bool abort = false;
     bool accept_schema = false;
     bool skip_unsupported = false;

@@ -12,7 +12,7 @@ namespace aerolith::migrate {
 
 namespace {
 
-Status connect_source(Migration& migration) {
+Status check_source_open(Migration& migration) {
     const std::string& database = migration.from.at("dbname");
     if (TRY(migration.source_server.exists(
             "SELECT FROM pg_database WHERE datname = $1 AND NOT datallowconn", {database})))
@@ -21,6 +21,11 @@ Status connect_source(Migration& migration) {
             .hint(migration.phase == Phase::kNone
                       ? "A completed cutover leaves the source closed."
                       : "Run the command with --cutover to finish an interrupted cutover.");
+    return {};
+}
+
+Status connect_source(Migration& migration) {
+    TRY(check_source_open(migration));
     migration.source = TRY(Connection::open(migration.from, "source"));
     return {};
 }
@@ -65,13 +70,15 @@ Status abort_migration(Migration& migration) {
 }
 
 Status fail_without_migration(Migration& migration) {
+    TRY(check_source_open(migration));
     const std::string slots = TRY(migration.source_server.value(R"(
         SELECT 'The source has slots of migrations to other targets: ' || string_agg(slot_name, ', ')
         FROM pg_replication_slots WHERE database = $1 AND starts_with(slot_name, 'aerolith_migrate_'))",
                                                                 {migration.from.at("dbname")}));
     return error(SqlState::kUndefinedObject, "no migration into database \"{}\" is in progress",
                  migration.to.at("dbname"))
-        .detail(slots);
+        .detail(slots)
+        .hint("Check --to. To start a migration, run the command without an action.");
 }
 
 /// Records the source's current schema, and returns to kCopying so that new tables are subscribed to.
@@ -111,7 +118,9 @@ Status synchronize(Migration& migration) {
 Status run_migration(const MigrationOptions& options) {
     Migration migration = TRY(Migration::open(options));
     if (options.check) return check_only(migration);
-    if (migration.phase == Phase::kNone && (options.abort || options.verify))
+    // With a wrong --to, these actions must neither start a second migration nor close the source.
+    if (migration.phase == Phase::kNone &&
+        (options.abort || options.verify || options.cutover || options.accept_schema))
         return fail_without_migration(migration);
     if (migration.phase == Phase::kSwitched) return finish_cutover(migration);
     if (migration.phase == Phase::kClosing) {
@@ -127,7 +136,7 @@ Status run_migration(const MigrationOptions& options) {
         TRY(migration.release_lock());
         return follow_changes(migration);
     }
-    if (!options.cutover) {
+    if (!options.cutover && !options.all_steps) {
         print_line(
             "The target keeps following the source. Finish with --cutover, or with --abort.");
         return {};
