@@ -8,47 +8,27 @@
 #include "executor/rows/table_writer.h"
 #include "session/audit/audit_access.h"
 #include "session/catalog_functions/list.h"
+#include "session/ledger/erasure_key.h"
 #include "txn/transaction_manager.h"
-#include "types/type_info.h"
-#include "types/user_defined/user_defined_type.h"
 
 namespace aerolith {
 namespace {
 
-/// Selects the versions to erase. Those from before a type change have the text of the earlier type.
-struct ErasureKey {
+/// Selects the versions to erase from one table.
+struct ErasureFilter {
+    const ErasureKey& key;
     std::int16_t number;
-    std::string_view text;
-    Type type{};
-    std::optional<std::string> normalized{};  // nullopt if only `text` is compared
+
+    Result<bool> matches(std::string_view fields) const { return key.matches(fields, number); }
 };
 
-Result<std::string> normalize_ledger_text(std::string_view text, Type type,
-                                          const FormatSettings& format) {
-    const Value value = TRY(parse_ledger_value(text, type, format));
-    std::string normalized;
-    type_info(type.oid).print(value.datum(), ledger_format(), normalized);
-    return normalized;
-}
-
-Result<bool> has_ledger_field(std::string_view fields, const ErasureKey& wanted) {
-    const std::vector<LedgerField> split = TRY(split_ledger_fields(fields));
-    const auto field = std::ranges::find(split, wanted.number, &LedgerField::number);
-    if (field == split.end()) return false;
-    if (field->text == wanted.text) return true;
-    if (!wanted.normalized) return false;
-    const Result<std::string> text =
-        normalize_ledger_text(field->text, wanted.type, ledger_format());
-    return text.ok() && *text == *wanted.normalized;
-}
-
 /// A row that outlived the dropped column cannot be found by it, and would remain without its history.
-Status check_versions_ended(const RelationDescriptor& table, const ErasureKey& wanted,
+Status check_versions_ended(const RelationDescriptor& table, const ErasureFilter& wanted,
                             Backend& session) {
     std::int64_t open = 0;
     const auto count = [&](const LedgerEntry& entry) -> Status {
         if (entry.kind == LedgerKind::kReset) open = 0;
-        if (TRY(has_ledger_field(entry.fields, wanted)))
+        if (TRY(wanted.matches(entry.fields)))
             open += begins_version(entry.kind) - ends_version(entry.kind);
         return {};
     };
@@ -71,7 +51,7 @@ Status prepare_erasure(Backend& session) {
 }
 
 /// Returns whether a row was deleted.
-Result<bool> delete_erased_rows(const RelationPtr& table, const ErasureKey& wanted,
+Result<bool> delete_erased_rows(const RelationPtr& table, const ErasureFilter& wanted,
                                 Backend& session) {
     // An ordinary deletion would record the values again.
     const auto unrecorded = std::make_shared<RelationDescriptor>(*table);
@@ -88,7 +68,7 @@ Result<bool> delete_erased_rows(const RelationPtr& table, const ErasureKey& want
         for (std::size_t row = 0; row < rows.size; ++row) {
             std::string fields;
             append_ledger_row(*table, rows, row, fields);
-            if (!TRY(has_ledger_field(fields, wanted))) continue;
+            if (!TRY(wanted.matches(fields))) continue;
             has_deleted = true;
             TRY(session.transaction().lock_row(keys[row], RowLockMode::kUpdate));
             TRY(writer.erase(keys[row], rows, row));
@@ -119,7 +99,7 @@ Status check_erased_rows_unreferenced(const RelationDescriptor& table, Backend& 
     return {};
 }
 
-Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureKey& wanted,
+Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureFilter& wanted,
                                           std::string_view reason, Backend& session) {
     constexpr std::size_t kMaxPositions = 8192;
     const std::unique_ptr<ExecContext> exec = session.make_exec_context();
@@ -136,7 +116,7 @@ Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureKey&
     std::int64_t erased = 0;
     const auto erase = [&](const LedgerEntry& entry) -> Status {
         if (!(begins_version(entry.kind) || ends_version(entry.kind)) ||
-            !TRY(has_ledger_field(entry.fields, wanted)))
+            !TRY(wanted.matches(entry.fields)))
             return {};
         if (entry.salt.empty())
             return Error(SqlState::kSerializationFailure,
@@ -183,21 +163,19 @@ Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& argu
     if (masked_columns(*family[0], session.current_role(), authority).contains(column->number))
         return mask_forbids("erase from", *family[0], column->number);
     if (column->generated == 'v') return not_supported("erasing by a virtual generated column");
-    const Type type{column->type.oid, base_type(column->type).typmod};
-    ErasureKey wanted{column->number, arguments[2].as<std::string_view>(), type};
-    Result<std::string> normalized = normalize_ledger_text(wanted.text, type, session.format());
-    if (normalized.ok()) wanted.normalized = *normalized;
+    const ErasureKey key =
+        TRY(ErasureKey::of(arguments[2].as<std::string_view>(), *family[0], *column, session));
     TRY(prepare_erasure(session));
     std::int64_t erased = 0;
     std::vector<RelationPtr> changed;
     for (const RelationPtr& table : family) {
-        wanted.number = table->find_column(name)->number;
+        const ErasureFilter wanted{key, table->find_column(name)->number};
         if (TRY(delete_erased_rows(table, wanted, session))) changed.push_back(table);
         erased += TRY(erase_ledger_entries(ledger_table_id(*table), wanted,
                                            arguments[3].as<std::string_view>(), session));
     }
     for (const RelationPtr& table : changed) TRY(check_erased_rows_unreferenced(*table, session));
-    if (erased == 0 && !normalized.ok()) return normalized.take_error();
+    if (erased == 0) TRY(key.check_valid());
     return Value::int8(erased);
 }
 
@@ -207,7 +185,8 @@ Result<Value> erase_dropped_ledger_rows(Backend& session, const std::vector<Valu
     const auto number = arguments[1].as<std::int32_t>();
     if (id == 0 || !std::in_range<std::int16_t>(number))
         return Error(SqlState::kInvalidParameterValue, "table ID or column number is out of range");
-    const ErasureKey wanted{static_cast<std::int16_t>(number), arguments[2].as<std::string_view>()};
+    const ErasureKey key(arguments[2].as<std::string_view>());
+    const ErasureFilter wanted{key, static_cast<std::int16_t>(number)};
     RelationPtr live;
     for (const auto& [oid, table] : session.catalog().relations())
         if (ledger_table_id(*table) == id) live = table;
