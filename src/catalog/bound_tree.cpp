@@ -26,8 +26,9 @@ std::vector<std::int16_t> own_columns(const StoredTree& tree) {
 StoredTree renumbered(const StoredTree& tree, const RelationDescriptor& from,
                       const RelationDescriptor& to) {
     if (!tree || !tree->rows.contains(kOwnRow)) return tree;
-    // 0 for a column that has been dropped, and which the tree therefore does not use.
+    // 0 for a column that has been dropped or not yet added, and which the tree therefore does not use.
     const auto number_in_copy = [&](std::int16_t number) -> std::int16_t {
+        if (std::cmp_greater(number, from.columns.size())) return 0;
         const ColumnDescriptor& column = from.column(number);
         const ColumnDescriptor* same = column.dropped ? nullptr : to.find_column(column.name);
         return same ? same->number : std::int16_t{0};

@@ -83,6 +83,16 @@ def test_partitions_and_conversions(node):
     check(database, late.rows, "TABLE t")
 
 
+def test_filter_resumes_across_added_column(node):
+    database = prepared(node, "added", """
+        CREATE TABLE t (id int PRIMARY KEY, v int) PARTITION BY RANGE (id); CREATE TABLE t1 PARTITION OF t DEFAULT;
+        INSERT INTO t VALUES (1, 5), (2, 0)""")
+    consumer = Consumer(database, "t WHERE (v > 2)")
+    database.sql("UPDATE t SET v = v + 1", "ALTER TABLE t ADD z int", "UPDATE t SET z = 1")
+    equal(consumer.poll(), "uu")
+    check(database, consumer.rows, "SELECT * FROM t WHERE v > 2")
+
+
 def test_labels_are_those_of_the_change(node):
     database = prepared(node, "labels", "CREATE TYPE e AS ENUM ('old'); CREATE TYPE c AS (was e[]); CREATE TABLE t (id int, v c)")
     consumer = Consumer(database, "t")
