@@ -147,6 +147,18 @@ def test_work_follows_the_changes(node):
         equal(db.value("SELECT max(rebuilds) FROM aerolith.incremental_views"), 1)
 
 
+def test_update_beyond_write_memory(_):
+    db = Node("--write-memory=16KB")
+    query = "SELECT id, max(v), sum(v) FROM t GROUP BY id"
+    db.sql("CREATE TABLE t (id int PRIMARY KEY, v int)", "INSERT INTO t SELECT generate_series(1, 1000), 0")
+    create(db, "v", query)
+    for change in "UPDATE t SET v = 1 WHERE id <= 100", "DELETE FROM t WHERE id > 500":
+        catch_up(db)
+        db.sql(change)
+        catch_up(db)
+        compare(db, "v", query)
+
+
 def test_schema_changes(node):
     with database(node, "changes") as db:
         create_tables(db)

@@ -33,6 +33,11 @@ std::string bounded_key_part(std::string_view bytes) {
     return static_cast<char>(part.size()) + part;
 }
 
+/// The suffix keeps this key from being a prefix of the group's other keys, which MvccStore does not allow.
+std::string group_state_key(const std::string& group) {
+    return group + 's';
+}
+
 std::string group_values_prefix(const std::string& group, std::size_t aggregate) {
     std::string key = group + 'v';
     append_big(key, static_cast<std::uint32_t>(aggregate));
@@ -139,7 +144,7 @@ Status ViewGroups::store_pending() {
 }
 
 Status ViewGroups::store_group(const std::string& key, PendingGroup& change) {
-    StoredViewGroup group = TRY(load<StoredViewGroup>(key));
+    StoredViewGroup group = TRY(load<StoredViewGroup>(group_state_key(key)));
     for (const auto& [values, count] : std::exchange(group.spellings, {}))
         change.spellings[values] += count;
     for (const auto& [values, count] : change.spellings)
@@ -151,7 +156,8 @@ Status ViewGroups::store_group(const std::string& key, PendingGroup& change) {
     }
     const Value listed = Value::of<std::string_view>({type_oid::kBytea}, key);
     if (!std::exchange(group.is_changed, true)) TRY(changed_keys_.add({&listed, 1}));
-    return context_.transaction.put(key, encode_stored_fields(group), PutKind::kReplace);
+    return context_.transaction.put(group_state_key(key), encode_stored_fields(group),
+                                    PutKind::kReplace);
 }
 
 Status ViewGroups::finish(const BatchHandler& handle) {
@@ -174,7 +180,7 @@ Status ViewGroups::finish(const BatchHandler& handle) {
 
 Status ViewGroups::finish_group(const std::string& key, std::set<std::string>& outdated,
                                 SpooledCte& results, const BatchHandler& handle) {
-    StoredViewGroup group = TRY(load<StoredViewGroup>(key));
+    StoredViewGroup group = TRY(load<StoredViewGroup>(group_state_key(key)));
     std::int64_t links = 0;
     for (const auto& [values, count] : group.spellings) {
         if (count < 0) return view_lacks_deleted_row();
@@ -189,7 +195,7 @@ Status ViewGroups::finish_group(const std::string& key, std::set<std::string>& o
         SpooledCte none({}, context_);
         TRY(handle(std::exchange(outdated, {}), none));
     }
-    if (links == 0) return context_.transaction.erase(key);
+    if (links == 0) return context_.transaction.erase(group_state_key(key));
 
     std::vector<Value> row;
     if (!group.spellings.empty())
@@ -208,7 +214,8 @@ Status ViewGroups::finish_group(const std::string& key, std::set<std::string>& o
     }
     group.links = links;
     group.is_changed = false;
-    return context_.transaction.put(key, encode_stored_fields(group), PutKind::kReplace);
+    return context_.transaction.put(group_state_key(key), encode_stored_fields(group),
+                                    PutKind::kReplace);
 }
 
 Result<Value> ViewGroups::first_value(const std::string& group, std::size_t aggregate) {

@@ -4,13 +4,16 @@
 #include "replication/views/spooled_cte.h"
 #include "replication/views/tallies.h"
 
-// The maintenance state of an incremental view, under view_state_storage(). On-disk format; do not change:
+// The maintenance state of an incremental view, under view_state_storage(). A change to this on-disk format needs a
+// new kViewStateVersion, which rebuilds existing views:
 //   'h'                                             ViewHeader
-//   'g' group                                       StoredViewGroup
+//   'g' group 's'                                   StoredViewGroup
 //   'g' group 'v' aggregate(u32) sort key, value    the value and its count, for min and max
 //   'g' group 'r' number(u64)                       a row link: the storage key of one of the view's rows
 // `group` and `value` are a length byte and the bytes or, if these are long, their SHA-256 digest.
 namespace aerolith {
+
+inline constexpr std::uint32_t kViewStateVersion = 2;
 
 /// Maintains the groups of a view with the counting algorithm (Gupta, Mumick and Subrahmanian, "Maintaining Views
 /// Incrementally", 1993). REQUIRES: the transaction has locked the view's header, which protects the whole state.

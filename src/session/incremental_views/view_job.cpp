@@ -5,6 +5,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/tables/incremental_options.h"
 #include "planner/bind/stored/stored_trees.h"
+#include "replication/views/view_groups.h"
 #include "replication/views/view_header.h"
 #include "security/digest.h"
 #include "session/backend/backend.h"
@@ -33,7 +34,7 @@ void write_virtual_columns(const RelationDescriptor& table, FieldWriter& writer)
 std::string view_fingerprint(std::uint64_t job, const BoundStatement& bound,
                              const IncrementalQuery& query, const Catalog& catalog) {
     FieldWriter writer;
-    writer(job);
+    writer(kViewStateVersion, job);
     for (const auto& [oid, source] : query.sources) {
         writer(source.table->storage, source.columns);
         write_virtual_columns(*source.table, writer);

@@ -21,6 +21,16 @@
 namespace aerolith {
 namespace {
 
+/// The history of a key that is a prefix of others would be sorted among theirs, where HistoryReader misses it.
+bool has_prefix_free_keys(const std::vector<RowChange>& changes) {
+    std::vector<std::string_view> keys;
+    for (const RowChange& change : changes) keys.push_back(change.key);
+    std::ranges::sort(keys);
+    return std::ranges::adjacent_find(keys, [](std::string_view key, std::string_view next) {
+               return next.size() > key.size() && next.starts_with(key);
+           }) == keys.end();
+}
+
 void raise_to(std::atomic<std::uint64_t>& greatest, Timestamp to) {
     std::uint64_t old = greatest.load();
     while (old < to.value && !greatest.compare_exchange_weak(old, to.value)) {
@@ -327,6 +337,7 @@ void ApplyBatch::erase_span(const KeySpan& span) {
 }
 
 Status ApplyBatch::commit() {
+    DEBUG_ASSERT(has_prefix_free_keys(changes_));
     put_gathered();
     TRY(store_.engine_->write(*batch_));
     store_.segments_->note(changes_);

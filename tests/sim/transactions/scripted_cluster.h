@@ -29,7 +29,7 @@ class ScriptedCluster final : public ReplicaStory {
     SimClock& clock() { return clock_; }
     /// Returns a key that `group` owns.
     std::string key_in(GroupId group, std::uint64_t row = 0) {
-        return shards_[group] + std::to_string(row);
+        return shards_[group] + std::to_string(row) + '.';  // Keys must be prefix-free.
     }
     std::vector<RaftNode> voters_of(GroupId group);
 
