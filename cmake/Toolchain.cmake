@@ -51,8 +51,10 @@ if(AEROLITH_SANITIZE)
   # ASan covers the object-size check.
   add_compile_options(-fsanitize=${AEROLITH_SANITIZE} -fno-sanitize=object-size -O1 -g1)
   add_link_options(-fsanitize=${AEROLITH_SANITIZE})
-  # Instrumented code is slow to optimize, so only the layers with tight loops are optimized.
-  set(AEROLITH_COMPACT -O0 -Xclang=-fno-validate-pch)
+  # For the short runs of `./dev test`: optimizing instrumented code doubles its compile time.
+  if(AEROLITH_OPTIMIZE_ONLY_TIGHT_LOOPS)
+    set(AEROLITH_COMPACT -O0 -Xclang=-fno-validate-pch)
+  endif()
   # The sources test GCC's macros, which Clang does not define.
   if(AEROLITH_SANITIZE MATCHES "thread")
     add_compile_definitions(__SANITIZE_THREAD__)
