@@ -33,6 +33,10 @@ for word; do
     [[ $word == */aerolith && ! -d $word ]] && word=${AEROLITH_TEST_BINARY:-$word}
     command+=("$word")
 done
+if [[ -n ${AEROLITH_TEST_BINARY:-} && " ${command[*]} " != *" $AEROLITH_TEST_BINARY "* ]]; then
+    echo "This suite starts no server, so it cannot test $AEROLITH_TEST_BINARY."
+    command=(sh -c 'exit 77')
+fi
 
 TIMEFORMAT=$'\nsuite time: %1R wall %1U user %1S system'
 time "${command[@]}"
