@@ -8,10 +8,14 @@ void MemberChanges::advance(RaftReplica& replica, const MemberPlan& plan) {
     Group& group = groups_[replica.group()];
     if (group.is_changing->load()) return;
     RaftConfiguration present = replica.status().configuration;
+    // A node can fall silent during the sort, which must see one order, or it writes outside the vector.
+    std::set<RaftNode> silent;
+    for (const RaftMember& member : present)
+        if (!replica.is_in_contact(member.id)) silent.insert(member.id);
     // A silent node is demoted first, so that a majority remains, and retired last, because that needs its answer.
     std::ranges::sort(present, {}, [&](const RaftMember& member) {
         const int if_silent = member.role == RaftRole::kVoter ? -1 : 1;
-        return std::pair(replica.is_in_contact(member.id) ? 0 : if_silent, member.id);
+        return std::pair(silent.contains(member.id) ? if_silent : 0, member.id);
     });
     MemberPlan of_group = plan;
     of_group.able.erase(replica.planned_witness());
