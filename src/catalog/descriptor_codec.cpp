@@ -1,5 +1,6 @@
 #include "catalog/descriptor_codec.h"
 
+#include "common/statement_boundary.h"
 #include "descriptors.pb.h"
 
 namespace aerolith {
@@ -421,23 +422,30 @@ class DescriptorMapper {
 
 /// Generated code writes fields in the order of their numbers, and the message has neither maps nor
 /// unknown fields, so the bytes depend on the descriptor only. A unit test pins them.
+///
+/// Generated code is not exception-safe: a oneof records its case before it allocates the member. Both directions
+/// therefore run under vital(), where cancellation does not throw.
 template <class D>
 std::string encode(const D& descriptor) {
-    catalog_proto::StoredDescriptor message;
-    DescriptorMapper(DescriptorMapper::Direction::kEncode).map(const_cast<D&>(descriptor), message);
-    return message.SerializeAsString();
+    return vital([&] {
+        catalog_proto::StoredDescriptor message;
+        DescriptorMapper(DescriptorMapper::Direction::kEncode)
+            .map(const_cast<D&>(descriptor), message);
+        return message.SerializeAsString();
+    });
 }
 
 template <class D>
 Result<D> decode(std::string_view bytes) {
-    catalog_proto::StoredDescriptor message;
-    if (std::in_range<int>(bytes.size()) &&
-        message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) {
-        D descriptor;
+    D descriptor;
+    const auto parse = [&] {
+        catalog_proto::StoredDescriptor message;
+        if (!message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size()))) return false;
         DescriptorMapper mapper(DescriptorMapper::Direction::kDecode);
         mapper.map(descriptor, message);
-        if (mapper.is_valid()) return descriptor;
-    }
+        return mapper.is_valid();
+    };
+    if (std::in_range<int>(bytes.size()) && vital(parse)) return descriptor;
     return Error(SqlState::kDataCorrupted,
                  "cannot decode a catalog descriptor: the row is corrupt");
 }

@@ -57,7 +57,8 @@ void StatementMeter::settle() {
     const std::int64_t balance = balance_of_thread();
     use_.bytes.fetch_add(balance - thread_balance_, std::memory_order_relaxed);
     thread_balance_ = balance;
-    credit_ = kBytesBetweenChecks;
+    // The distance to an injected failure must outlast statements and fiber switches.
+    if (fails_every_ <= 0 || credit_ < 0) credit_ = kBytesBetweenChecks;
 }
 
 void StatementMeter::fail_every(std::int64_t bytes) {
@@ -69,7 +70,10 @@ void StatementMeter::fail_every(std::int64_t bytes) {
 bool StatementMeter::fails_now() {
     if (fails_every_ <= 0) return false;
     random_ ^= random_ << 13, random_ ^= random_ >> 7, random_ ^= random_ << 17;
-    credit_ = static_cast<std::int64_t>(random_ % static_cast<std::uint64_t>(2 * fails_every_));
+    // However short the interval, the session must be able to roll back and end the injection.
+    constexpr std::int64_t kMinDistance = 256 << 10;
+    credit_ = kMinDistance +
+              static_cast<std::int64_t>(random_ % static_cast<std::uint64_t>(2 * fails_every_));
     return true;
 }
 

@@ -19,6 +19,7 @@ namespace {
 /// If fewer mutants are valid, the run has tested little more than the parser.
 constexpr int kMinValidPercent = 10;
 constexpr std::size_t kMaxStatementsPerFile = 60, kMaxStatementBytes = 2000;
+constexpr std::string_view kOutOfMemory = "53200";
 
 /// Returns whether the statement has effects that ROLLBACK does not undo, or takes long.
 bool is_excluded(const std::string& sql) {
@@ -64,8 +65,24 @@ Tables tables_of(Connection& connection) {
 }
 
 struct Counts {
-    long mutants = 0, valid = 0, faults = 0;
+    long mutants = 0, valid = 0, faults = 0, interrupted = 0;
 };
+
+/// Runs `sql` and rolls it back. One of its allocations may throw, as any can when the statement is cancelled.
+Answer run_interrupted(const std::string& sql, Choices& choices, Connection& connection) {
+    const auto fail_after = [&](std::uint32_t bytes) {
+        return connection.execute(fmt::format("SELECT aerolith.fail_allocations({})", bytes));
+    };
+    const auto is_refused = [](const Answer& answer) { return answer.sqlstate == kOutOfMemory; };
+    constexpr std::uint32_t kMinBytes = 16'000;
+    (void)connection.execute("BEGIN; SET LOCAL statement_timeout = 250");
+    (void)fail_after(kMinBytes + choices.below(kMinBytes << choices.below(6)));
+    const Answer answer = connection.execute(sql);
+    for (int attempts = 1; is_refused(connection.execute("ROLLBACK")) || is_refused(fail_after(0));
+         ++attempts)
+        expect(attempts < 100, "cannot end the injection of failures");
+    return answer;
+}
 
 /// Runs statements of the file in order, each after its mutants, which are rolled back.
 void mutate_file(const std::string& path, unsigned seed, int mutants, const Shapes& shapes,
@@ -80,19 +97,27 @@ void mutate_file(const std::string& path, unsigned seed, int mutants, const Shap
     Mutator mutator(choices, shapes, tables, statements);
     const std::size_t count = std::min(statements.size(), kMaxStatementsPerFile * mutants);
     for (std::size_t i = 0; i < count; ++i) {
+        const auto check = [&](const std::string& sql, const Answer& answer) {
+            const bool is_alive = connection->execute("ROLLBACK").ok();
+            if (is_alive && !is_internal_error(answer)) return;
+            ++counts.faults;
+            fmt::print("{}, before statement {}:\n    {}\n    {}\n", path, i + 1, sql,
+                       answer.summary());
+            expect(is_alive, "the server is gone or does not answer\n" + server.log_tail());
+        };
         for (int round = 0; round < mutants; ++round) {
             const std::string mutant = mutator.mutate(statements[i]);
             if (is_excluded(mutant) || is_transaction_command(mutant)) continue;
             (void)connection->execute("BEGIN; SET LOCAL statement_timeout = 250");
             const Answer answer = connection->execute(mutant);
-            const bool is_alive = connection->execute("ROLLBACK").ok();
             ++counts.mutants;
             counts.valid += answer.ok();
-            if (is_alive && !is_internal_error(answer)) continue;
-            ++counts.faults;
-            fmt::print("{}, before statement {}:\n    {}\n    {}\n", path, i + 1, mutant,
-                       answer.summary());
-            expect(is_alive, "the server is gone or does not answer\n" + server.log_tail());
+            check(mutant, answer);
+        }
+        for (int round = 0; round < (mutants + 1) / 2; ++round) {
+            const Answer answer = run_interrupted(statements[i], choices, *connection);
+            counts.interrupted += answer.sqlstate == kOutOfMemory;
+            check(statements[i], answer);
         }
         const Answer answer = connection->execute(statements[i]);
         if (answer.tag.starts_with("CREATE") && answer.tag.find_first_of("TV", 7) == 7)
@@ -119,8 +144,9 @@ int main(int argc, char** argv) {
         Counts counts;
         for (const std::string& path : files)
             mutate_file(path, seed, mutants, shapes, *server, counts);
-        fmt::print("{} mutants, {} valid, {} faults\n", counts.mutants, counts.valid,
-                   counts.faults);
+        fmt::print("{} mutants, {} valid, {} interrupted statements, {} faults\n", counts.mutants,
+                   counts.valid, counts.interrupted, counts.faults);
+        expect(counts.interrupted > 0, "no allocation failed");
         expect(counts.faults == 0, "a mutant raised an internal error");
         expect(100 * counts.valid >= kMinValidPercent * counts.mutants && counts.valid > 0,
                fmt::format("fewer than {} % of the mutants were valid", kMinValidPercent));
