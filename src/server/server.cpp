@@ -234,6 +234,8 @@ Status run_server(ServerOptions options) {
     std::int64_t begin = system_clock().monotonic_nanos();
     sigset_t signals = watched_signals();
     pthread_sigmask(SIG_BLOCK, &signals, nullptr);
+    // Peers close their connections during recovery too, before the first client is served.
+    signal(SIGPIPE, SIG_IGN);
     umask(0077);
     start_log(options.log_level);
     write_log(Severity::kLog, fmt::format("AerolithDB " AEROLITH_VERSION " ({}), data in {}",

@@ -1,9 +1,10 @@
 """Tests commit groups with one or two replicas: rollbacks, moves, witnesses, and nodes that are down or lost."""
 import contextlib
+import signal
 
 import psycopg2.errors
 
-from servers import Cluster, equal, is_failover_error, run_tests, wait_until
+from servers import Cluster, Node, equal, is_failover_error, run_tests, wait_until
 
 
 def retry(node, *statements):
@@ -43,6 +44,16 @@ def shard_of(cluster, table):
 def create(cluster, table, options):
     retry(cluster, f"CREATE TABLE IF NOT EXISTS {table} (id int PRIMARY KEY, n int) WITH ({options})",
           f"INSERT INTO {table} SELECT generate_series(1, 10), 0 ON CONFLICT DO NOTHING")
+
+
+def test_a_starting_node_ignores_a_broken_pipe(_):
+    node = Node(start=False)
+    node.start(wait=False)
+    while node.process.poll() is None and not node.log.stat().st_size:
+        pass  # The signal must arrive before the node listens, so this loop does not sleep.
+    node.process.send_signal(signal.SIGPIPE)
+    wait_until(node.answers)
+    node.kill()
 
 
 def test_a_rollback_undoes_the_options(cluster):

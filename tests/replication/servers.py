@@ -37,6 +37,21 @@ def _clean_up():
         shutil.rmtree(WORK, ignore_errors=True)
 
 
+def _print_logs():
+    for server in _servers:
+        if server.log.exists():
+            print(f"{server.log.name} ends:", *server.log.read_text(errors="replace").splitlines()[-12:], sep="\n  ",
+                  flush=True)
+
+
+def _report_failed_fixture(*failure):
+    _print_logs()
+    sys.__excepthook__(*failure)
+
+
+sys.excepthook = _report_failed_fixture
+
+
 def free_port():
     """Returns the next unused port of the range that harness/isolate.sh reserved for this suite."""
     for port in itertools.islice(_ports, 200):
@@ -278,10 +293,7 @@ def run_tests(*fixtures):
         try:
             test(*fixtures)
         except (Exception, KeyboardInterrupt):
-            for server in _servers:
-                if server.log.exists():
-                    print(f"{server.log.name} ends:", *server.log.read_text(errors="replace").splitlines()[-12:],
-                          sep="\n  ")
+            _print_logs()
             print(f"{traceback.format_exc()}{passed} passed, 1 failed")
             sys.exit(1)
     print(f"{len(tests)} passed, 0 failed")
