@@ -66,7 +66,7 @@ void StatementMeter::fail_every(std::int64_t bytes) {
     credit_ = bytes;
 }
 
-/// Schedules the next injected failure at a random distance of up to twice the interval (xorshift64, Marsaglia 2003).
+/// Schedules the next injected failure after 256 kB plus up to twice the interval (xorshift64, Marsaglia 2003).
 bool StatementMeter::fails_now() {
     if (fails_every_ <= 0) return false;
     random_ ^= random_ << 13, random_ ^= random_ >> 7, random_ ^= random_ << 17;

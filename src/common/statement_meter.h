@@ -66,7 +66,7 @@ class StatementMeter {
     /// REQUIRES: running_use() != nullptr.
     static void report_overflow();
 
-    /// Injects an allocation failure about every `bytes` allocated bytes; 0 disables this. For tests.
+    /// Fails an allocation after `bytes` bytes, and then about every `bytes` + 256 kB; 0 disables this. For tests.
     void fail_every(std::int64_t bytes);
 
     /// Resets the statement's count of allocated bytes to zero.
