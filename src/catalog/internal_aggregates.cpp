@@ -86,10 +86,10 @@ struct ListedSupportFunction {
 
 const ScalarFunction* aggregate_support_function(std::string_view name) {
     static const auto* const all = [] {
-        auto* functions = new std::map<std::string_view, ListedSupportFunction>;
+        auto functions = std::make_unique<std::map<std::string_view, ListedSupportFunction>>();
         for (const TypeFunction& listed : type_functions())
             functions->try_emplace(listed.name, listed);
-        return functions;
+        return functions.release();
     }();
     const auto found = all->find(name);
     return found == all->end() ? nullptr : &found->second.function;

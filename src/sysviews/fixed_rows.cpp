@@ -120,12 +120,12 @@ Oid access_method(std::string_view name) {
 
 Oid default_operator_class(Oid method, Oid type) {
     static const auto* classes = [] {
-        auto* all = new std::map<std::pair<Oid, Oid>, Oid>;
+        auto all = std::make_unique<std::map<std::pair<Oid, Oid>, Oid>>();
         visit_rows("pg_opclass", [&](const std::vector<std::string_view>& row) {
             if (row[7] == "t")
                 all->emplace(std::pair(oid_in(row[1]), oid_in(row[6])), oid_in(row[0]));
         });
-        return all;
+        return all.release();
     }();
     constexpr Oid kInt2Vector = 22, kCidr = 650, kInet = 869;
     type = base_type({type}).oid;

@@ -64,11 +64,11 @@ class SpellingReader {
     /// Returns nullptr at the end of the name.
     const Pronunciations* next() {
         static const auto* const sounds = [] {
-            auto* all = new std::map<std::string_view, Pronunciations>;
+            auto all = std::make_unique<std::map<std::string_view, Pronunciations>>();
             for (const auto& [digits, spellings] : kSoundSpellings)
                 for (const std::string_view each : split_names(spellings))
                     (*all)[each].push_back(digits);
-            return all;
+            return all.release();
         }();
         constexpr std::size_t kLongestSpelling = 7;
         while (letters_.size() < kLongestSpelling && at_ < name_.size()) {

@@ -84,10 +84,10 @@ std::string lowered(std::string_view text) {
 
 const std::map<std::string, const date::time_zone*>& zones_by_name() {
     static const auto* zones = [] {
-        auto* map = new std::map<std::string, const date::time_zone*>;
+        auto map = std::make_unique<std::map<std::string, const date::time_zone*>>();
         for (const date::time_zone& zone : date::get_tzdb().zones)
             map->emplace(lowered(zone.name()), &zone);
-        return map;
+        return map.release();
     }();
     return *zones;
 }

@@ -201,10 +201,10 @@ std::span<const Collation> all_collations() {
 const Collation* find_built_in_collation(std::string_view name) {
     if (name.empty()) return nullptr;
     static const auto* by_name = [] {
-        auto* all = new std::unordered_map<std::string_view, const Collation*>;
+        auto all = std::make_unique<std::unordered_map<std::string_view, const Collation*>>();
         for (const Collation& collation : all_collations())
             all->emplace(collation.name, &collation);
-        return all;
+        return all.release();
     }();
     const auto found = by_name->find(name);
     return found == by_name->end() ? nullptr : found->second;

@@ -53,7 +53,7 @@ constexpr std::pair<Sensitivity, std::string_view> kSensitiveNames[] = {
 
 Sensitivity sensitivity_of_name(std::string_view name) {
     static const auto* by_name = [] {
-        auto* all = new std::unordered_map<std::string_view, Sensitivity>;
+        auto all = std::make_unique<std::unordered_map<std::string_view, Sensitivity>>();
         for (const auto& [sensitivity, names] : kSensitiveNames)
             for (const std::string_view each : split_names(names)) all->emplace(each, sensitivity);
         // Such as texteq().
@@ -61,7 +61,7 @@ Sensitivity sensitivity_of_name(std::string_view name) {
             if (const ScalarFunction* function = Registry::instance().scalar(op.function);
                 function && all->contains(op.name))
                 all->emplace(function->signature.name, Sensitivity(all->at(op.name)));
-        return all;
+        return all.release();
     }();
     if (name.starts_with("regexp_")) return Sensitivity::kRegex;
     const auto found = by_name->find(name);
