@@ -18,6 +18,9 @@ foreach(folder ${folders})
   endif()
 endforeach()
 
+# The locks of hnswlib's vertices fill TSan's table of stacks, and tests/tsan.supp cannot match reports without one.
+set_property(TEST sql.aerolith APPEND PROPERTY ENVIRONMENT TSAN_OPTIONS=detect_deadlocks=0)
+
 # The examples that functions document, too.
 aerolith_test_target(function_examples function_examples.cpp DEPENDS aerolith_functions)
 set(examples ${CMAKE_CURRENT_BINARY_DIR}/function_examples.slt)

@@ -4,7 +4,7 @@
 
 #include <algorithm>
 #include <array>
-#include <memory>
+#include <atomic>
 #include <mutex>
 
 #include "common/assert.h"
@@ -90,11 +90,14 @@ bool EncodingTable::encode(char32_t code, std::string& out) const {
 
 const EncodingTable& encoding_table(const Encoding& encoding) {
     constexpr std::size_t kMax = 64;
-    static std::array<std::once_flag, kMax> made;
-    static std::array<std::unique_ptr<const EncodingTable>, kMax> tables;
+    static std::array<std::atomic<const EncodingTable*>, kMax> tables;
     const auto at = static_cast<std::size_t>(encoding.number);
     ASSERT(at < kMax);
-    std::call_once(made[at], [&] { tables[at] = std::make_unique<EncodingTable>(encoding); });
+    if (const EncodingTable* table = tables[at].load(std::memory_order_acquire)) return *table;
+    // Not std::call_once, which under TSan stays locked after an allocation has failed in it.
+    static std::mutex mutex;
+    const std::lock_guard lock(mutex);
+    if (!tables[at]) tables[at] = new EncodingTable(encoding);
     return *tables[at];
 }
 
