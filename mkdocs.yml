@@ -57,6 +57,7 @@ nav:
       - guides/changefeeds.md
   - Operations:
       - operations/cluster.md
+      - operations/health.md
       - operations/failover.md
       - operations/shards.md
       - operations/upgrades.md

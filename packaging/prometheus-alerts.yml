@@ -22,6 +22,16 @@ groups:
         for: 30s
         labels: {severity: critical}
         annotations: {summary: "{{ $value }} commit groups have no quorum, and their rows are unavailable: see the runbook"}
+      - alert: AerolithGroupUnderReplicated
+        expr: aerolith_groups_under_replicated > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $value }} groups lack a replica: see aerolith cluster status"}
+      - alert: AerolithClockOffset
+        expr: abs(aerolith_clock_offset_seconds) > 0.5
+        for: 30s
+        labels: {severity: warning}
+        annotations: {summary: "the clock of {{ $labels.instance }} is wrong by {{ $value }} s: check its time synchronization"}
       - alert: AerolithDiskLow
         expr: aerolith_disk_free_bytes / aerolith_disk_bytes < 0.1
         for: 5m

@@ -46,11 +46,20 @@ constexpr const char* kRecoverFooter =
     "  aerolith cluster recover --data-dir /srv/db --into /srv/recovered";
 
 constexpr const char* kDecommissionFooter =
-    "Connect to any node to run this command. A three-node cluster cannot shrink: add the\n"
-    "replacement node first.\n"
+    "Connect to any node to run this command. It returns when the node's replicas have moved to\n"
+    "other nodes; keep the node running until then. If you interrupt the command, the removal\n"
+    "continues: repeat the command to wait for it, or cancel it with `aerolith cluster resume`.\n"
+    "A three-node cluster cannot shrink: add the replacement node first.\n"
     "\n"
     "Example:\n"
     "  aerolith cluster decommission --node 2 --host /srv/db --port 5433";
+
+constexpr const char* kCheckStopFooter =
+    "Exits with status 0 if all rows stay available while the node is stopped. Otherwise prints\n"
+    "the reason and exits with status 1. Stop one node at a time, and check again for each.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster check-stop 2 --host /srv/db --port 5433";
 
 constexpr const char* kDrainFooter =
     "The node transfers all its leaderships and rejects new connections, except from superusers.\n"
@@ -195,8 +204,9 @@ void add_setup_options(CLI::App& command, SetupOptions& options) {
     add_replication_option(command, options.setup.replication);
 }
 
-CLI::Option* add_number_option(CLI::App& command, std::uint64_t& node, const char* text) {
-    return command.add_option("--node", node, text)
+CLI::Option* add_number_option(CLI::App& command, const char* names, std::uint64_t& node,
+                               const char* text) {
+    return command.add_option(names, node, text)
         ->check(CLI::Range(std::uint64_t{1}, std::uint64_t{1} << 32, "number"))
         ->required();
 }
@@ -223,7 +233,7 @@ void add_join_command(CLI::App& parent, int& exit_code) {
         ->add_option("--ca", options->setup.authority_directory,
                      "Directory that contains the cluster's ca.crt and ca.key")
         ->required();
-    add_number_option(*command, options->setup.node,
+    add_number_option(*command, "--node", options->setup.node,
                       "Number of the new node; must never have been used in this cluster");
     command
         ->add_option("--peer", options->peers,
@@ -279,11 +289,14 @@ Status run_change(const NodeClientOptions& options, std::uint64_t node) {
 }
 
 constexpr NodeCommand kNodeCommands[] = {
+    {"check-stop", "Check that a node can be stopped without making rows unavailable",
+     kCheckStopFooter, check_node_stop},
     {"decommission", "Permanently remove a node from a running cluster", kDecommissionFooter,
      decommission_node},
     {"drain", "Move leadership off a node and stop it from accepting new clients", kDrainFooter,
      run_change<NodeChange::kDrain>},
-    {"resume", "Return a drained node to normal service", "", run_change<NodeChange::kResume>},
+    {"resume", "Return a drained node to service, or cancel its removal", "",
+     run_change<NodeChange::kResume>},
     {"quarantine", "Make the other nodes ignore all messages from a node", kQuarantineFooter,
      run_change<NodeChange::kQuarantine>},
     {"end-quarantine", "Release a node from quarantine", "",
@@ -295,7 +308,7 @@ void add_node_command(CLI::App& parent, int& exit_code, const NodeCommand& words
     auto node = std::make_shared<std::uint64_t>(0);
     CLI::App* command = parent.add_subcommand(words.name, words.summary);
     command->footer(words.footer);
-    add_number_option(*command, *node, "Number of the node to act on");
+    add_number_option(*command, "NODE,--node", *node, "Number of the node to act on");
     add_client_options(*command, *options);
     run_command(*command, exit_code,
                 [options, node, run = words.run] { return run(*options, *node); });

@@ -160,9 +160,9 @@ void drain(Cluster& cluster) {
     std::string problem;
     auto connection = Connection::open(cluster.conninfo(1), &problem);
     expect(connection != nullptr, problem);
-    const Answer refused = connection->execute("ALTER NODE 2 REMOVE");
-    expect(!refused.ok() && refused.summary().find("cannot be removed") != std::string::npos,
-           "a node with the only copy of rows is removed: " + refused.summary());
+    const Answer refused = connection->execute("SELECT aerolith.check_stop(2)");
+    expect(!refused.ok() && refused.summary().find("cannot be stopped") != std::string::npos,
+           "a node with the only copy of rows may stop: " + refused.summary());
     (void)scalar(cluster, 1, "ALTER NODE 2 DRAIN");
     await(cluster, 1, "SELECT count(*) FROM aerolith.row_places WHERE node = 2", "0");
     expect_everywhere(cluster, "SELECT count(*) || ' ' || sum(id) FROM part2", "5000 12502500");

@@ -6,8 +6,7 @@
 
 namespace aerolith {
 
-/// Sets the administrative state (draining, quarantined) of a node. Body: node(u64) flags(u8, see
-/// encode_admin_state()).
+/// Sets the administrative state of a node. Body: node(u64) flags(u8, see encode_admin_state()).
 /// The stored key is never erased, because a node that installs a snapshot keeps its old value until the snapshot
 /// overwrites it.
 struct SetAdminState {

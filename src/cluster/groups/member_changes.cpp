@@ -1,6 +1,7 @@
 #include "cluster/groups/member_changes.h"
 
 #include "cluster/groups/start_member_change.h"
+#include "cluster/raft/raft_configuration.h"
 
 namespace aerolith {
 
@@ -29,7 +30,15 @@ void MemberChanges::advance(RaftReplica& replica, const MemberPlan& plan) {
     };
     const std::optional<MemberChange> change =
         next_change(present, replica.self(), of_group, target, may_go);
-    if (change) start_member_change(replica, *change, group.is_changing);
+    if (!change) return;
+    using Kind = MemberChange::Kind;
+    // A leaving node keeps receiving the system group's log, from which it learns of its removal.
+    if (change->kind == Kind::kRetire && replica.group() == kSystemGroup) return;
+    if ((change->kind == Kind::kDemote || change->kind == Kind::kRemove) &&
+        is_voter(present, change->node) &&
+        !keeps_quorum_without(change->node, present, plan, replica.replication()))
+        return;
+    start_member_change(replica, *change, group.is_changing);
 }
 
 }  // namespace aerolith

@@ -19,8 +19,6 @@ struct ReplicaGroupsOptions {
     std::function<void(const std::vector<Shard>&)> on_map;
     /// Called before a snapshot replaces the node's data. No reads may be running when it returns.
     std::function<void()> before_install;
-    /// Returns whether the node has the only copy of some rows.
-    std::function<bool(RaftNode)> has_only_copy = [](RaftNode) { return false; };
     /// Returns the nodes that can be asked for a snapshot.
     std::function<std::vector<RaftNode>()> others = [] { return std::vector<RaftNode>(); };
 };
@@ -41,8 +39,6 @@ class ReplicaGroups {
     Status open();
     /// `report` receives messages for the server log.
     void start(Report report = {});
-    /// Returns whether `node` has the only copy of some rows.
-    bool has_only_copy(RaftNode node) const { return options_.has_only_copy(node); }
     /// Stops all replicas. Afterwards nothing is committed or applied, and no group is created.
     void stop();
 

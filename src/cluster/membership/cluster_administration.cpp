@@ -1,5 +1,6 @@
 #include "cluster/membership/cluster_administration.h"
 
+#include "cluster/health/cluster_health.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/jobs.h"
@@ -14,7 +15,8 @@ constexpr std::chrono::seconds kRemovalLimit{10};
 constexpr std::chrono::seconds kStepDownLimit{2};
 /// Retry interval. A leadership transfer to a slow node expires silently after an election timeout.
 constexpr std::chrono::milliseconds kStepDownAgain{500};
-constexpr std::chrono::seconds kHearOfIt{1};
+constexpr std::chrono::seconds kCatchUpLimit{1};
+constexpr std::chrono::seconds kProgressInterval{1};
 constexpr std::chrono::milliseconds kLook{20};
 constexpr std::chrono::milliseconds kAskAgain{1500};
 
@@ -97,50 +99,61 @@ bool ClusterAdministration::is_gone(RaftNode node) const {
     return !membership_.in_any_group(node) && !membership_.check_known(node).ok();
 }
 
-/// Retries briefly on a follower, which may not have applied the addition of the replacement node yet.
-Status ClusterAdministration::check_removal(RaftNode node, CancelToken* cancel) {
-    const Deadline deadline = Deadline::after(kHearOfIt);
-    for (;;) {
-        Status checked = membership_.check_removal(node);
-        const bool leads = replica_.leadership().leader == replica_.self();
-        if (checked.ok() || leads || deadline.passed()) return checked;
+Status ClusterAdministration::check_stop(RaftNode node, CancelToken* cancel) {
+    if (TRY(membership_.was_removed(node))) return {};
+    TRY(membership_.check_known(node));
+    for (const Deadline deadline = Deadline::after(kCatchUpLimit);;) {
+        const ClusterHealth health = TRY(membership_.health());
+        Status checked = health.check_stop(node);
+        if (checked.ok() || deadline.passed()) return checked;
         TRY(pause(cancel));
     }
 }
 
-/// A leader cannot remove itself, so it first transfers leadership.
-Status ClusterAdministration::remove_node(RaftNode node, CancelToken* cancel) {
-    TRY(check_removal(node, cancel));
-    return run_as_job("node removal", fmt::format("node {}", node),
-                      [&](Job&) { return take_out(node, cancel); });
+Status ClusterAdministration::remove_node(RaftNode node, CancelToken* cancel,
+                                          const Progress& progress) {
+    if (TRY(membership_.was_removed(node))) return {};
+    TRY(stand(node, AdminStateChange::kDecommission, cancel));
+    if (Status removed = await_removal(node, cancel, progress); !removed.ok()) {
+        if (!membership_.standing(node).decommissioning) return removed;
+        return removed.take_error().hint(fmt::format(
+            "The removal continues, so keep node {0} and its data directory. Repeat the command to "
+            "wait for it, or cancel it with ALTER NODE {0} RESUME.",
+            node));
+    }
+    // No group depends on the node any more. This wait only lets the views drop it.
+    const Deadline deadline = Deadline::after(kRemovalLimit * failure_timeout_scale);
+    while (node != replica_.self() && !is_gone(node) && !deadline.passed()) TRY(pause(cancel));
+    return {};
 }
 
-Status ClusterAdministration::take_out(RaftNode node, CancelToken* cancel) {
-    const Deadline deadline = Deadline::after(kRemovalLimit * failure_timeout_scale);
-    bool asked = false;
-    bool removed = false;
-    while (!deadline.passed()) {
-        const RaftNode leader = replica_.leadership().leader;
-        if (removed && (node == replica_.self() || is_gone(node))) return {};
-        if (!removed && leader != 0) {
-            if (asked && !membership_.check_known(node).ok()) {
-                removed = true;
-                continue;
-            }
-            Status answer =
-                leader == node
-                    ? membership_.request_leadership_transfer(leader, 0, deadline, cancel)
-                    : membership_.request_removal(leader, node, deadline, cancel);
-            if (!answer.ok() && !may_pass(answer)) return answer;
-            asked = asked || leader != node;
-            removed = answer.ok() && leader != node;
+Status ClusterAdministration::await_removal(RaftNode node, CancelToken* cancel,
+                                            const Progress& progress) {
+    const auto limit = kRemovalLimit * failure_timeout_scale;
+    Deadline give_up_at = Deadline::after(limit), report_at = Deadline::after(kProgressInterval);
+    bool has_started = false;
+    std::string reported;
+    while (!TRY(membership_.was_removed(node))) {
+        const bool is_leaving = membership_.standing(node).decommissioning;
+        if (has_started && !is_leaving)
+            return error(SqlState::kObjectNotInPrerequisiteState,
+                         "the removal of node {} was cancelled", node);
+        has_started = is_leaving;
+        if (is_leaving && replica_.leadership().leader != 0) give_up_at = Deadline::after(limit);
+        if (give_up_at.passed())
+            return error(SqlState::kCannotConnectNow,
+                         "cannot follow the removal of node {}: this node has no leader", node);
+        if (report_at.passed()) {
+            report_at = Deadline::after(kProgressInterval);
+            const ClusterHealth health = TRY(membership_.health());
+            const std::string needs =
+                health.nodes.contains(node) ? health.describe_needs(node) : std::string();
+            if (std::exchange(reported, needs) != needs && !needs.empty())
+                progress(fmt::format("node {} is still needed: {}", node, needs));
         }
         TRY(pause(cancel));
     }
-    if (removed) return {};  // the removal is committed; the groups follow later
-    return error(SqlState::kCannotConnectNow,
-                 "timed out waiting for a leader to remove node {} from the cluster", node)
-        .hint("Check in aerolith.nodes that a quorum of nodes is up, then retry.");
+    return {};
 }
 
 /// Returns whether a majority of the group is running, including another voter that stores its rows.

@@ -24,6 +24,7 @@ class ClusterAdministration {
     /// Marks the node as draining until resume_node(): it gives up all leaderships and rejects new clients. Returns
     /// whether it gave them up within 10 s. Fails with 55000 if no other node could lead.
     Result<bool> drain_node(RaftNode node, CancelToken* cancel);
+    /// Ends draining, and cancels remove_node().
     Status resume_node(RaftNode node, CancelToken* cancel);
     /// Makes the other nodes reject the node's messages until end_quarantine(). Fails with 55000 if the remaining
     /// voters would not form a quorum.
@@ -38,9 +39,16 @@ class ClusterAdministration {
     /// Raises the cluster version to the newest that this binary supports; see cluster_version.h. Fails with 55000
     /// unless all nodes support that version.
     Status upgrade(CancelToken* cancel);
-    /// Removes the node permanently and waits up to 10 s until it has left every Raft group. Fails with 22023 if the
-    /// node does not exist, and with 55000 if too few voters would remain or the node has the only copy of some rows.
-    Status remove_node(RaftNode node, CancelToken* cancel);
+    /// Receives a sentence about the progress of a long command.
+    using Progress = std::function<void(const std::string&)>;
+    /// Starts to decommission the node, unless that has been done, and waits until its groups have moved and it has been
+    /// removed. The work continues if this call is cancelled or its node fails; resume_node() cancels it. Fails with
+    /// 22023 if the node has never existed, and with 55000 as ClusterHealth::check_decommission() does or if the work
+    /// is cancelled.
+    Status remove_node(RaftNode node, CancelToken* cancel, const Progress& progress);
+    /// Like ClusterHealth::check_stop(), but gives lagging nodes a moment to catch up. Fails with 22023 if the node has
+    /// never existed.
+    Status check_stop(RaftNode node, CancelToken* cancel);
     /// Transfers all of this node's leaderships before a shutdown, so that clients need not wait for an election. Waits
     /// at most 2 s. Returns the new leader of the system group, or 0 if this node was not its leader or no other node
     /// took over.
@@ -52,8 +60,7 @@ class ClusterAdministration {
 
     bool is_gone(RaftNode node) const;
     Result<bool> await_leader(std::uint64_t group, RaftNode node, CancelToken* cancel);
-    Status check_removal(RaftNode node, CancelToken* cancel);
-    Status take_out(RaftNode node, CancelToken* cancel);
+    Status await_removal(RaftNode node, CancelToken* cancel, const Progress& progress);
     std::size_t count_led(RaftNode node) const;
     Status ask_leader(const Ask& ask, Deadline deadline, CancelToken* cancel);
     Status stand(RaftNode node, AdminStateChange change, CancelToken* cancel);

@@ -91,7 +91,11 @@ void ClusterMembership::run() {
         report_entering(enter(*known));
     follow_joining(*known);
     MemberPlan plan = host_.member_plan();
-    for (const auto& [node, address] : *known) plan.nodes.insert(node);
+    plan.leaving = leaving_nodes();
+    for (const auto& [node, address] : *known) {
+        plan.nodes.insert(node);
+        if (node != configuration_.node && !network_.connected(node)) plan.unreachable.insert(node);
+    }
     for (const auto& replica : groups_.all()) {
         if (replica->leadership().leader == replica->self())
             reconcile(*replica, plan);
@@ -284,9 +288,11 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
                 known.put(node).put(std::string_view(to_string(address)));
             return known.take();
         }
-        case MemberRequest::kRemove:
-            TRY(remove(TRY(reader.get<RaftNode>())));
+        case MemberRequest::kConfirmRelease: {
+            const auto group = TRY(reader.get<std::uint64_t>());
+            TRY(confirm_release(group, TRY(reader.get<RaftNode>())));
             return std::string();
+        }
         case MemberRequest::kHandOver:
             TRY(hand_over(kSystemGroup, TRY(reader.get<RaftNode>()), &cancel));
             return std::string();

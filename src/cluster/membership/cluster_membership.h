@@ -14,9 +14,10 @@ namespace aerolith {
 // The kind of a membership request between nodes. A request is kind(u8) followed by:
 //   kState                    see snapshot_transfer.h, also for the response
 //   kJoin                     address(u32 size, bytes) begins_empty(u8) labels(u32 size, bytes)
-//   kRemove, kHandOver        node(u64)
+//   kHandOver                 node(u64)
 //   kSetAdminStateRequest     node(u64) change(u8)
 //   kTransferGroupLeadership  group(u64) node(u64)
+//   kConfirmRelease           group(u64) node(u64)
 //   kAdminStates              nothing; response: applied_index(u64) { node(u64) admin_state(u8) }*
 //   kLabel                    node(u64) changes(u32 size, bytes)
 //   kUpgrade                  unused(u64)
@@ -27,7 +28,6 @@ namespace aerolith {
 enum class MemberRequest : std::uint8_t {
     kState = 1,
     kJoin = 2,
-    kRemove = 3,
     kHandOver = 4,
     kSetAdminStateRequest = 5,
     kTransferGroupLeadership = 6,
@@ -36,7 +36,18 @@ enum class MemberRequest : std::uint8_t {
     kUpgrade = 9,
     kReplicate = 10,
     kPersistModeChange = 11,
-    kMembers = 12  ///< requests the id and address of each cluster member known to the receiver
+    kMembers = 12,  ///< requests the id and address of each cluster member known to the receiver
+    kConfirmRelease =
+        13  ///< fails unless the group has committed a configuration without the voter
+};
+
+struct ClusterHealth;
+
+/// The state of a node's replicas, as the node has last reported it.
+struct NodeProgress {
+    bool is_caught_up = false;  ///< in the system group's log
+    /// The groups for which the node needs a snapshot, and those of which it is a witness.
+    std::set<std::uint64_t> suspended_groups{}, witnessed_groups{};
 };
 
 /// Callbacks through which ClusterMembership uses the rest of the server.
@@ -46,8 +57,9 @@ struct MembershipHost {
 
     Dial dial;
     Report report;
-    /// Returns which nodes need which group's log. ClusterMembership fills in `nodes`.
+    /// Returns which nodes need which group's log. ClusterMembership fills in `nodes`, `leaving` and `unreachable`.
     std::function<MemberPlan()> member_plan;
+    std::function<NodeProgress(RaftNode)> progress_of;
     /// Restarts the node in another replication mode. Called repeatedly until the restart happens.
     std::function<void(const Replication&)> change_replication = [](const Replication&) {};
     /// Records the applied cluster version in the data directory. Called again if it fails.
@@ -77,11 +89,13 @@ class ClusterMembership final : public PeerHandler {
     /// Returns whether the node is in the local Raft configuration of any group. If `except_system_group` is set, ignores the
     /// system group.
     bool in_any_group(RaftNode node, bool except_system_group = false) const;
-    /// Checks that the node can be removed. Fails with 22023 if it does not exist, and with 55000 if too few voters
-    /// would remain or it has the only copy of some rows.
-    Status check_removal(RaftNode node) const;
-    /// Asks `leader` to remove a node permanently. Fails with 57P03 if it is not the leader.
-    Status request_removal(RaftNode leader, RaftNode node, Deadline deadline, CancelToken* cancel);
+    /// Returns this node's view of all nodes and groups; see cluster_health.h. Calls no other node.
+    Result<ClusterHealth> health() const;
+    /// Returns the members that are being decommissioned.
+    std::set<RaftNode> leaving_nodes() const;
+    /// Removes a leaving node permanently, once the leader of each group has confirmed that the group does not need it.
+    /// Fails with 57P03 until then, and if this node is not the leader.
+    Status remove(RaftNode node);
     /// Asks `leader` to start transferring leadership of the system group to `to`, or to the most up-to-date voter if
     /// `to` is 0.
     Status request_leadership_transfer(RaftNode leader, RaftNode to, Deadline deadline,
@@ -91,7 +105,7 @@ class ClusterMembership final : public PeerHandler {
     Status request_leadership_transfer(std::uint64_t group, RaftNode leader, RaftNode to,
                                        Deadline deadline, CancelToken* cancel);
     /// Asks `leader` to change a node's administrative state. Fails with 57P03 if it is not the leader, and with 55000
-    /// if no eligible leader or no quorum would remain.
+    /// if no eligible leader or no quorum would remain, or as ClusterHealth::check_decommission() does.
     Status request_admin_state_change(RaftNode leader, RaftNode node, AdminStateChange change,
                                       Deadline deadline, CancelToken* cancel);
     /// Fails with 55000 if the voters reachable from this node would not form a quorum without `node`.
@@ -152,7 +166,10 @@ class ClusterMembership final : public PeerHandler {
     // Request handlers that run on the leader.
     Status take_in(RaftNode node, const std::string& address, bool begins_empty,
                    const NodeLabels& labels);
-    Status remove(RaftNode node);
+    Status check_released(RaftNode node);
+    /// Runs on the leader of `group`.
+    Status confirm_release(std::uint64_t group, RaftNode node) const;
+    Status check_change(RaftNode node, AdminStateChange change) const;
     Status hand_over(std::uint64_t group, RaftNode to, CancelToken* cancel);
     Status stand(RaftNode node, AdminStateChange change);
     Status label(RaftNode node, const NodeLabels& changes);

@@ -22,6 +22,17 @@ NodeAdminState ClusterMembership::standing(RaftNode node) const {
     return found == standings->end() ? NodeAdminState() : found->second;
 }
 
+std::set<RaftNode> ClusterMembership::leaving_nodes() const {
+    std::set<RaftNode> leaving;
+    const Result<NodeAdminStates> standings = read_admin_states(store_);
+    if (!standings.ok()) return leaving;
+    for (const auto& [node, standing] : *standings) {
+        const Result<bool> removed = was_removed(node);
+        if (standing.decommissioning && removed.ok() && !*removed) leaving.insert(node);
+    }
+    return leaving;
+}
+
 bool ClusterMembership::may_lead(RaftNode node) const {
     return standing(node) == NodeAdminState() && !replica_.evidence().contains(node);
 }

@@ -1,8 +1,8 @@
 #include "cluster/commands/list.h"
+#include "cluster/health/cluster_health.h"
 #include "cluster/membership/cluster_membership.h"
 #include "cluster/placement/system_voters.h"
 #include "cluster/raft/raft_configuration.h"
-#include "cluster/raft/raft_guards.h"
 #include "runtime/timeout_scale.h"
 
 namespace aerolith {
@@ -37,42 +37,12 @@ Status ClusterMembership::check_known(RaftNode node) const {
     return error(SqlState::kInvalidParameterValue, "node {} is not in the cluster", node);
 }
 
-Status ClusterMembership::check_removal(RaftNode node) const {
-    TRY(check_known(node));
-    if (groups_.has_only_copy(node))
-        return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-            .detail("It has the only copy of some rows, or a commit group needs its vote.")
-            .hint(fmt::format("Run ALTER NODE {} DRAIN to move the rows, and follow the progress "
-                              "in aerolith.row_places. If the node is lost, drop or truncate the "
-                              "affected tables, and retry after a few seconds.",
-                              node));
-    const AddressBook members = TRY(this->members());
-    std::size_t before = 0, after = 0;
-    for (const RaftMember& member : replica_.status().configuration) {
-        if (member.role != RaftRole::kVoter || !members.contains(member.id)) continue;
-        ++before;
-        after += member.id != node;
-    }
-    if (RaftGuards().may_reduce_voters(before, after)) return {};
-    return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be removed", node)
-        .detail(
-            fmt::format("The cluster would be left with {} voting node{}; the minimum is three.",
-                        after, after == 1 ? "" : "s"))
-        .hint("Add a replacement node first, and wait until aerolith.nodes shows it as a voter.");
-}
-
 Status ClusterMembership::ask(RaftNode leader, MemberRequest what, RaftNode node, Deadline deadline,
                               CancelToken* cancel) {
     ByteWriter request;
     request.put(what).put(node);
     TRY(network_.call(leader, PeerService::kMembers, request.take(), deadline, cancel));
     return {};
-}
-
-Status ClusterMembership::request_removal(RaftNode leader, RaftNode node, Deadline deadline,
-                                          CancelToken* cancel) {
-    if (leader == replica_.self()) return remove(node);
-    return ask(leader, MemberRequest::kRemove, node, deadline, cancel);
 }
 
 Status ClusterMembership::request_leadership_transfer(RaftNode leader, RaftNode to,
@@ -105,22 +75,62 @@ Status ClusterMembership::take_in(RaftNode node, const std::string& address, boo
     return write_down(node, address);
 }
 
-/// A node recorded as removed no longer counts as a voter, even while the Raft configuration still has it.
+Status ClusterMembership::confirm_release(std::uint64_t group, RaftNode node) const {
+    const auto replica = groups_.find(group);
+    if (!replica || replica->leadership().leader != replica->self()) return not_leader_error();
+    // With an older plan, this leader could still promote the node.
+    const bool is_planned =
+        !standing(node).decommissioning || host_.member_plan().group_members[group].contains(node);
+    const RaftStatus status = replica->status();
+    if (is_planned || status.uncommitted_configuration != 0 || is_voter(status.configuration, node))
+        return another_change();
+    return {};
+}
+
+/// The model can be out of date, and does not distinguish committed configurations, so the leaders are asked too.
+Status ClusterMembership::check_released(RaftNode node) {
+    const ClusterHealth health = TRY(this->health());
+    if (!health.nodes.contains(node) || !health.groups_that_need(node).empty())
+        return another_change();
+    for (const GroupHealth& group : health.groups) {
+        if (group.id != kSystemGroup && (group.is_down() || health.is_abandoned(group))) continue;
+        if (group.leader == 0) return not_leader_error();
+        if (group.leader == replica_.self()) {
+            TRY(confirm_release(group.id, node));
+            continue;
+        }
+        ByteWriter request;
+        request.put(MemberRequest::kConfirmRelease).put(group.id).put(node);
+        TRY(network_.call(group.leader, PeerService::kMembers, request.take(),
+                          Deadline::after(std::chrono::seconds(1) * failure_timeout_scale)));
+    }
+    return standing(node).decommissioning ? Status() : Status(another_change());
+}
+
+/// Erasing the address comes last, because the other nodes then stop dialling the node.
 Status ClusterMembership::remove(RaftNode node) {
     if (!leads()) return not_leader_error();
     if (deciding_.exchange(true)) return another_change();
-    Status removed = check_removal(node);
+    Status removed = check_released(node);
     if (removed.ok()) removed = write_down(node, {});
     deciding_.store(false);
     return removed;
 }
 
+Status ClusterMembership::check_change(RaftNode node, AdminStateChange change) const {
+    TRY(check_known(node));
+    if (change == AdminStateChange::kQuarantine) return check_quarantine(node);
+    if (change == AdminStateChange::kDrain) return check_drain(node);
+    if (change != AdminStateChange::kDecommission || standing(node).decommissioning) return {};
+    const ClusterHealth health = TRY(this->health());
+    TRY(health.check_decommission(node));
+    return check_drain(node);
+}
+
 Status ClusterMembership::stand(RaftNode node, AdminStateChange change) {
     if (!leads()) return not_leader_error();
     if (deciding_.exchange(true)) return another_change();
-    Status done = check_known(node);
-    if (done.ok() && change == AdminStateChange::kDrain) done = check_drain(node);
-    if (done.ok() && change == AdminStateChange::kQuarantine) done = check_quarantine(node);
+    Status done = check_change(node, change);
     const NodeAdminState before = standing(node);
     const NodeAdminState after = changed(before, change);
     if (done.ok() && before != after)

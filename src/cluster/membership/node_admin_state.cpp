@@ -9,6 +9,7 @@ namespace {
 
 constexpr std::uint8_t kDraining = 1;
 constexpr std::uint8_t kQuarantined = 2;
+constexpr std::uint8_t kDecommissioning = 4;
 
 }  // namespace
 
@@ -18,7 +19,7 @@ NodeAdminState changed(NodeAdminState standing, AdminStateChange change) {
             standing.draining = true;
             break;
         case AdminStateChange::kResume:
-            standing.draining = false;
+            standing.draining = standing.decommissioning = false;
             break;
         case AdminStateChange::kQuarantine:
             standing.quarantined = true;
@@ -26,17 +27,21 @@ NodeAdminState changed(NodeAdminState standing, AdminStateChange change) {
         case AdminStateChange::kEndQuarantine:
             standing.quarantined = false;
             break;
+        case AdminStateChange::kDecommission:
+            standing.decommissioning = true;
+            break;
     }
     return standing;
 }
 
 std::uint8_t encode_admin_state(NodeAdminState standing) {
     return static_cast<std::uint8_t>((standing.draining ? kDraining : 0) |
-                                     (standing.quarantined ? kQuarantined : 0));
+                                     (standing.quarantined ? kQuarantined : 0) |
+                                     (standing.decommissioning ? kDecommissioning : 0));
 }
 
 NodeAdminState decode_admin_state(std::uint8_t flags) {
-    return {(flags & kDraining) != 0, (flags & kQuarantined) != 0};
+    return {(flags & kDraining) != 0, (flags & kQuarantined) != 0, (flags & kDecommissioning) != 0};
 }
 
 Result<NodeAdminStates> read_admin_states(MvccStore& store) {

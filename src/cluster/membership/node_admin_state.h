@@ -12,15 +12,18 @@ namespace aerolith {
 struct NodeAdminState {
     bool draining = false;     ///< the node leads no group and rejects new clients
     bool quarantined = false;  ///< the other nodes reject its messages
+    /// The node drains and its groups move off it; then the leader removes it. See decommissioner.h.
+    bool decommissioning = false;
     bool operator==(const NodeAdminState&) const = default;
 };
 
 /// A change of administrative state. Sent between nodes: never change or reuse a value.
 enum class AdminStateChange : std::uint8_t {
     kDrain = 1,
-    kResume = 2,
+    kResume = 2,  ///< ends draining and decommissioning
     kQuarantine = 3,
-    kEndQuarantine = 4
+    kEndQuarantine = 4,
+    kDecommission = 5
 };
 
 /// Returns the administrative state that results from applying `change` to `standing`.
@@ -29,7 +32,7 @@ NodeAdminState changed(NodeAdminState standing, AdminStateChange change);
 /// Administrative states by node. Nodes in the default state are omitted.
 using NodeAdminStates = std::map<RaftNode, NodeAdminState>;
 
-/// Encodes the state as bit flags: 1 for draining, 2 for quarantined.
+/// Encodes the state as bit flags: 1 for draining, 2 for quarantined, 4 for decommissioning.
 std::uint8_t encode_admin_state(NodeAdminState standing);
 NodeAdminState decode_admin_state(std::uint8_t flags);
 

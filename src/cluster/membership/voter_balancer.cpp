@@ -18,6 +18,7 @@ Result<VoterCandidates> VoterBalancer::observe() {
         VoterCandidate& node = nodes[id];
         node.labels = std::move(labels);
         if (id == replica_.self()) continue;
+        node.is_leaving = membership_.standing(id).decommissioning;
         node.is_connected = network_.connected(id);
         node.is_caught_up = is_caught_up_(id);
         node.may_lead = membership_.may_lead(id);

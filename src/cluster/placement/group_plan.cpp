@@ -241,7 +241,9 @@ std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNo
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
                            const PlacementMembers& nodes, std::size_t default_copies) {
     policies.emplace();
-    GroupPlanner planner(directory, nodes, default_copies);
+    PlacementMembers staying = nodes;
+    for (const RaftNode node : nodes.leaving) staying.all.erase(node);
+    GroupPlanner planner(directory, staying, default_copies);
     planner.drain_surplus(policies);
     for (const ReplicaPolicy& policy : policies) planner.grow_pool(policy);
     planner.choose_members();

@@ -6,10 +6,33 @@
 
 namespace aerolith {
 
+/// Returns the target of a group that uses all nodes.
+static std::set<RaftNode> all_staying_nodes(const MemberPlan& plan,
+                                            const RaftConfiguration& present) {
+    std::set<RaftNode> staying = plan.nodes;
+    for (const RaftNode node : plan.leaving) staying.erase(node);
+    // A leaving voter does not wait for a node that is down to get its copy, if three others have one.
+    std::set<RaftNode> attainable = staying;
+    for (const RaftNode node : plan.unreachable)
+        if (!is_voter(present, node)) attainable.erase(node);
+    const bool has_leaving_voter =
+        std::ranges::any_of(plan.leaving, [&](RaftNode node) { return is_voter(present, node); });
+    return has_leaving_voter && attainable.size() >= 3 ? attainable : staying;
+}
+
+bool keeps_quorum_without(RaftNode node, const RaftConfiguration& present, const MemberPlan& plan,
+                          ReplicationMode mode) {
+    std::set<RaftNode> voters = voters_of(present);
+    voters.erase(node);
+    const std::size_t quorum = quorum_of(mode, voters.size());
+    for (const RaftNode other : plan.unreachable) voters.erase(other);
+    return voters.size() >= quorum;
+}
+
 std::set<RaftNode> target_voters(std::uint64_t group, const MemberPlan& plan,
                                  const RaftConfiguration& present) {
     const auto planned = plan.group_members.find(group);
-    if (planned == plan.group_members.end()) return plan.nodes;
+    if (planned == plan.group_members.end()) return all_staying_nodes(plan, present);
     std::set<RaftNode> members, voters;
     for (const RaftNode node : plan.nodes) {
         if (planned->second.contains(node)) members.insert(node);

@@ -8,6 +8,7 @@
 #include <map>
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_map.h"
+#include "cluster/signing/replication_mode.h"
 
 namespace aerolith {
 
@@ -17,12 +18,19 @@ struct MemberPlan {
     std::set<RaftNode> able;   ///< nodes eligible for new replicas
     /// The members of the commit groups that do not use all nodes.
     std::map<std::uint64_t, std::set<RaftNode>> group_members{};
+    std::set<RaftNode> leaving{};      ///< the nodes that are being decommissioned
+    std::set<RaftNode> unreachable{};  ///< the nodes that are not connected
 };
 
 /// Returns the nodes that should be the group's voters. `present` is the current configuration, whose voters stay
 /// if none of the planned members is left.
 std::set<RaftNode> target_voters(std::uint64_t group, const MemberPlan& plan,
                                  const RaftConfiguration& present);
+
+/// Returns whether the reachable voters would be a quorum of `present` without the voter `node`. If not, the group could
+/// not commit that configuration, nor anything after it.
+bool keeps_quorum_without(RaftNode node, const RaftConfiguration& present, const MemberPlan& plan,
+                          ReplicationMode mode);
 
 /// One step in reconfiguring a Raft group.
 struct MemberChange {

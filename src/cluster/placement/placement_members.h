@@ -14,6 +14,8 @@ struct PlacementMembers {
     std::set<RaftNode> behind{};  ///< lagging nodes
     /// The lagging nodes that are eligible and connected, and thus likely to catch up soon.
     std::set<RaftNode> catching_up{};
+    /// The nodes that are being decommissioned. They are in `all`, but groups are planned without them.
+    std::set<RaftNode> leaving{};
 };
 
 }  // namespace aerolith

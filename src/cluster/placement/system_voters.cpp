@@ -30,6 +30,7 @@ std::set<RaftNode> choose_system_voters(const RaftConfiguration& present, RaftNo
     std::set<RaftNode> chosen{self}, others;
     for (const auto& [id, role] : present) {
         if (id == self || role == RaftRole::kSpare || !nodes.contains(id)) continue;
+        if (nodes.at(id).is_leaving) continue;
         if (role == RaftRole::kVoter || can_vote_now(nodes.at(id))) others.insert(id);
     }
     const auto rank = [&](RaftNode id) {
@@ -53,7 +54,7 @@ RaftNode surplus_voter(const RaftConfiguration& present, const VoterCandidates& 
         working += can_vote_now(node);
         if (!chosen.contains(id) && (surplus == 0 || !can_vote_now(node))) surplus = id;
     }
-    if (voters <= limit) return 0;
+    if (voters <= limit || surplus == 0) return 0;
     working -= can_vote_now(nodes.at(surplus));
     return working >= quorum_of(ReplicationMode::kCrash, count_voters(present) - 1) ? surplus : 0;
 }
@@ -86,9 +87,12 @@ std::optional<MemberChange> next_voter_change(const RaftConfiguration& present, 
     for (const RaftNode id : chosen) {
         if (!is_voter(present, id)) return MemberChange{Kind::kPromote, id};
     }
+    if (const RaftNode leaving = surplus_voter(present, nodes, chosen, 0))
+        return MemberChange{Kind::kDemote, leaving};
     // A new node joins by promotion, which waits for it to catch up. So every standby has had the whole state.
     for (const auto& [id, node] : nodes) {
-        if (find_member(present, id)->role == RaftRole::kSpare && node.is_connected)
+        if (find_member(present, id)->role == RaftRole::kSpare && node.is_connected &&
+            !node.is_leaving)
             return MemberChange{Kind::kPromote, id};
     }
     for (const RaftMember& member : present) {

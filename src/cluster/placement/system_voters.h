@@ -14,8 +14,9 @@ struct VoterCandidate {
     NodeLabels labels;
     bool is_connected = true;
     bool is_caught_up = true;
-    bool is_down = false;  ///< disconnected for long enough to be replaced
-    bool may_lead = true;  ///< not draining, quarantined or proven faulty
+    bool is_down = false;     ///< disconnected for long enough to be replaced
+    bool may_lead = true;     ///< not draining, quarantined or proven faulty
+    bool is_leaving = false;  ///< being decommissioned
 };
 using VoterCandidates = std::map<RaftNode, VoterCandidate>;
 
@@ -30,7 +31,8 @@ RaftConfiguration with_standbys_as_voters(RaftConfiguration configuration);
 /// Returns the next step towards a system group with `limit` voters, or `nullopt` if none is needed or safe now.
 /// The leader `self` keeps its vote. The other voters are chosen by health, then to cover regions and zones evenly,
 /// then to change as little as possible. A replacement is promoted before its predecessor is demoted or removed.
-/// `may_go` returns whether a node that has left the cluster may be removed from the group.
+/// A leaving node becomes a standby even without a replacement. `may_go` returns whether a node that has left the
+/// cluster may be removed from the group.
 /// REQUIRES: `nodes` contains `self`.
 std::optional<MemberChange> next_voter_change(const RaftConfiguration& present, RaftNode self,
                                               const VoterCandidates& nodes, std::size_t limit,

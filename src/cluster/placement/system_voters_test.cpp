@@ -53,6 +53,16 @@ TEST_SUITE("system voters") {
         CHECK(VoterScenario(5, 2).settle(7) == "+6+7");
     }
 
+    TEST_CASE("a leaving voter is demoted after its replacement, and only if a quorum remains") {
+        VoterScenario group(5, 1);
+        group.nodes[4].is_leaving = group.nodes[5].is_leaving = true;
+        CHECK(group.settle() == "+6-4-5");
+        VoterScenario weak(5, 0);
+        weak.nodes[2].is_connected = weak.nodes[3].is_connected = false;
+        weak.nodes[5].is_leaving = true;
+        CHECK(weak.settle().empty());
+    }
+
     TEST_CASE("new nodes catch up one at a time, and a dead one blocks no other") {
         VoterScenario group(5, 0);
         group.nodes[6].is_connected = false;

@@ -57,4 +57,11 @@ std::size_t count_voters(const RaftConfiguration& configuration) {
     return voters;
 }
 
+std::set<RaftNode> voters_of(const RaftConfiguration& configuration) {
+    std::set<RaftNode> voters;
+    for (const RaftMember& member : configuration)
+        if (member.role == RaftRole::kVoter) voters.insert(member.id);
+    return voters;
+}
+
 }  // namespace aerolith

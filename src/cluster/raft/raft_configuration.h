@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include "cluster/raft/raft_types.h"
 #include "common/bytes.h"
 
@@ -14,5 +16,6 @@ Result<RaftConfiguration> decode_configuration(std::string_view bytes);
 const RaftMember* find_member(const RaftConfiguration& configuration, RaftNode id);
 bool is_voter(const RaftConfiguration& configuration, RaftNode id);
 std::size_t count_voters(const RaftConfiguration& configuration);
+std::set<RaftNode> voters_of(const RaftConfiguration& configuration);
 
 }  // namespace aerolith

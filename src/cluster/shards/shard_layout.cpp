@@ -15,8 +15,8 @@ constexpr std::size_t kIndexBytes = 4;
 
 class ShardPlacer {
   public:
-    ShardPlacer(std::vector<Shard> shards, bool is_automatic)
-        : shards_(std::move(shards)), by_itself_(is_automatic) {
+    ShardPlacer(std::vector<Shard> shards, bool is_automatic, const std::set<std::uint64_t>& down)
+        : shards_(std::move(shards)), by_itself_(is_automatic), down_(down) {
         for (const Shard& shard : shards_) {
             last_id_ = std::max(last_id_, shard.id.value);
             last_group_ = std::max(last_group_, shard.group);
@@ -92,12 +92,15 @@ class ShardPlacer {
             in_index += shard.start < index.end && (shard.end.empty() || shard.end > index.start);
             ++overall;
         }
+        for (const std::uint64_t group : down_)
+            if (group <= last_group_) counts[group - kFirstCommitGroup].first = SIZE_MAX;
         return kFirstCommitGroup +
                static_cast<std::uint64_t>(std::ranges::min_element(counts) - counts.begin());
     }
 
     std::vector<Shard> shards_;
     const bool by_itself_;
+    const std::set<std::uint64_t>& down_;
     std::uint64_t last_id_ = 0, last_group_ = 0;
 };
 
@@ -131,8 +134,9 @@ std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
 }
 
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
-                                        std::span<const ShardStart> starts, bool is_automatic) {
-    ShardPlacer placer(std::move(shards), is_automatic);
+                                        std::span<const ShardStart> starts, bool is_automatic,
+                                        const std::set<std::uint64_t>& down) {
+    ShardPlacer placer(std::move(shards), is_automatic, down);
     for (const ShardStart& start : starts) TRY(placer.place(start));
     return placer.take();
 }

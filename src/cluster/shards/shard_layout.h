@@ -1,5 +1,7 @@
 #pragma once
 
+#include <set>
+
 #include "cluster/shards/shard_map.h"
 
 namespace aerolith {
@@ -21,12 +23,13 @@ struct ShardStart {
 };
 
 /// Returns `shards` with `starts` applied in order. Without commit groups, all shards stay in the system group. The
-/// emptiest group has the fewest shards of the index, and then the fewest overall. Shards that were automatically split
-/// off a shard move with it, unless `is_automatic` marks this change as automatic too. Fails with 22023 for a key in the
-/// system shard, and with 54000 if there would be more than kMaxShards shards.
+/// emptiest group is not among those that are `down`, has the fewest shards of the index, and then the fewest overall.
+/// Shards that were automatically split off a shard move with it, unless `is_automatic` marks this change as automatic
+/// too. Fails with 22023 for a key in the system shard, and with 54000 if there would be more than kMaxShards shards.
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts,
-                                        bool is_automatic = false);
+                                        bool is_automatic = false,
+                                        const std::set<std::uint64_t>& down = {});
 
 /// Returns whether all keys of the shard belong to one index.
 bool is_within_index(const Shard& shard);

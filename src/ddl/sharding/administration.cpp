@@ -123,7 +123,9 @@ Status administer(const ast::AdministrationStatement& statement, ClusterNode& cl
         case Verb::kEndQuarantine:
             return administration.end_quarantine(node, cancel);
         case Verb::kRemove:
-            return administration.remove_node(node, cancel);
+            return administration.remove_node(node, cancel, [&](const std::string& progress) {
+                context.notice(Severity::kNotice, progress);
+            });
         case Verb::kSetLabels:
         case Verb::kResetLabels:
             return administration.label_node(node, TRY(label_changes(statement)), cancel);

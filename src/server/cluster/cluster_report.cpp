@@ -1,8 +1,9 @@
 #include "server/cluster/cluster_report.h"
 
-#include <fmt/format.h>
+#include <fmt/ranges.h>
 
 #include <algorithm>
+#include <optional>
 
 namespace aerolith {
 
@@ -11,6 +12,13 @@ namespace {
 constexpr const char* kNodesQuery =
     "SELECT node, coalesce(address, ''), role, is_leader, is_self, connected, state, "
     "labels FROM aerolith.nodes ORDER BY node";
+constexpr const char* kGroupsQuery =
+    "SELECT consensus_group, state, coalesce(leader::text, '-'), array_to_string(voters, ','), "
+    "fault_tolerance, cardinality(voters), cardinality(live_voters) FROM aerolith.group_health "
+    "WHERE state <> 'vacant' ORDER BY consensus_group";
+constexpr const char* kUnavailableTablesQuery =
+    "SELECT DISTINCT coalesce(indrelid::regclass, relation)::text FROM aerolith.relation_groups "
+    "LEFT JOIN pg_index ON indexrelid = relation WHERE consensus_group = $1 ORDER BY 1";
 /// A node that was removed may not list itself.
 constexpr const char* kRemovedQuery =
     "SELECT FROM aerolith.node_metrics WHERE name = 'removed' AND value = 1 AND node = ALL (SELECT "
@@ -32,6 +40,27 @@ struct NodeRow {
     }
 };
 
+struct GroupRow {
+    std::string id, state, leader, voters;
+    std::optional<std::size_t> tolerance;  // nullopt if the group is down
+    std::size_t voter_count = 0, live_count = 0;
+
+    bool has_voter(const NodeRow& node) const {
+        return ("," + voters + ",").find("," + node.node + ",") != std::string::npos;
+    }
+};
+
+/// The system group is first.
+Result<std::vector<GroupRow>> ask_for_groups(NodeClient& client) {
+    std::vector<GroupRow> groups;
+    for (std::vector<std::string>& row : TRY(client.query(kGroupsQuery))) {
+        groups.push_back(
+            {row[0], row[1], row[2], row[3], {}, std::stoul(row[5]), std::stoul(row[6])});
+        if (!row[4].empty()) groups.back().tolerance = std::stoul(row[4]);
+    }
+    return groups;
+}
+
 Result<std::vector<NodeRow>> ask_for_nodes(NodeClient& client) {
     std::vector<NodeRow> nodes;
     for (std::vector<std::string>& row : TRY(client.query(kNodesQuery)))
@@ -52,45 +81,105 @@ void print_nodes(const std::vector<NodeRow>& nodes) {
     }
 }
 
-void print_lost_majority(std::size_t there, std::size_t voters) {
-    fmt::print(
-        "only {} of them {} reachable from the queried node, and {} are needed.\n"
-        "Writes are blocked until then: start the missing nodes, or repair the network.\n"
-        "To read this node's local data:  PGOPTIONS='-c read_from=local' psql ...\n"
-        "If they are permanently lost:    aerolith cluster recover --help\n",
-        there, there == 1 ? "is" : "are", voters / 2 + 1);
+void print_groups(const std::vector<GroupRow>& groups) {
+    fmt::print("\ngroup  {:<16}  leader  tolerates  voters\n", "state");
+    for (const GroupRow& group : groups)
+        fmt::print("{:>5}  {:<16}  {:>6}  {:>9}  {}\n", group.id, group.state, group.leader,
+                   group.tolerance ? std::to_string(*group.tolerance) : "-", group.voters);
 }
 
-void print_fault_tolerance(const std::vector<NodeRow>& nodes) {
-    std::size_t voters = 0, there = 0, kept_out = 0;
-    bool has_leader = false;
-    for (const NodeRow& node : nodes) {
-        has_leader = has_leader || node.is_leader;
-        if (node.role != "voter") continue;
-        ++voters;
-        kept_out += node.is_excluded();
-        there += node.connected && !node.is_excluded();
-    }
-    fmt::print("\n{} voter{}: ", voters, voters == 1 ? "" : "s");
-    if (there <= voters / 2) return print_lost_majority(there, voters);
-    const std::size_t spared = there - (voters / 2 + 1);
+void print_lost_majority(const GroupRow& system) {
+    fmt::print(
+        "\n{} voters: only {} of them {} reachable from the queried node, which is no quorum.\n"
+        "Writes are blocked: start the missing nodes, or repair the network.\n"
+        "To read this node's local data:  PGOPTIONS='-c read_from=local' psql ...\n"
+        "If they are permanently lost:    aerolith cluster recover --help\n",
+        system.voter_count, system.live_count, system.live_count == 1 ? "is" : "are");
+}
+
+/// `weakest` is a group with the lowest tolerance. REQUIRES: no group is down.
+void print_fault_tolerance(const std::vector<NodeRow>& nodes, const GroupRow& weakest) {
+    const std::size_t spared = *weakest.tolerance,
+                      missing = weakest.voter_count - weakest.live_count;
+    const bool all_are_up = std::ranges::all_of(
+        nodes, [](const NodeRow& node) { return node.connected && !node.is_excluded(); });
+    fmt::print("\n{} node{}: ", nodes.size(), nodes.size() == 1 ? "" : "s");
     if (spared > 0)
         fmt::print("the cluster stays available if no more than {} {} {} lost.\n", spared,
-                   there == voters ? "of them" : "more", spared == 1 ? "is" : "are");
-    else if (there == voters)
-        fmt::print("the cluster cannot tolerate a node failure; three voters tolerate one.\n");
+                   all_are_up ? "of them" : "more", spared == 1 ? "is" : "are");
+    else if (missing == 0)
+        fmt::print("the cluster cannot tolerate a node failure, because group {} has {} voter{}.\n",
+                   weakest.id, weakest.voter_count, weakest.voter_count == 1 ? "" : "s");
     else
         fmt::print("while {} {}, the cluster cannot tolerate another failure.\n",
-                   voters - there == 1 ? "one is" : "some are",
-                   kept_out > 0 ? "excluded" : "unreachable");
-    if (!has_leader) fmt::print("The queried node currently knows of no leader.\n");
-    for (const NodeRow& node : nodes)
-        if (!node.connected && !node.is_excluded())
-            fmt::print(
-                "Node {} is not connected. If it does not come back, add a replacement node and "
-                "run\n"
-                "  aerolith cluster decommission --node {}\n",
-                node.node, node.node);
+                   missing == 1 ? "one is" : "some are",
+                   std::ranges::any_of(nodes, &NodeRow::is_excluded) ? "excluded" : "unreachable");
+}
+
+/// Each database lists only its own tables.
+Status print_unavailable_tables(const GroupRow& group, NodeClientOptions options,
+                                NodeClient& client) {
+    constexpr std::size_t kMaxNamed = 20;
+    fmt::print("\nCommit group {} is down, and the rows that it stores are unavailable.\n",
+               group.id);
+    const NodeClient::Rows databases =
+        TRY(client.query("SELECT datname FROM pg_database WHERE datallowconn ORDER BY 1"));
+    for (const std::vector<std::string>& database : databases) {
+        options.database = database[0];
+        Result<NodeClient> other = NodeClient::connect(options);
+        if (!other.ok()) {
+            fmt::print("  database {}: {}\n", database[0], other.error().message());
+            continue;
+        }
+        const NodeClient::Rows tables = TRY(other->query(kUnavailableTablesQuery, {group.id}));
+        std::vector<std::string> names;
+        for (const std::vector<std::string>& table : tables)
+            if (names.size() < kMaxNamed) names.push_back(table[0]);
+        if (tables.size() > kMaxNamed)
+            names.push_back(fmt::format("and {} more", tables.size() - kMaxNamed));
+        if (!names.empty()) fmt::print("  database {}: {}\n", database[0], fmt::join(names, ", "));
+    }
+    return {};
+}
+
+void print_advice(const NodeRow& node, const std::vector<GroupRow>& groups) {
+    const auto down = std::ranges::find_if(
+        groups, [&](const GroupRow& group) { return !group.tolerance && group.has_voter(node); });
+    if (node.is_excluded()) return;
+    if (down != groups.end()) {
+        if (!node.connected)
+            fmt::print("Start node {}, and keep its data directory: commit group {} needs it.\n",
+                       node.node, down->id);
+    } else if (node.state == "decommissioning" && node.role != "leaving") {
+        fmt::print(
+            "Node {0} is being removed; do not stop it yet. To wait for that, run\n"
+            "  aerolith cluster decommission --node {0}\n",
+            node.node);
+    } else if (!node.connected && node.role != "leaving") {
+        fmt::print(
+            "Node {0} is not connected. If it does not come back, add a replacement node and run\n"
+            "  aerolith cluster decommission --node {0}\n",
+            node.node);
+    }
+}
+
+Status print_health(const NodeClientOptions& options, NodeClient& client) {
+    const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
+    const std::vector<GroupRow> groups = TRY(ask_for_groups(client));
+    print_nodes(nodes);
+    if (groups.size() > 1) print_groups(groups);
+    if (!groups.front().tolerance) {
+        print_lost_majority(groups.front());
+        return {};
+    }
+    for (const GroupRow& group : groups)
+        if (!group.tolerance) TRY(print_unavailable_tables(group, options, client));
+    const GroupRow& weakest = *std::ranges::min_element(groups, {}, &GroupRow::tolerance);
+    if (weakest.tolerance) print_fault_tolerance(nodes, weakest);
+    if (std::ranges::none_of(nodes, &NodeRow::is_leader))
+        fmt::print("The queried node currently knows of no leader.\n");
+    for (const NodeRow& node : nodes) print_advice(node, groups);
+    return {};
 }
 
 }  // namespace
@@ -111,22 +200,27 @@ Status print_cluster_status(const NodeClientOptions& options) {
             "You can stop this node and delete its data directory.\n");
         return {};
     }
-    print_nodes(nodes);
-    print_fault_tolerance(nodes);
+    return print_health(options, client);
+}
+
+Status check_node_stop(const NodeClientOptions& options, std::uint64_t node) {
+    NodeClient client = TRY(NodeClient::connect(options));
+    TRY(client.query("SELECT aerolith.check_stop($1)", {std::to_string(node)}));
+    fmt::print("Node {} can be stopped now. Keep its data directory.\n", node);
     return {};
 }
 
 Status decommission_node(const NodeClientOptions& options, std::uint64_t node) {
     NodeClient client = TRY(NodeClient::connect(options));
-    TRY(client.query("SELECT aerolith.remove_node($1)", {std::to_string(node)}));
+    const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
+    const bool is_queried = std::ranges::any_of(
+        nodes, [&](const NodeRow& row) { return row.is_self && row.node == std::to_string(node); });
+    TRY(client.query(fmt::format("ALTER NODE {} REMOVE", node)));
     fmt::print(
         "Node {} has left the cluster. You can stop its process and delete its data directory.\n"
         "A replacement node needs a new node number.\n\n",
         node);
-    const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
-    print_nodes(nodes);
-    print_fault_tolerance(nodes);
-    return {};
+    return is_queried ? Status() : print_health(options, client);
 }
 
 Status change_node(const NodeClientOptions& options, std::uint64_t node, NodeChange change) {
@@ -145,10 +239,7 @@ Status change_node(const NodeClientOptions& options, std::uint64_t node, NodeCha
     NodeClient client = TRY(NodeClient::connect(options));
     TRY(client.query(fmt::format("ALTER NODE {} {}", node, words.statement)));
     fmt::print("Node {} {}.\n\n", node, words.done);
-    const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
-    print_nodes(nodes);
-    print_fault_tolerance(nodes);
-    return {};
+    return print_health(options, client);
 }
 
 }  // namespace aerolith

@@ -4,9 +4,12 @@
 
 namespace aerolith {
 
-/// Prints the cluster's nodes as seen by the queried node, and how many more failures the cluster can tolerate.
+/// Prints the cluster's nodes and groups as seen by the queried node, how many more failures the cluster can tolerate,
+/// and the tables that are unavailable.
 Status print_cluster_status(const NodeClientOptions& options);
-/// Permanently removes `node` from the cluster and prints the resulting status.
+/// Fails if stopping `node` now would make some rows unavailable.
+Status check_node_stop(const NodeClientOptions& options, std::uint64_t node);
+/// Moves all replicas off `node`, removes it permanently, and prints the resulting status.
 Status decommission_node(const NodeClientOptions& options, std::uint64_t node);
 
 enum class NodeChange : std::uint8_t { kDrain, kResume, kQuarantine, kEndQuarantine };

@@ -31,7 +31,7 @@ Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
     const char* const values[] = {options.host.c_str(),
                                   port.c_str(),
                                   options.user.c_str(),
-                                  "postgres",
+                                  options.database.c_str(),
                                   "aerolith cluster",
                                   "15",
                                   options.reads_locally ? "-c read_from=local" : nullptr,
@@ -40,7 +40,9 @@ Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
     PGconn* connection = client.connection_.get();
     if (PQstatus(connection) == CONNECTION_OK) return client;
     return Error(SqlState::kConnectionFailure, without_line_end(PQerrorMessage(connection)))
-        .hint("Pass the node's client address and port with --host and --port. If a password is required, set PGPASSWORD.");
+        .hint(
+            "Pass the node's client address and port with --host and --port. If a password is "
+            "required, set PGPASSWORD.");
 }
 
 Result<NodeClient::Rows> NodeClient::query(const std::string& sql,

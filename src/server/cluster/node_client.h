@@ -15,6 +15,7 @@ struct NodeClientOptions {
     std::string host = "127.0.0.1";
     int port = 5433;
     std::string user = "postgres";
+    std::string database = "postgres";
     /// Connects with read_from=local, so that queries work even when the cluster has no leader.
     bool reads_locally = false;
 };

@@ -44,7 +44,8 @@ void write_shard_map(Instance::Parts& node, JsonWriter& json) {
     for (const Shard& shard : *shards)
         if (!has_no_keys(shard) && (is_within_index(shard) || shard.is_automatic))
             starts.insert(shard.start);
-    for (const SliceReplicas& range : *placed) starts.insert(range.span.start);
+    for (const SliceReplicas& range : *placed)
+        if (range.has_rule) starts.insert(range.span.start);
     if (starts.empty()) return;
 
     const std::map<IndexId, std::string> names = storage_names(node);

@@ -52,6 +52,14 @@ Result<Value> change_node(CatalogView& session, const std::vector<Value>& argume
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
+Result<Value> remove_node(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const RaftNode node = TRY(node_number(arguments[0]));
+    TRY(cluster->administration().remove_node(node, &session.cancel_token(),
+                                              [](const std::string&) {}));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
 Result<Value> label_node(CatalogView& session, const std::vector<Value>& arguments) {
     ClusterNode* cluster = TRY(cluster_for(session));
     const RaftNode node = TRY(node_number(arguments[0]));
@@ -163,7 +171,8 @@ Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments)
 constexpr CatalogFunction kClusterCalls[] = {
     {"aerolith.transfer_leadership", transfer_leadership},
     {"aerolith.drain_node", drain_node},
-    {"aerolith.remove_node", change_node<&ClusterAdministration::remove_node>},
+    {"aerolith.remove_node", remove_node},
+    {"aerolith.check_stop", change_node<&ClusterAdministration::check_stop>},
     {"aerolith.resume_node", change_node<&ClusterAdministration::resume_node>},
     {"aerolith.quarantine_node", change_node<&ClusterAdministration::quarantine_node>},
     {"aerolith.end_quarantine", change_node<&ClusterAdministration::end_quarantine>},

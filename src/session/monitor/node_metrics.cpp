@@ -3,6 +3,7 @@
 #include <filesystem>
 
 #include "backup/backup.h"
+#include "cluster/health/cluster_health.h"
 #include "common/fast_paths.h"
 #include "common/process_memory.h"
 #include "jobs/job_table.h"
@@ -11,12 +12,12 @@
 #include "runtime/io_counts.h"
 #include "runtime/jobs.h"
 #include "runtime/trace.h"
+#include "runtime/wall_clock.h"
 #include "session/audit/node_audit.h"
 #include "session/instance_parts.h"
 #include "session/ledger/checkpoint_scheduler.h"
 #include "session/subscriptions/subscription_job.h"
 #include "txn/groups/commit_groups.h"
-#include "txn/groups/group_health.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
 
@@ -133,6 +134,8 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
              "Resident memory of the server process.");
     list.add("memory_limit_bytes", static_cast<std::uint64_t>(process_memory::limit_bytes()), "B",
              "Memory limit of the server process.");
+    list.add("clock_offset", static_cast<std::uint64_t>(wall_clock().offset() / 1000), "us",
+             "Time by which this machine's clock is ahead of the cluster's; negative if behind.");
     std::error_code failure;
     const auto disk = std::filesystem::space(parts.options.data_directory, failure);
     if (failure) return;
@@ -194,19 +197,29 @@ void add_subscriptions(Instance::Parts& parts, MetricList& list) {
                  fmt::format("subscription {}", oid));
 }
 
-void add_members(ClusterNode& cluster, MetricList& list) {
-    const RaftStatus status = cluster.replica().status();
-    std::uint64_t voters = 0, reached = 0;
-    for (const RaftMember& member : status.configuration) {
-        if (member.role != RaftRole::kVoter) continue;
-        ++voters;
-        reached += member.id == cluster.configuration().node || cluster.connected(member.id);
-    }
-    list.add("leader", status.leader, "",
+void add_health(const ClusterHealth& health, RaftNode leader, MetricList& list) {
+    const GroupHealth& system = health.groups.front();
+    list.add("leader", leader, "",
              "Id of the cluster leader known to this node, or 0 if there is none.");
-    list.add("voters", voters, "", "Number of voting nodes. A majority of them forms a quorum.");
-    list.add("voters_reached", reached, "",
+    list.add("voters", system.voters.size(), "",
+             "Number of voting nodes. A majority of them forms a quorum.");
+    list.add("voters_reached", system.live.size(), "",
              "Number of voting nodes that this node can reach, including itself.");
+    list.add("fault_tolerance", static_cast<std::uint64_t>(std::max(health.fault_tolerance(), 0)),
+             "", "Number of further node failures that the weakest group tolerates.");
+    std::uint64_t down = 0, under_replicated = 0;
+    for (const GroupHealth& group : health.groups) {
+        under_replicated += group.state() == "under-replicated";
+        if (group.id == kSystemGroup) continue;
+        down += group.is_down();
+        list.add("commit_group_up", !group.is_down(), "",
+                 "1 if a majority of the voters of this commit group is reachable.",
+                 fmt::format("group {}", group.id));
+    }
+    list.add("commit_groups_down", down, "",
+             "Number of commit groups without a reachable majority of voters.");
+    list.add("groups_under_replicated", under_replicated, "",
+             "Number of available Raft groups with a voter that is down or needs a snapshot.");
 }
 
 void add_storage(Instance::Parts& parts, MetricList& list) {
@@ -289,22 +302,10 @@ void add_commit_groups(CommitGroups* groups, MetricList& list) {
     list.add("resolved_lag", static_cast<std::uint64_t>(std::max<std::int64_t>(lag, 0)), "us",
              "Age of the oldest resolved timestamp of the commit groups; 0 until each has reported "
              "one.");
-    std::uint64_t down = 0;
-    if (groups) {
+    if (groups)
         list.count(
             "point_statements", groups->point_statements().load(), "",
             "Number of single-row statements that needed no snapshot from the timestamp oracle.");
-        const Result<GroupDirectory> directory = GroupDirectory::read(groups->host().store);
-        for (const GroupId group : groups->host().layout.groups()) {
-            if (!directory.ok() || directory->is_lost(group)) continue;
-            down += directory->is_down(group);
-            list.add("commit_group_up", !directory->is_down(group), "",
-                     "1 if a majority of the voters of this commit group is reachable.",
-                     fmt::format("group {}", group));
-        }
-    }
-    list.add("commit_groups_down", down, "",
-             "Number of commit groups without a reachable majority of voters.");
 }
 
 void add_peers(ClusterNode& cluster, MetricList& list) {
@@ -347,7 +348,8 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     if (ClusterNode* cluster = parts.storage->cluster()) {
         list.add("removed", !parts.check_member().ok(), "",
                  "1 if this node has been removed from its cluster.");
-        add_members(*cluster, list);
+        if (const Result<ClusterHealth> health = cluster->membership().health(); health.ok())
+            add_health(*health, cluster->replica().status().leader, list);
         add_groups(*cluster, list);
         add_commit_groups(parts.storage->transactions().rows().groups(), list);
         add_peers(*cluster, list);

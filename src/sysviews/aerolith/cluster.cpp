@@ -37,6 +37,7 @@ std::string_view state_word(const ClusterMembership& membership, RaftNode node, 
     const NodeAdminState standing = membership.standing(node);
     if (lied) return "convicted";
     if (standing.quarantined) return "quarantined";
+    if (standing.decommissioning) return "decommissioning";
     return standing.draining ? "draining" : "active";
 }
 

@@ -1,16 +1,10 @@
 #include "txn/groups/group_health.h"
 
+#include "cluster/raft/raft_configuration.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/groups/commit_groups.h"
 
 namespace aerolith {
-
-static std::set<RaftNode> voting_nodes(const RaftConfiguration& configuration) {
-    std::set<RaftNode> voters;
-    for (const RaftMember& member : configuration)
-        if (member.role == RaftRole::kVoter) voters.insert(member.id);
-    return voters;
-}
 
 static bool has_majority_among(const std::set<RaftNode>& voters, const std::set<RaftNode>& nodes) {
     return 2 * std::ranges::count_if(voters, [&](RaftNode node) { return nodes.contains(node); }) >
@@ -66,7 +60,7 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
         if (!replica || directory.is_lost(group) || (spec.members.empty() && spec.voters.empty()))
             continue;
         const RaftStatus status = replica->status();
-        const std::set<RaftNode> seen = voting_nodes(status.configuration);
+        const std::set<RaftNode> seen = voters_of(status.configuration);
         // Without a leader, a former member knows only the configuration at which it left.
         const bool is_recent = status.leader != 0 || seen.contains(host.system.self());
         // A group can change its voters and lose their majority between two observations.
@@ -80,6 +74,16 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
         const bool is_down = was_removed || !has_majority_among(spec.voters, reachable);
         if (std::exchange(spec.is_down, is_down) != is_down) spec.is_vacant = false;
     }
+}
+
+Result<std::set<GroupId>> find_down_groups(const CommitGroupsHost& host) {
+    GroupDirectory directory = TRY(GroupDirectory::read(host.store));
+    const std::vector<RaftNode> members = host.members();
+    observe_groups(directory, host, {members.begin(), members.end()});
+    std::set<GroupId> down;
+    for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
+        if (directory.is_down(group)) down.insert(group);
+    return down;
 }
 
 // The timestamp exceeds the number of every earlier handover of the lost group.
@@ -144,19 +148,6 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
             if (const auto keys = purged.first_within(span))
                 adopt_purged_keys(groups, lost, *keys, cancel);
     return directory;
-}
-
-bool depends_on_node(const GroupSpec& spec, const RaftReplica& replica, RaftNode node,
-                     const std::set<RaftNode>& others) {
-    if (spec.is_vacant) return false;
-    const RaftStatus status = replica.status();
-    const std::set<RaftNode> voters = status.leader != 0 || spec.voters.empty()
-                                          ? voting_nodes(status.configuration)
-                                          : spec.voters;
-    if (!voters.contains(node)) return false;
-    if ((spec.is_down || voters.size() < 3) && !has_majority_among(voters, others)) return true;
-    return std::ranges::none_of(
-        voters, [&](RaftNode voter) { return voter != spec.witness && others.contains(voter); });
 }
 
 }  // namespace aerolith

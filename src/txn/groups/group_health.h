@@ -9,7 +9,6 @@ namespace aerolith {
 
 class CancelToken;
 class CommitGroups;
-class RaftReplica;
 struct CommitGroupsHost;
 
 /// Returns the groups of which this node has a complete copy.
@@ -27,14 +26,12 @@ Result<std::vector<KeySpan>> spans_with_changes(MvccStore& store, const KeySpan&
 void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
                     const std::set<RaftNode>& nodes);
 
+/// Returns the commit groups that observe_groups() finds to be down now.
+Result<std::set<std::uint64_t>> find_down_groups(const CommitGroupsHost& host);
+
 /// Asks the groups for their keys, and returns the directory with the groups that are now idle, vacant or lost. Gives
 /// the purged keys of lost groups to the first group.
 Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement& placement,
                                      const std::set<RaftNode>& nodes, CancelToken& cancel);
-
-/// Returns whether the group would lose rows, or could never regain its quorum, if only the nodes `others` remained and
-/// `node` did not.
-bool depends_on_node(const GroupSpec& spec, const RaftReplica& replica, RaftNode node,
-                     const std::set<RaftNode>& others);
 
 }  // namespace aerolith

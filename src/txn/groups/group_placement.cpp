@@ -183,7 +183,7 @@ Result<std::vector<SliceReplicas>> list_slice_replicas(CommitGroups& groups) {
     for (const ShardAssignment::Slice& slice : assignment.slices()) {
         const ReplicaPolicy& policy = slice.rule.policy;
         const GroupSpec* spec = directory.find(slice.group);
-        if (!spec || slice.rule == IndexRule()) continue;
+        if (!spec) continue;
         std::vector<GroupRoutes::Piece> pieces = groups.routes().pieces(slice.keys);
         // A node that has restarted cannot ask a group that is down for its keys.
         if (spec->is_down) pieces = {{slice.group, slice.keys}};
@@ -202,7 +202,8 @@ Result<std::vector<SliceReplicas>> list_slice_replicas(CommitGroups& groups) {
         for (const GroupRoutes::Piece& piece : pieces)
             for (const RaftNode node : copies[piece.group]) ++pieces_of[node];
         NodeLabels labels = TRY(parse_labels(policy.labels));
-        ranges.push_back({slice.keys, policy.replicas, {}, std::move(labels)});
+        ranges.push_back(
+            {slice.keys, policy.replicas, {}, std::move(labels), slice.rule != IndexRule()});
         for (const auto& [node, count] : pieces_of) {
             const char* state = count < pieces.size() ? "backfilling" : "complete";
             ranges.back().holders.push_back({node, wanted.contains(node) ? state : "leaving"});

@@ -38,6 +38,8 @@ struct SliceReplicas {
     std::uint32_t replicas = 0;  ///< replication factor; 0: all eligible nodes
     std::vector<Holder> holders;
     NodeLabels labels{};  ///< labels that a node must have to store the slice
+    /// False for the keys between the indexes with rules, which include the tables from before `cluster init`.
+    bool has_rule = true;
 };
 
 /// Returns, in key order, the nodes that store, receive or give up each slice that has a non-default policy.

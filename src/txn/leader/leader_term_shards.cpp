@@ -7,6 +7,8 @@
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/dropped_indexes.h"
+#include "txn/groups/commit_groups.h"
+#include "txn/groups/group_health.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/leader/leader_term.h"
 #include "txn/leader/leader_term_reply.h"
@@ -115,12 +117,24 @@ Status LeaderTerm::change_map(const ChangeMap& change) {
     });
 }
 
+/// Like place_shards(), with the groups that are down now.
+static Result<std::vector<Shard>> place_on_live_groups(const std::vector<Shard>& shards,
+                                                       std::span<const ShardStart> starts,
+                                                       bool is_automatic,
+                                                       const LeaderComponents& parts) {
+    std::set<std::uint64_t> down;
+    if (const CommitGroups* groups = parts.rows ? parts.rows->groups.load() : nullptr)
+        down = TRY(find_down_groups(groups->host()));
+    return place_shards(shards, starts, is_automatic, down);
+}
+
 std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken& cancel) {
     if (uses_commit_groups())
         if (const Status created = create_commit_groups(cancel); !created.ok())
             return failure(created.error());
-    Status changed = change_map(
-        [&](const std::vector<Shard>& before) { return place_shards(before, request.starts); });
+    Status changed = change_map([&](const std::vector<Shard>& before) {
+        return place_on_live_groups(before, request.starts, false, parts_);
+    });
     if (ended_.load()) return stale();
     return changed.ok() ? done() : failure(changed.error());
 }
@@ -137,7 +151,7 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
         std::vector<ShardStart> starts{{group, middle, {}}};
         for (const std::string& key : alike)
             starts.push_back({ShardStart::Group::kLike, key, middle});
-        return place_shards(before, starts, true);
+        return place_on_live_groups(before, starts, true, parts_);
     };
     return run_as_job("shard split", fmt::format("shard {}{}", shard.id.value, why),
                       [&](Job&) { return change_map(split); });

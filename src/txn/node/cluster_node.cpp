@@ -1,7 +1,9 @@
 #include "txn/node/cluster_node.h"
 
 #include "cluster/groups/election_log.h"
+#include "cluster/health/cluster_health.h"
 #include "cluster/membership/cluster_version.h"
+#include "cluster/membership/decommissioner.h"
 #include "cluster/membership/voter_balancer.h"
 #include "cluster/rpc/tls_peer_network.h"
 #include "cluster/shards/group_directory.h"
@@ -9,28 +11,11 @@
 #include "runtime/timeout_scale.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/group_digests.h"
-#include "txn/groups/group_health.h"
 #include "txn/node/data_directory.h"
 #include "txn/node/removal_marker.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
-
-/// Returns whether removing `node` would leave a commit group without its rows or its quorum.
-static bool is_needed_by_group(RaftNode node, const ReplicaGroups& groups,
-                               const ClusterMembership& membership, MvccStore& store) {
-    const Result<AddressBook> nodes = membership.members();
-    const Result<GroupDirectory> directory = GroupDirectory::read(store);
-    if (!nodes.ok() || !directory.ok()) return true;
-    std::set<RaftNode> others;
-    for (const auto& [other, address] : *nodes)
-        if (other != node) others.insert(other);
-    for (const auto& replica : groups.all()) {
-        const GroupSpec* spec = directory->find(replica->group());
-        if (spec && depends_on_node(*spec, *replica, node, others)) return true;
-    }
-    return false;
-}
 
 /// Returns whether `peer` is connected and not shutting down.
 static bool is_available_peer(RaftNode peer, PeerNetwork& network, CommitGroups* groups) {
@@ -165,9 +150,6 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         digests_->on_snapshot_install();
         if (options_.before_install) options_.before_install();
     };
-    groups.has_only_copy = [this](RaftNode node) {
-        return is_needed_by_group(node, *groups_, *membership_, store_);
-    };
     groups.others = [this] { return connected_peers(); };
     groups.on_map = [this](const std::vector<Shard>& map) {
         options_.map->replace(map);
@@ -204,7 +186,8 @@ DigestOptions ClusterNode::digest_options() {
     };
     digests.network = network_.get();
     digests.on_differs = [this](const Error& damage) {
-        if (is_needed_by_group(configuration_.node, *groups_, *membership_, store_))
+        const Result<ClusterHealth> health = membership_->health();
+        if (!health.ok() || health->is_indispensable(configuration_.node))
             stop_node(
                 damage.clone().hint("This node stores the only copy of some rows, so it cannot "
                                     "repair itself from another node."));
@@ -310,10 +293,12 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     const auto voters = std::make_shared<VoterBalancer>(
         replica(), *membership_, store, *network_,
         [this](RaftNode node) { return rows_->board().behind({node}).empty(); });
-    maintenance_ =
-        runtime.scheduler.start_service({"members", {}, kMaintenanceInterval}, [this, voters] {
+    const auto removals = std::make_shared<Decommissioner>(replica(), *membership_);
+    maintenance_ = runtime.scheduler.start_service(
+        {"members", {}, kMaintenanceInterval}, [this, voters, removals] {
             membership_->run();
             (void)voters->run();  // the next round retries
+            (void)removals->run();
             balance_->run();
             if (elections_) elections_->summarize_other_groups();
             return false;
@@ -326,6 +311,11 @@ MembershipHost ClusterNode::membership_host(Disk& disk) {
     host.dial = [this](const AddressBook& peers) { network_->set_peers(peers); };
     host.report = options_.report;
     host.member_plan = [this] { return member_plan(); };
+    host.progress_of = [this](RaftNode node) {
+        NodeRowStatus status = rows_->board().last_of(node);
+        return NodeProgress{rows_->board().behind({node}).empty(),
+                            std::move(status.suspended_groups), std::move(status.witnessed_groups)};
+    };
     host.record_version = [this, &disk](std::uint32_t version) {
         return DataDirectory::raise_format(disk, options_.data_directory, version);
     };
@@ -369,13 +359,14 @@ PlacementMembers ClusterNode::placement_members() const {
     for (const RaftNode node : members.behind)
         if (members.take.contains(node) && (node == configuration_.node || connected(node)))
             members.catching_up.insert(node);
+    members.leaving = membership_->leaving_nodes();
     if (Result<LabelsOfNodes> labels = membership_->labels(); labels.ok())
         members.labels = std::move(*labels);
     return members;
 }
 
 void ClusterNode::start_rows(TransactionManager& transactions, Runtime& runtime) {
-    rows_->start(runtime.scheduler, *network_, replica(),
+    rows_->start(runtime.scheduler, *network_, *groups_,
                  [&transactions] { return transactions.oldest_snapshot(); });
 }
 

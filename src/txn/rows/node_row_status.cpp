@@ -9,6 +9,12 @@ void NodeRowStatusTable::put(RaftNode node, const NodeRowStatus& news) {
     heard = {news, clock_.monotonic_nanos()};
 }
 
+NodeRowStatus NodeRowStatusTable::last_of(RaftNode node) const {
+    std::lock_guard lock(mutex_);
+    const auto heard = heard_.find(node);
+    return heard == heard_.end() ? NodeRowStatus() : heard->second.news;
+}
+
 std::set<RaftNode> NodeRowStatusTable::behind(const std::set<RaftNode>& nodes) const {
     std::set<RaftNode> behind = nodes;
     std::lock_guard lock(mutex_);

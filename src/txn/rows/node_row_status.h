@@ -23,6 +23,8 @@ class NodeRowStatusTable final : public PeerHandler {
     void disconnected(RaftNode) override {}
 
     void put(RaftNode node, const NodeRowStatus& news);
+    /// Returns the last status of the node, which is empty if it has not sent one.
+    NodeRowStatus last_of(RaftNode node) const;
     /// Returns the oldest snapshot of all nodes that reported in the last ten seconds.
     Timestamp oldest_snapshot() const;
     /// Returns those of `nodes` that lag: they have not recently reported an applied index as high as the one in this

@@ -1,14 +1,20 @@
 #include "txn/rows/node_rows.h"
 
-#include "cluster/replica/raft_replica.h"
+#include "cluster/groups/replica_groups.h"
 
 namespace aerolith {
 
-void NodeRows::start(Scheduler& scheduler, PeerNetwork& network, const RaftReplica& system,
+void NodeRows::start(Scheduler& scheduler, PeerNetwork& network, ReplicaGroups& groups,
                      std::function<Timestamp()> oldest_snapshot) {
     constexpr std::chrono::milliseconds kInterval{200};
-    auto broadcast = [this, &network, &system, oldest = std::move(oldest_snapshot)] {
-        const NodeRowStatus status{system.applied_index(), oldest()};
+    auto broadcast = [this, &network, &groups, oldest = std::move(oldest_snapshot)] {
+        const RaftReplica& system = groups.system();
+        NodeRowStatus status{system.applied_index(), oldest()};
+        for (const auto& replica : groups.all()) {
+            if (replica->is_dormant()) continue;
+            if (replica->is_suspended()) status.suspended_groups.insert(replica->group());
+            if (replica->is_witness()) status.witnessed_groups.insert(replica->group());
+        }
         board_.put(system.self(), status);
         for (const RaftMember& member : system.status().configuration)
             if (member.id != system.self() && network.connected(member.id))

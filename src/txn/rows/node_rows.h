@@ -7,7 +7,7 @@
 
 namespace aerolith {
 
-class RaftReplica;
+class ReplicaGroups;
 
 /// Connects a cluster node's readers to the commit groups, and exchanges NodeRowStatus messages with the other nodes.
 /// Register board() with the network as PeerService::kRows, pass sources() and needed_elsewhere() to the transaction
@@ -21,8 +21,8 @@ class NodeRows {
     void set_groups(CommitGroups* groups) { sources_.groups = groups; }
     NodeRowStatusTable& board() { return board_; }
 
-    /// Starts to broadcast this node's status. `system` is its replica of the system group.
-    void start(Scheduler& scheduler, PeerNetwork& network, const RaftReplica& system,
+    /// Starts to broadcast this node's status.
+    void start(Scheduler& scheduler, PeerNetwork& network, ReplicaGroups& groups,
                std::function<Timestamp()> oldest_snapshot);
     /// Stops the broadcasts. Call it before the arguments of start() are destroyed.
     void stop() { broadcast_.reset(); }

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <set>
 
 #include "cluster/raft/raft_types.h"
 #include "storage/encoding/fields.h"
@@ -32,7 +33,7 @@ enum class RowReadKind : std::uint8_t {
         13,  ///< the fate of the row that had the key in the snapshot; see MvccStore::follow()
 };
 
-inline constexpr std::uint8_t kRowsVersion = 2;
+inline constexpr std::uint8_t kRowsVersion = 3;
 
 /// A request to read rows from a node that stores them.
 struct RowReadRequest {
@@ -85,8 +86,12 @@ struct RowReadResponse {
 struct NodeRowStatus {
     RaftIndex applied = 0;      ///< in the system group's log
     Timestamp oldest_snapshot;  ///< the oldest snapshot of the node's sessions
+    /// The groups for which the node needs a snapshot, and those of which it is a witness.
+    std::set<std::uint64_t> suspended_groups{}, witnessed_groups{};
 
-    void fields(auto& archive) { archive(applied, oldest_snapshot); }
+    void fields(auto& archive) {
+        archive(applied, oldest_snapshot, suspended_groups, witnessed_groups);
+    }
 };
 
 template <class T>

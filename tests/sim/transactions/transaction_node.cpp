@@ -85,7 +85,7 @@ void TransactionNode::started() {
     if (group_handler_) handlers[PeerService::kGroups] = group_handler_.get();
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);
     cluster_->start();
-    rows_->start(scheduler_, *network_, replica(), [this] { return manager_->oldest_snapshot(); });
+    rows_->start(scheduler_, *network_, groups(), [this] { return manager_->oldest_snapshot(); });
     admit_clients();
 }
 

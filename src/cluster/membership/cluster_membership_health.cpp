@@ -1,0 +1,76 @@
+// Builds the model of the cluster's health from this node's replicas, connections and applied state.
+#include "cluster/health/cluster_health.h"
+#include "cluster/membership/cluster_membership.h"
+#include "cluster/placement/group_plan.h"
+#include "cluster/raft/raft_configuration.h"
+
+namespace aerolith {
+
+/// Fills in the state of the voters. `planned_witness` stands in for the report of a witness that is down.
+static void observe_voters(GroupHealth& group, RaftNode planned_witness,
+                           const ClusterHealth& health,
+                           const std::map<RaftNode, NodeProgress>& progress) {
+    group.quorum = quorum_of(health.mode, group.voters.size());
+    for (const RaftNode voter : group.voters) {
+        const auto node = health.nodes.find(voter);
+        if (node == health.nodes.end()) continue;
+        const bool is_suspended = progress.at(voter).suspended_groups.contains(group.id);
+        const bool is_witness = progress.at(voter).witnessed_groups.contains(group.id);
+        if (is_witness || voter == planned_witness) group.witnesses.insert(voter);
+        if (!node->second.is_reachable) continue;
+        if (!is_suspended) group.live.insert(voter);
+        if ((is_suspended || is_witness) && voter != planned_witness &&
+            group.planned.contains(voter))
+            group.is_copying = true;
+    }
+    if (!group.live.contains(group.leader)) group.leader = 0;
+}
+
+Result<ClusterHealth> ClusterMembership::health() const {
+    ClusterHealth health;
+    health.mode = configuration_.replication.mode;
+    const LabelsOfNodes labels = TRY(this->labels());
+    const GroupDirectory directory = TRY(GroupDirectory::read(store_));
+    const PeerRefusals refused = refusals();
+    const std::set<RaftNode> joined = groups_.joined_nodes(), leaving = leaving_nodes();
+    std::set<RaftNode> members, staying;
+    std::map<RaftNode, NodeProgress> progress;
+    for (const auto& [id, unused] : labels) {
+        members.insert(id);
+        if (!leaving.contains(id)) staying.insert(id);
+        progress[id] = host_.progress_of(id);
+        const bool is_self = id == configuration_.node;
+        health.nodes[id] = {is_self || (network_.connected(id) && !refused.contains(id)),
+                            is_self || progress[id].is_caught_up, joined.contains(id),
+                            leaving.contains(id)};
+    }
+
+    const RaftStatus system = replica_.status();
+    GroupHealth first{kSystemGroup, system.leader, voters_of(system.configuration)};
+    std::ranges::set_intersection(first.voters, staying,
+                                  std::inserter(first.planned, first.planned.end()));
+    first.allowed = members;
+    observe_voters(first, 0, health, progress);
+    health.groups.push_back(std::move(first));
+
+    for (std::uint64_t id = kFirstCommitGroup; directory.find(id); ++id) {
+        if (directory.is_lost(id)) continue;
+        const GroupSpec& spec = *directory.find(id);
+        const auto replica = groups_.find(id);
+        const RaftStatus status = replica ? replica->status() : RaftStatus();
+        // Without a leader, a node outside the group knows at best the configuration at which it left.
+        const bool knows_voters = status.leader != 0 || spec.voters.empty();
+        GroupHealth group{id, status.leader,
+                          knows_voters ? voters_of(status.configuration) : spec.voters};
+        group.planned = spec.members.empty() ? staying : spec.planned_voters();
+        // This node has not heard of a new group's first election yet.
+        if (group.voters.empty()) group.voters = group.planned;
+        group.allowed = nodes_for_policy(spec.policy, members, labels);
+        group.is_vacant = spec.is_vacant;
+        observe_voters(group, spec.witness, health, progress);
+        health.groups.push_back(std::move(group));
+    }
+    return health;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,127 @@
+"""Runs random operator commands under load, and obeys each message literally. No acknowledged row may become unreadable.
+
+AEROLITH_SEED and AEROLITH_OPERATOR_STEPS choose the sequence.
+"""
+import itertools
+import os
+import random
+import re
+import shutil
+import subprocess
+import threading
+
+import psycopg2
+
+from servers import BINARY, HANG_TIMEOUT, WORK, Cluster, Database, Node, equal, is_failover_error, run_tests, wait_until
+
+SEED = int(os.environ.get("AEROLITH_SEED", 1))
+STEPS = int(os.environ.get("AEROLITH_OPERATOR_STEPS", 12))
+TIMEOUT_SCALE = 3
+TABLES = {"plain": "", "hashed": "WITH (sharding = hash, shards = 4)", "pair": "WITH (replicas = 2)"}
+
+
+class Operator:
+    """Knows the cluster only through the commands of `aerolith cluster`."""
+
+    def __init__(self, cluster):
+        self.cluster, self.random = cluster, random.Random(SEED)
+        self.members = dict(enumerate(cluster.nodes, 1))
+        self.acknowledged, self.is_done, self.failure = set(), False, None
+
+    def running(self):
+        return [number for number, node in list(self.members.items()) if node.process]
+
+    def database(self):
+        return Database([self.cluster.nodes[number - 1].port for number in self.running()])
+
+    def command(self, *arguments):
+        """Sends the command to a random node, and returns its output."""
+        node = self.members[self.random.choice(self.running())]
+        line = [*map(str, (BINARY, "cluster", *arguments, "--host", WORK, "--port", node.port))]
+        output = subprocess.run(line, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=HANG_TIMEOUT).stdout
+        print(" ", *arguments, "->", output.strip().splitlines()[-1 if arguments[0] == "status" else 0], flush=True)
+        return output
+
+    def await_absence(self, number):
+        """An operator is slower than the nodes are to notice a closed connection."""
+        for other in self.running():
+            self.members[other].wait_for(f"SELECT count(*) FROM aerolith.nodes WHERE node = {number} AND connected", 0)
+
+    def add(self):
+        if len(self.members) < 7:
+            node = self.cluster.add_node(f"--timeout-scale={TIMEOUT_SCALE}")
+            wait_until(node.answers, "the new node")
+            self.members[len(self.cluster.nodes)] = node
+
+    def decommission(self):
+        number = self.random.choice(list(self.members))
+        if "delete its data directory" in self.command("decommission", "--node", number):
+            node = self.members.pop(number)
+            node.kill()
+            shutil.rmtree(node.data)
+
+    def stop(self):
+        number = self.random.choice(self.running())
+        if "can be stopped now" in self.command("check-stop", number):
+            self.members[number].stop()
+            self.await_absence(number)
+
+    def crash(self):
+        if tolerance := re.search(r"stays available if no more than (\d+)", self.command("status")):
+            victims = self.random.sample(self.running(), int(tolerance[1]))
+            print("  kill", victims, flush=True)
+            for number in victims:
+                self.members[number].kill()
+            for number in victims:
+                self.await_absence(number)
+
+    def start(self):
+        for node in self.members.values():
+            if not node.process:
+                node.start()
+
+    def write(self):
+        for key in itertools.count():
+            if self.is_done:
+                return
+            try:
+                self.database().sql(";".join(f"INSERT INTO {table} VALUES ({key})" for table in TABLES) + ";SELECT 1",
+                                    "SELECT pg_sleep(0.05)")
+                self.acknowledged.add(key)
+            except psycopg2.Error as error:
+                if not is_failover_error(error):
+                    self.failure = error
+                    return
+
+    def check_rows(self, database):
+        keys = sorted(self.acknowledged.copy())
+        for table in TABLES:
+            database.wait_for(f"SELECT count(*) FROM {table} WHERE id = ANY ('{{{str(keys)[1:-1]}}}')", len(keys))
+
+
+def test_an_obedient_operator_loses_nothing(cluster):
+    print("seed", SEED)
+    for table, options in TABLES.items():
+        cluster.wait_for(f"CREATE TABLE IF NOT EXISTS {table} (id int PRIMARY KEY) {options}", [])
+    operator = Operator(cluster)
+    writer = threading.Thread(target=operator.write, daemon=True)
+    writer.start()
+    actions = [operator.add, operator.add, operator.decommission, operator.decommission, operator.stop, operator.crash,
+               operator.start]
+    for step in range(STEPS):
+        action = operator.random.choice(actions)
+        print(step, action.__name__, "with", operator.running(), "of", list(operator.members), flush=True)
+        action()
+        written = len(operator.acknowledged)
+        wait_until(lambda: operator.failure or len(operator.acknowledged) > written + 1, "a write")
+        equal(operator.failure, None)
+        operator.check_rows(operator.database())
+    operator.is_done = True
+    writer.join()
+    operator.database().sql(f"BACKUP CLUSTER TO 'file://{WORK}/backup'")
+    restored = Node()
+    restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/backup'")
+    operator.check_rows(restored)
+
+
+run_tests(Cluster(6, timeout_scale=TIMEOUT_SCALE))
