@@ -37,9 +37,12 @@ class PointCatalog {
 /// Returns whether the cluster has ever allocated an OID. If so, restore_backup() fails.
 Result<bool> has_created_objects(NodeStorage& storage);
 
-/// Fails with 55000 if the restore point has a newer version than the cluster, or is ahead of this node's clock.
-Status check_restorable(const RestorePoint& point, const PointCatalog& catalog,
-                        NodeStorage& storage);
+/// Fails with 55000 if the restore point has a newer version than the cluster.
+Status check_restorable(const PointCatalog& catalog, NodeStorage& storage);
+/// Makes all later commits follow the restore point, whatever this node's clock reads. Restored rows can contain commit
+/// timestamps, as those of inverted indexes and ledgers do. In byzantine mode, fails with 55000 for a point in the future.
+Status advance_timestamps_past(const RestorePoint& point, NodeStorage& storage,
+                               CancelToken& cancel);
 
 /// Returns the descriptor of a database that the backup contains in full. Fails with 3D000 if the database did not
 /// exist, and with 55000 if it is outside the backup's scope.

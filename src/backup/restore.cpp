@@ -70,12 +70,13 @@ class Restorer {
           progress_(std::move(progress)) {}
 
     Status restore(const std::vector<std::string>& databases) {
-        TRY(check_restorable(point_, catalog_, run_.storage));
+        TRY(check_restorable(catalog_, run_.storage));
         TRY(choose_databases(databases));
         const bool is_claimed = !progress_.first_catalog.empty();
         if (!is_claimed) TRY(check_pristine());
         TRY(read_catalog());
         for (const auto& [table, catalog] : tables_) TRY(host_.check_table(*table));
+        TRY(advance_timestamps_past(point_, run_.storage, run_.cancel));
         if (!is_claimed) TRY(postpone_audit_records());
         if (!is_claimed) TRY(restore_sequences());
         TRY(job_.save(progress_));
@@ -379,19 +380,24 @@ Result<bool> has_created_objects(NodeStorage& storage) {
     return TRY(storage.sequences().state(kOidSequence, kOidOptions)).is_called;
 }
 
-Status check_restorable(const RestorePoint& point, const PointCatalog& catalog,
-                        NodeStorage& storage) {
+Status check_restorable(const PointCatalog& catalog, NodeStorage& storage) {
     if (const std::uint32_t version = TRY(written_version(storage));
         version < catalog.cluster_version())
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "cannot restore a backup of version {} into a cluster at version {}",
                      catalog.cluster_version(), version)
             .hint("Upgrade all nodes, then run ALTER CLUSTER SET version TO latest.");
-    // Inverted indexes store commit timestamps, and the commits of the restore have to be later.
-    if (system_clock().wall_micros() <= point.until.wall_micros())
-        return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot restore the backup: its timestamp is ahead of this node's clock");
     return {};
+}
+
+Status advance_timestamps_past(const RestorePoint& point, NodeStorage& storage,
+                               CancelToken& cancel) {
+    Status advanced = storage.transactions().commits().advance_past(point.until, cancel);
+    if (advanced.ok() || advanced.error().state() != SqlState::kInvalidParameterValue)
+        return advanced;
+    return Error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot restore a backup from the future in byzantine mode")
+        .hint("Run ALTER CLUSTER SET replication TO crash, restore, and change the mode back.");
 }
 
 Result<DatabaseDescriptor> find_whole_database(const RestorePoint& point,

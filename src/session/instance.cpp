@@ -13,6 +13,7 @@
 #include "functions/registry.h"
 #include "jobs/job_scheduler.h"
 #include "replication/stream/stream_host.h"
+#include "runtime/wall_clock.h"
 #include "security/md5_password.h"
 #include "session/audit/node_audit.h"
 #include "session/event_triggers/event_triggers.h"
@@ -97,6 +98,20 @@ static void watch_disk(Instance::Parts& parts) {
     if (failure || !parts.options.storage.report) return;
     if (const std::optional<std::string> warning = parts.disk.look(disk.capacity, disk.available))
         parts.options.storage.report(Severity::kWarning, *warning);
+}
+
+static void watch_clock(Instance::Parts& parts) {
+    observe_system_clock();
+    const std::int64_t offset = wall_clock().offset();
+    const bool is_wrong = std::abs(offset) > WallClock::kTolerance;
+    const auto& report = parts.options.storage.report;
+    if (std::exchange(parts.has_wrong_clock, is_wrong) == is_wrong || !report) return;
+    if (!is_wrong) return report(Severity::kLog, "the node uses this machine's clock again");
+    report(Severity::kWarning,
+           fmt::format("this machine's clock is {:.1f} s {} the time that the node uses: check its "
+                       "time synchronization, and see \"Clocks\" in the manual",
+                       static_cast<double>(std::abs(offset)) / 1e9,
+                       offset > 0 ? "ahead of" : "behind"));
 }
 
 static void drop_false_removal_note(Instance::Parts& parts) {
@@ -216,6 +231,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
         {"sample", {}, std::chrono::seconds(1)}, [parts = parts.get()] {
             parts->history.add(parts->sample_sessions(), system_clock().wall_micros());
             watch_disk(*parts);
+            watch_clock(*parts);
             drop_false_removal_note(*parts);
             send_traces(*parts);
             return false;

@@ -103,8 +103,9 @@ struct Instance::Parts {
     std::atomic<bool> terminating{false};
     std::atomic<bool> has_joined{false};  // see Instance::join()
     LowDiskSpaceMonitor disk;
+    bool has_wrong_clock = false;
     TraceExporter traces;
-    std::unique_ptr<Service> sampler;  // samples sessions, checks the disk, sends traces
+    std::unique_ptr<Service> sampler;  // samples sessions, checks the disk and clock, sends traces
     std::unique_ptr<Service> lock_wait_logger;
     std::unique_ptr<AutoAnalyzer> analyzer;
     std::unique_ptr<BackupScheduler> backups;

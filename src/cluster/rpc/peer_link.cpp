@@ -6,6 +6,7 @@
 #include "cluster/rpc/remote_error.h"
 #include "common/assert.h"
 #include "common/mutex_held.h"
+#include "runtime/wall_clock.h"
 
 namespace aerolith {
 
@@ -81,11 +82,14 @@ void PeerLink::watch() {
     bool suspected = std::exchange(suspected_, silent > shared_.options.silence);
     if (suspected && suspected_) return lose("the peer is not responding");
     arm_watch();
-    if (!up) return;
+    if (up) ping();
+}
+
+void PeerLink::ping() {
     proto::Envelope envelope;
-    envelope.mutable_ping();
+    envelope.mutable_ping()->set_sent_nanos(
+        static_cast<std::uint64_t>(shared_.io.clock().monotonic_nanos()));
     std::string frame = encode_frame(envelope);
-    pinged_at_ = shared_.io.clock().monotonic_nanos();
     {
         std::lock_guard lock(mutex_);
         if (!push(std::move(frame))) return;
@@ -173,13 +177,20 @@ Status PeerLink::received(proto::Envelope& envelope) {
             answered(*envelope.mutable_response());
             return {};
         case proto::Envelope::kPong:
-            counters_->round_trip_micros = static_cast<std::uint64_t>(
-                (shared_.io.clock().monotonic_nanos() - pinged_at_) / 1000);
+            ponged(envelope.pong());
             return {};
         default:
             return Error(SqlState::kProtocolViolation,
                          "the peer sent an unexpected message instead of a response");
     }
+}
+
+void PeerLink::ponged(const proto::Pong& pong) {
+    const std::int64_t now = shared_.io.clock().monotonic_nanos();
+    counters_->round_trip_micros =
+        (static_cast<std::uint64_t>(now) - pong.ping_sent_nanos()) / 1000;
+    wall_clock().observe_peer(peer_, static_cast<std::int64_t>(pong.wall_nanos()),
+                              static_cast<std::int64_t>(pong.ping_sent_nanos()), now);
 }
 
 Status PeerLink::greeted(const proto::Hello& hello) {
@@ -198,6 +209,7 @@ Status PeerLink::greeted(const proto::Hello& hello) {
         std::lock_guard lock(mutex_);
         open_ = connection_.get();
     }
+    ping();  // so that the node has compared clocks before it can win an election
     shared_.report(Severity::kLog,
                    fmt::format("connected to node {} at {}", peer_, to_string(address_)));
     return {};

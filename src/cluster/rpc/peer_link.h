@@ -53,6 +53,9 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     void dialled(const boost::system::error_code& failure, std::uint64_t attempt);
     void arm_watch();
     void watch();
+    /// REQUIRES: the peer is connected.
+    void ping();
+    void ponged(const proto::Pong& pong);
     /// Closes the connection or aborts the connection attempt, and schedules a reconnect.
     void lose(const std::string& why);
     void fail_calls();
@@ -95,8 +98,7 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     TimerId timer_ = 0;
     bool stopped_ = false;
     bool suspected_ = false;  // the peer was silent at the last check
-    std::int64_t pinged_at_ = 0;
-    std::string reported_;  // the last failure that was logged
+    std::string reported_;    // the last failure that was logged
 
     std::atomic<std::uint64_t> next_call_{1};
     mutable std::mutex mutex_;

@@ -2,6 +2,7 @@
 
 #include "cluster/rpc/remote_error.h"
 #include "runtime/fiber.h"
+#include "runtime/wall_clock.h"
 
 namespace aerolith {
 
@@ -101,7 +102,9 @@ Status PeerSession::received(proto::Envelope& envelope) {
             return take_cancel(envelope.cancel());
         case proto::Envelope::kPing: {
             proto::Envelope pong;
-            pong.mutable_pong();
+            pong.mutable_pong()->set_ping_sent_nanos(envelope.ping().sent_nanos());
+            pong.mutable_pong()->set_wall_nanos(static_cast<std::uint64_t>(
+                wall_clock().own_time(shared_.io.clock().monotonic_nanos())));
             PeerCounters::add(counters_->frames_sent, 1);
             connection_->queue(encode_frame(pong));
             return {};

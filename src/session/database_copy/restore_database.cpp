@@ -145,12 +145,13 @@ Result<RestorePoint> restore_databases(const RestoreTask& task, const std::strin
                 catalog = TRY(PointCatalog::read(run, point));
                 return {};
             }));
-    TRY(check_restorable(point, *catalog, session.storage()));
+    TRY(check_restorable(*catalog, session.storage()));
     std::vector<DatabaseDescriptor> databases;
     databases.reserve(task.databases.size());
     for (const std::string& name : task.databases)
         databases.push_back(TRY(find_whole_database(point, *catalog, name)));
     const CatalogPtr shared = TRY(catalog->of_database(kInvalidOid));
+    TRY(advance_timestamps_past(point, session.storage(), session.cancel_token()));
     TRY(skip_row_ids_of(*catalog, session.storage().sequences()));
     for (DatabaseDescriptor& database : databases) {
         BackupSource source(task, point, *catalog, database, shared, present);

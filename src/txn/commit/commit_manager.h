@@ -85,6 +85,11 @@ class CommitManager {
     /// Closes `timestamp`: on return, all commits at or below it have been applied on this node, and no new commit can
     /// get such a timestamp. Returns 22023 if the timestamp is in the future.
     virtual Status close(Timestamp timestamp, CancelToken& cancel) = 0;
+    /// Like close(), but also accepts a timestamp in the future, except in byzantine mode. Commit timestamps then run
+    /// ahead of the clock until it catches up.
+    virtual Status advance_past(Timestamp timestamp, CancelToken& cancel) {
+        return close(timestamp, cancel);
+    }
 
     /// Returns a snapshot for a serializable transaction. The keys written by later commits are retained for conflict
     /// checks until end_serializable().

@@ -170,10 +170,13 @@ void CommitPipeline::discard_old() {
 }
 
 Status CommitPipeline::close(Timestamp timestamp) {
-    if (timestamp <= visible()) return {};
-    if (timestamp.wall_micros() > clock_.wall_micros()) {
+    if (timestamp > visible() && timestamp.wall_micros() > clock_.wall_micros())
         return Error(SqlState::kInvalidParameterValue, "cannot read at a timestamp in the future");
-    }
+    return advance_past(timestamp);
+}
+
+Status CommitPipeline::advance_past(Timestamp timestamp) {
+    if (timestamp <= visible()) return {};
     std::unique_lock lock(mutex_);
     oracle_.advance_to(timestamp);
     PendingProposal advance(replica_, encode_entry(TimestampAdvance{oracle_.last()}));

@@ -57,6 +57,10 @@ class CommitPipeline final : public CommitManager {
 
     Status close(Timestamp timestamp, CancelToken&) override { return close(timestamp); }
     Status close(Timestamp timestamp);
+    Status advance_past(Timestamp timestamp, CancelToken&) override {
+        return advance_past(timestamp);
+    }
+    Status advance_past(Timestamp timestamp);
     /// Acts as the timestamp oracle of commit groups: returns the last of `count` new, consecutive timestamps. On return,
     /// this pipeline's earlier commits are decided, and the log keeps later leaders from using the timestamps.
     /// Stops waiting for the log, and fails, once `ended` is set.

@@ -30,6 +30,7 @@ class GatewayCommits final : public CommitManager {
     Timestamp visible() const override { return client_.visible(); }
     std::optional<Timestamp> recent() const override;
     Status close(Timestamp timestamp, CancelToken& cancel) override;
+    Status advance_past(Timestamp timestamp, CancelToken& cancel) override;
     Result<Timestamp> begin_serializable(LockOwner& session, CancelToken& cancel) override;
     /// Does nothing: the leader ends the snapshot together with the transaction, or when the next snapshot begins.
     void end_serializable(LockOwner&, Timestamp) override {}

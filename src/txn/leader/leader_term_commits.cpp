@@ -188,7 +188,10 @@ std::string LeaderTerm::take(RaftNode from, const AbandonRequest& request, Cance
 }
 
 std::string LeaderTerm::take(RaftNode, const CloseRequest& request, CancelToken&) {
-    Status closed = commits_.close(request.timestamp);
+    // A faulty node must not be able to move the time.
+    Status closed = request.may_be_in_future && !parts_.byzantine
+                        ? commits_.advance_past(request.timestamp)
+                        : commits_.close(request.timestamp);
     if (!closed.ok()) return failure(closed.error());
     return done(TimestampAnswer{parts_.replica.visible()});
 }

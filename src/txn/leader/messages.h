@@ -58,7 +58,7 @@ enum class LeaderRequest : std::uint8_t {
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
-inline constexpr std::uint8_t kLeaderVersion = 9;
+inline constexpr std::uint8_t kLeaderVersion = 10;
 
 /// Ends a session's leases (see LeaseRequest), and reports the row locks that its node has granted under them. It is
 /// resent until the leader confirms it.
@@ -429,7 +429,8 @@ struct CloseRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kClose;
     RequestHead head;
     Timestamp timestamp;
-    void fields(auto& archive) { archive(head, timestamp); }
+    bool may_be_in_future = false;  ///< see CommitManager::advance_past()
+    void fields(auto& archive) { archive(head, timestamp, may_be_in_future); }
 };
 struct BeginSerializableRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kBeginSerializable;
