@@ -12,11 +12,12 @@ import threading
 
 import psycopg2
 
-from servers import BINARY, HANG_TIMEOUT, WORK, Cluster, Database, Node, equal, is_failover_error, run_tests, wait_until
+from servers import BINARY, WORK, Cluster, Database, Node, equal, is_failover_error, run_tests, spawn, wait_until
 
 SEED = int(os.environ.get("AEROLITH_SEED", 1))
 STEPS = int(os.environ.get("AEROLITH_OPERATOR_STEPS", 12))
-TIMEOUT_SCALE = 3
+TIMEOUT_SCALE, MAX_NODES = 3, 7
+OBEY_AFTER_SECONDS = 5  # Until then, a command can show that it does not need the help it asks for.
 TABLES = {"plain": "", "hashed": "WITH (sharding = hash, shards = 4)", "pair": "WITH (replicas = 2)"}
 
 
@@ -37,8 +38,18 @@ class Operator:
     def command(self, *arguments):
         """Sends the command to a random node, and returns its output."""
         node = self.members[self.random.choice(self.running())]
-        line = [*map(str, (BINARY, "cluster", *arguments, "--host", WORK, "--port", node.port))]
-        output = subprocess.run(line, text=True, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=HANG_TIMEOUT).stdout
+        process = spawn(BINARY, "cluster", *arguments, "--host", WORK, "--port", node.port,
+                        stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
+
+        def await_output():
+            try:
+                return process.communicate(timeout=OBEY_AFTER_SECONDS)[0]
+            except subprocess.TimeoutExpired as slow:
+                if b"so start or remove node" in (slow.output or b"").strip().rpartition(b"\n")[2]:
+                    print("  starting the nodes that", *arguments, "waits for", flush=True)
+                    self.start()
+
+        output = wait_until(await_output, f"the end of {arguments}")
         print(" ", *arguments, "->", output.strip().splitlines()[-1 if arguments[0] == "status" else 0], flush=True)
         return output
 
@@ -48,7 +59,7 @@ class Operator:
             self.members[other].wait_for(f"SELECT count(*) FROM aerolith.nodes WHERE node = {number} AND connected", 0)
 
     def add(self):
-        if len(self.members) < 7:
+        if len(self.members) < MAX_NODES:
             node = self.cluster.add_node(f"--timeout-scale={TIMEOUT_SCALE}")
             wait_until(node.answers, "the new node")
             self.members[len(self.cluster.nodes)] = node

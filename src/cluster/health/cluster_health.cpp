@@ -173,9 +173,9 @@ std::string ClusterHealth::describe_needs(RaftNode node) const {
             break;
         }
         const std::set<RaftNode> incoming = nodes_except(group->planned, group->voters);
-        std::set<RaftNode> absent = group->planned;
+        std::set<RaftNode> absent = incoming;
         std::erase_if(absent, [&](RaftNode other) {
-            return other == node || !nodes.contains(other) || nodes.at(other).is_reachable;
+            return !nodes.contains(other) || nodes.at(other).is_reachable;
         });
         std::string clause = group_name(*group);
         if (group->is_down())
@@ -184,7 +184,8 @@ std::string ClusterHealth::describe_needs(RaftNode node) const {
             clause += " is being copied to " + node_list(incoming);
         else
             clause += group->is_copying ? " is being copied" : " is changing its members";
-        if (!absent.empty()) clause += fmt::format(" (not connected: {})", node_list(absent));
+        if (!absent.empty())
+            clause += fmt::format(" (not connected, so start or remove {})", node_list(absent));
         clauses.push_back(std::move(clause));
     }
     return fmt::format("{}", fmt::join(clauses, "; "));

@@ -196,7 +196,11 @@ class GroupPlanner {
         if (group.members.empty() && policy == ReplicaPolicy()) group.members = allowed;
         // A node that drains, is missing or has lost a label stays until another can replace it.
         candidates.insert(group.members.begin(), group.members.end());
-        const std::set<RaftNode> before = std::exchange(group.members, {});
+        std::set<RaftNode> before = std::exchange(group.members, {});
+        // A member that has failed before it got its copy has no advantage over the other nodes.
+        std::erase_if(before, [&](RaftNode node) {
+            return is_down(node) && !group.voters.empty() && !group.voters.contains(node);
+        });
         const auto rank = [&](RaftNode node) {
             return std::tuple(!allowed.contains(node), !nodes_.take.contains(node),
                               !before.contains(node), is_down(node), cost(group, node));

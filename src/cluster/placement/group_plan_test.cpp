@@ -51,6 +51,19 @@ TEST_CASE_FIXTURE(PlannedGroups, "commit groups: only the group of a draining no
     CHECK(directory.members() == expected);
 }
 
+TEST_CASE_FIXTURE(PlannedGroups, "commit groups: a replacement that fails is itself replaced") {
+    resize(9);
+    GroupSpec& first = directory.groups.front();
+    first.voters = first.members;
+    nodes.take.erase(2);
+    nodes.leaving = {2};
+    settle();
+    CHECK(directory.groups.front().members == Nodes{1, 3, 4});
+    nodes.behind = {3, 4};
+    settle();
+    CHECK(directory.groups.front().members == Nodes{1, 3, 5});
+}
+
 TEST_CASE_FIXTURE(PlannedGroups, "commit groups: members are in different zones") {
     resize(6);
     for (const RaftNode node : nodes.all)

@@ -48,14 +48,19 @@ std::optional<MemberChange> next_change(const RaftConfiguration& present, RaftNo
     for (const RaftNode node : target) {
         if (!find_member(present, node)) return MemberChange{Kind::kAdd, node};
     }
+    // The promotion of a node that is down would block all other changes until it times out.
     for (const RaftNode node : target) {
-        if (!is_voter(present, node)) return MemberChange{Kind::kPromote, node};
+        if (!is_voter(present, node) && !plan.unreachable.contains(node))
+            return MemberChange{Kind::kPromote, node};
     }
+    const bool has_target = std::ranges::includes(voters_of(present), target);
     for (const RaftMember& member : present) {
+        if (!has_target && member.role == RaftRole::kVoter) continue;
         const bool is_retired = member.role == RaftRole::kSpare && !target.contains(member.id);
         if (plan.nodes.contains(member.id) ? is_retired : may_go(member.id))
             return MemberChange{Kind::kRemove, member.id};
     }
+    if (!has_target) return std::nullopt;
     if (!target.contains(self)) {
         const auto heir =
             std::ranges::find_if(target, [&](RaftNode node) { return plan.able.contains(node); });

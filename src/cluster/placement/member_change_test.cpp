@@ -24,6 +24,19 @@ TEST_CASE("a group's log goes to those of its planned members that are in the cl
     CHECK(target_voters(2, member_plan({6}), voters({3, 4, 5})) == std::set<RaftNode>{3, 4, 5});
 }
 
+TEST_CASE("a leaving voter waits for a node that is down only if the group needs that node") {
+    MemberPlan plan = member_plan({1, 2, 4});
+    plan.leaving = {3};
+    plan.unreachable = {4};
+    RaftConfiguration members = voters({1, 2, 3});
+    members.push_back({4, RaftRole::kSpare});
+    CHECK(target_voters(3, plan, members) == std::set<RaftNode>{1, 2, 5});
+    CHECK(!next_change(members, 1, plan, target_voters(2, plan, members),
+                       [](RaftNode) { return true; }));
+    CHECK(keeps_quorum_without(3, voters({1, 2, 3, 4}), plan, ReplicationMode::kCrash));
+    CHECK(!keeps_quorum_without(3, voters({1, 3, 4}), plan, ReplicationMode::kCrash));
+}
+
 TEST_CASE("members of a group change one after the other") {
     const MemberPlan placed = member_plan({2, 3, 4});
     RaftConfiguration members = voters({1, 2, 3});
