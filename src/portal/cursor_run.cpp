@@ -73,19 +73,21 @@ Status CursorRun::resume() {
     const ScopedValue<std::optional<Snapshot>> innermost(frame_.snapshot, snapshot_);
     const ScopedValue running(is_running_, true);
     if (!shared_->started) {
+        // This can run out of memory. Once `started` is set, the destructor waits for the fiber.
+        std::function<void()> run_plan = [shared = shared_] {
+            Target target(*shared);
+            shared->status = metered(shared->meter, [&] { return shared->body(target); });
+            --started_cursors;
+            shared->finished = true;
+            shared->produced.set();
+        };
         if (started_cursors.fetch_add(1) >= kMaxStartedCursors) {
             --started_cursors;
             return error(SqlState::kInsufficientResources,
                          "this node cannot run more than {} cursors at a time", kMaxStartedCursors);
         }
         shared_->started = true;
-        Fiber::start(*shared_->executor, [shared = shared_] {
-            Target target(*shared);
-            shared->status = metered(shared->meter, [&] { return shared->body(target); });
-            --started_cursors;
-            shared->finished = true;
-            shared->produced.set();
-        });
+        Fiber::start(*shared_->executor, std::move(run_plan));
     } else {
         shared_->wanted.set();
     }

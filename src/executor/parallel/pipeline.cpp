@@ -151,8 +151,8 @@ void ParallelPipeline::start_parts(std::size_t limit) {
         Worker* worker = take_idle(part);
         if (!worker) continue;
         queued_.erase(part);
-        ++running_;
         start_part(*worker, part);
+        ++running_;  // not before, because a start that runs out of memory must not be awaited
     }
 }
 
