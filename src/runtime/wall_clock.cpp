@@ -61,6 +61,11 @@ void WallClock::observe_peer(std::uint64_t peer, std::int64_t time, std::int64_t
     choose_epoch(now);
 }
 
+void WallClock::observe_past(std::int64_t time) {
+    const std::lock_guard lock(mutex_);
+    past_ = time;
+}
+
 void WallClock::choose_epoch(std::int64_t now) {
     DEBUG_ASSERT(is_held(mutex_));
     constexpr std::int64_t kKeepPeerFor = 60'000'000'000;
@@ -77,6 +82,7 @@ void WallClock::choose_epoch(std::int64_t now) {
     if (is_tie && votes.size() > 1) votes.push_back(used);
     std::ranges::sort(votes);
     majority_ = votes[(votes.size() - 1) / 2];
+    if (!has_had_majority_ && now + majority_ + kTolerance < past_) majority_ = own_;
     if (is_tie && votes.size() == 1 && !clocks_agree(own_, used)) majority_ = used;
     epoch_ = clocks_agree(own_, majority_) ? own_ : majority_;
 }

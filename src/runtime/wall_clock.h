@@ -43,6 +43,8 @@ class WallClock {
     void observe_system(std::int64_t system_epoch, std::int64_t now);
     /// Records that the own_time() of `peer` was `time` at some point between `sent` and `now`. Ignores impossible values.
     void observe_peer(std::uint64_t peer, std::int64_t time, std::int64_t sent, std::int64_t now);
+    /// Records that `time` is in the past. A peer whose time is earlier then wins no tie.
+    void observe_past(std::int64_t time);
 
   private:
     /// The bounds of a peer's own epoch, relative to this node's monotonic clock.
@@ -56,7 +58,7 @@ class WallClock {
     std::atomic<std::int64_t> epoch_;
     mutable std::mutex mutex_;  // guards the following members
     std::int64_t system_, own_, majority_;
-    std::int64_t observed_at_ = 0;
+    std::int64_t observed_at_ = 0, past_ = 0;
     std::optional<std::int64_t> jumped_at_;  // since when system_ has disagreed with own_
     std::map<std::uint64_t, PeerEpoch> peers_;
     bool has_had_majority_ = false;

@@ -80,6 +80,12 @@ TEST_CASE("wall clock: a node that starts in the future takes the time of its fi
     CHECK(node.run(5, ObservedClock::kHour, {0, 0}) == 0);
 }
 
+TEST_CASE_FIXTURE(ObservedClock,
+                  "wall clock: a first peer from before the last commit is ignored") {
+    clock.observe_past(kTrueEpoch);
+    CHECK(run(5, 0, {-kHour}) == 0);
+}
+
 TEST_CASE_FIXTURE(ObservedClock, "wall clock: a lasting jump of all nodes is accepted") {
     run(1, 0, {0, 0});
     CHECK(run(700, kHour, {kHour, kHour}) == kHour);

@@ -101,6 +101,8 @@ static void watch_disk(Instance::Parts& parts) {
 }
 
 static void watch_clock(Instance::Parts& parts) {
+    const std::int64_t newest_commit = parts.storage->transactions().visible().wall_micros();
+    wall_clock().observe_past(std::min(newest_commit, INT64_MAX / 1000) * 1000);
     observe_system_clock();
     const std::int64_t offset = wall_clock().offset();
     const bool is_wrong = std::abs(offset) > WallClock::kTolerance;

@@ -67,9 +67,9 @@ def test_a_backup_from_the_future_restores():
                "CREATE INDEX ON doc USING gin (tags)", f"BACKUP CLUSTER TO 'file://{WORK}/future'")
     source.kill()
     alone, cluster = Node(), Cluster(3, "--commit-groups=1")
-    alone.sql(f"RESTORE DATABASE postgres FROM 'file://{WORK}/future' WITH (new_db_name = 'copy')")
-    cluster.nodes[2].sql(f"RESTORE CLUSTER FROM 'file://{WORK}/future'")
-    for restored in alone.database("copy"), cluster:
+    alone.fails("55000", f"RESTORE DATABASE postgres FROM 'file://{WORK}/future' WITH (new_db_name = 'copy')")
+    for restored in alone, cluster.nodes[2]:
+        restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/future'")
         # The index trusts its entries for the rows that are older than it.
         restored.sql("UPDATE doc SET tags = '{0}' WHERE id = 7")
         equal(restored.sql("SET enable_seqscan = off", "SELECT count(*) FROM doc WHERE tags && '{7,8}'"), [(1,)])

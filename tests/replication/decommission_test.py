@@ -77,17 +77,18 @@ def test_a_removal_waits_for_the_rows_and_can_be_cancelled(cluster):
               "CREATE TABLE single WITH (replicas = 1, placement = 'disk=ssd') AS SELECT 7 AS id")
     first.wait_for("SELECT array_agg(nodes) FROM aerolith.relation_groups WHERE relation = 'single'::regclass", [([[6]],)])
     cluster.leader().wait_for("SELECT count(*) FROM aerolith.group_health WHERE voters = '{6}'", 1)
-    assert "No other node has the labels" in run(*command(first, "decommission", 6), status=1)
-    # The only other node with the label is draining, so the rows have nowhere to go yet.
-    first.sql("ALTER NODE 5 DRAIN", "ALTER NODE 5 SET (disk = 'ssd')")
+    assert "No other node can take its replica" in run(*command(first, "decommission", 6), status=1)
+    # The only other node with the label is down, so the rows have nowhere to go yet.
+    cluster.nodes[4].stop()
+    first.wait_for("SELECT aerolith.label_node(5, 'disk=ssd') IS NOT NULL")
     waiting = spawn(*command(first, "decommission", 6), stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
-    assert "node 6 is still needed" in waiting.stdout.readline()
+    assert any("so start or remove node 5" in line for line in waiting.stdout)
     running = "SELECT job FROM aerolith.jobs WHERE kind = 'node removal' AND state = 'running'"
     first.wait_for("SELECT count(*) FROM aerolith.nodes WHERE is_leader AND state = 'active'", 1)
     first.wait_for(f"SELECT count(*) FROM ({running} AND node = (SELECT node FROM aerolith.nodes WHERE is_leader)) t", 1)
     first.sql(f"CANCEL JOB {first.value(running + ' ORDER BY job DESC')}")
-    assert "was cancelled" in waiting.communicate()[0]
-    equal(waiting.returncode, 1)
+    assert "was cancelled" in waiting.stdout.read()
+    equal(waiting.wait(), 1)
     equal(first.value("SELECT state FROM aerolith.nodes WHERE node = 6"), "active")
 
 
@@ -98,8 +99,8 @@ def test_a_removal_continues_without_its_client_and_its_leader(cluster):
     leader = cluster.leader()
     leader.kill()
     leader.start()
-    assert "Node 6 is being removed; do not stop it yet" in run(*command(first, "status"))
-    first.wait_for("SELECT aerolith.resume_node(5) IS NOT NULL")
+    wait_until(lambda: "Node 6 is being removed; do not stop it yet" in run(*command(first, "status")), "the advice")
+    cluster.nodes[4].start()
     first.wait_for("SELECT count(*) FROM aerolith.nodes WHERE node = 6", 0)
     assert "You can stop its process and delete its data" in run(*command(first, "decommission", 6))
     discard(cluster.nodes[5])
@@ -108,7 +109,7 @@ def test_a_removal_continues_without_its_client_and_its_leader(cluster):
 
 def test_the_cluster_shrinks_as_fast_as_the_messages_allow(cluster):
     first = cluster.nodes[0]
-    first.sql("ALTER TABLE single RESET (placement)")
+    first.wait_for(HEALTHY)
     first.sql("ALTER NODE 1 SET (disk = 'ssd')")
     for number, asked in (5, first), (4, cluster.nodes[3]):
         assert "You can stop its process and delete its data" in run(*command(asked, "decommission", number))

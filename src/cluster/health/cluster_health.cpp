@@ -37,7 +37,8 @@ int GroupHealth::fault_tolerance() const {
 std::string_view GroupHealth::state() const {
     if (is_vacant) return "vacant";
     if (is_down()) return "down";
-    if (live != voters) return "under-replicated";
+    if (live != voters || nodes_except(voters, witnesses).size() < replicas)
+        return "under-replicated";
     return planned != voters || is_copying ? "rebalancing" : "healthy";
 }
 
@@ -54,8 +55,10 @@ int ClusterHealth::fault_tolerance() const {
 }
 
 Status ClusterHealth::check_stop(RaftNode node) const {
-    if (!nodes.contains(node) || !nodes.at(node).is_reachable) return {};
     for (GroupHealth group : groups) {
+        // The node could become the only voter between the check and its stop.
+        if (group.planned == std::set{node} && !group.voters.contains(node))
+            group.voters = group.live = group.planned;
         if (group.is_vacant || !group.voters.contains(node)) continue;
         std::erase_if(group.live, [&](RaftNode voter) {
             return voter == node || !nodes.at(voter).is_caught_up;
@@ -71,8 +74,9 @@ Status ClusterHealth::check_stop(RaftNode node) const {
                 .detail(fmt::format("The group has only {}.", node_list(group.voters)))
                 .hint(group.id == kSystemGroup
                           ? "Add nodes until the cluster has three."
-                          : "Drain the node, or raise the option \"replicas\" of the tables that "
-                            "aerolith.relation_groups lists for this group.");
+                          : "Raise the option \"replicas\" of the tables that "
+                            "aerolith.relation_groups lists for this group, or drain the node if "
+                            "another can take their rows.");
         return std::move(refused)
             .detail(fmt::format("Of its {}, these are down or still catching up: {}.",
                                 node_list(group.voters), fmt::join(missing, ", ")))
@@ -109,7 +113,6 @@ static Status check_remaining_voters(const ClusterHealth& health, RaftNode node)
 }
 
 Status ClusterHealth::check_decommission(RaftNode node) const {
-    const auto stays = [&](RaftNode other) { return other != node && is_staying(*this, other); };
     for (const GroupHealth& group : groups) {
         if (group.is_vacant || !group.voters.contains(node)) continue;
         Error refused =
@@ -122,14 +125,22 @@ Status ClusterHealth::check_decommission(RaftNode node) const {
                 .hint(
                     "Start those nodes, and keep their data directories. If they are lost, see \"A "
                     "commit group is down\" in the runbook.");
-        if (group.id != kSystemGroup && std::ranges::none_of(group.allowed, stays) &&
-            std::ranges::none_of(nodes_except(group.voters, group.witnesses), stays))
+        const std::set<RaftNode> copies = nodes_except(group.voters, group.witnesses);
+        if (group.id == kSystemGroup || !copies.contains(node)) continue;
+        std::set<RaftNode> remaining = group.eligible;
+        for (const RaftNode other : copies)
+            if (is_staying(*this, other)) remaining.insert(other);
+        remaining.erase(node);
+        // The copy of a node that is down is lost already.
+        const bool loses_replica = nodes.at(node).is_reachable &&
+                                   remaining.size() < std::min(group.replicas, copies.size());
+        if (remaining.empty() || loses_replica)
             return std::move(refused)
-                .detail(fmt::format("No other node has the labels that the rows of {} require.",
-                                    group_name(group)))
+                .detail(fmt::format("No other node can take its replica of {}.", group_name(group)))
                 .hint(
-                    "Give another node these labels, or change the option \"placement\" of the "
-                    "tables that aerolith.relation_groups lists for this group.");
+                    "Add, label or resume a node, or change the options \"replicas\" and "
+                    "\"placement\" of the tables that aerolith.relation_groups lists for this "
+                    "group.");
     }
     return check_remaining_voters(*this, node);
 }
@@ -154,7 +165,8 @@ std::vector<const GroupHealth*> ClusterHealth::groups_that_need(RaftNode node) c
     std::vector<const GroupHealth*> needing;
     for (const GroupHealth& group : groups) {
         // A former voter can be the source of a copy that is still under way.
-        const bool may_copy_from_node = group.is_copying && nodes.at(node).is_reachable;
+        const bool may_copy_from_node =
+            group.is_copying && (nodes.at(node).is_reachable || group.is_down());
         if (!is_abandoned(group) &&
             (group.voters.contains(node) || group.planned.contains(node) || may_copy_from_node))
             needing.push_back(&group);
@@ -180,6 +192,9 @@ std::string ClusterHealth::describe_needs(RaftNode node) const {
         std::string clause = group_name(*group);
         if (group->is_down())
             clause += " is down";
+        else if (group->planned.contains(node) &&
+                 nodes_except(group->eligible, group->planned).empty())
+            clause += " has no node to move to, so add, label or resume one";
         else if (!incoming.empty())
             clause += " is being copied to " + node_list(incoming);
         else

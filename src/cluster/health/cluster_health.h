@@ -26,7 +26,9 @@ struct GroupHealth {
     std::set<RaftNode> live{};       ///< the voters that are reachable and need no snapshot
     std::set<RaftNode> witnesses{};  ///< the voters that store no rows
     std::set<RaftNode> planned{};    ///< the voters that the group is moving to
-    std::set<RaftNode> allowed{};    ///< the members of the cluster that have the group's labels
+    /// The nodes that can get a replica: they have the group's labels, and are not draining or leaving.
+    std::set<RaftNode> eligible{};
+    std::size_t replicas = 0;  ///< the option `replicas` of the group's tables; 0 if they have none
     std::size_t quorum = 0;
     bool is_copying = false;  ///< a reachable voter is still waiting for the rows
     bool is_vacant = false;   ///< has only the rows of dropped tables
@@ -51,8 +53,7 @@ struct ClusterHealth {
     const GroupHealth* find(std::uint64_t group) const;
     /// Returns the lowest GroupHealth::fault_tolerance() of the groups that are not vacant.
     int fault_tolerance() const;
-    /// Fails with 55000 if some rows would be unavailable while `node` is stopped. A node that is not reachable has
-    /// stopped already.
+    /// Fails with 55000 if some rows would be unavailable while `node` is stopped.
     Status check_stop(RaftNode node) const;
     /// Fails with 55000 if the groups of `node` could not move off it now.
     Status check_decommission(RaftNode node) const;

@@ -16,7 +16,7 @@ struct SixNodes : ClusterHealth {
     GroupHealth& add_group(const std::set<RaftNode>& voters) {
         GroupHealth group{groups.size() + 1, *voters.begin(), voters, voters};
         group.planned = voters;
-        group.allowed = {1, 2, 3, 4, 5, 6};
+        group.eligible = {1, 2, 3, 4, 5, 6};
         group.quorum = quorum_of(mode, voters.size());
         return groups.emplace_back(std::move(group));
     }
@@ -37,6 +37,7 @@ TEST_CASE_FIXTURE(SixNodes, "cluster health: the weakest group sets the fault to
     CHECK(find(2)->state() == "healthy");
     stop(5);
     CHECK(find(3)->state() == "down");
+    CHECK(!check_stop(5).ok());  // It may be running, and only cut off from this node.
     CHECK(fault_tolerance() < 0);
     groups[2].is_vacant = true;
     CHECK(fault_tolerance() == 1);
@@ -58,7 +59,8 @@ TEST_CASE_FIXTURE(SixNodes, "cluster health: a node may stop only if each of its
     CHECK(check_stop(6).ok());
     CHECK(!check_stop(4).ok());
     CHECK(check_stop(1).ok());
-    add_group({1});
+    add_group({1}).planned = {2};
+    CHECK(!check_stop(2).ok());
     CHECK(!check_stop(1).ok());
     CHECK(is_indispensable(1));
     CHECK(!is_indispensable(4));
@@ -76,14 +78,27 @@ TEST_CASE_FIXTURE(SixNodes, "cluster health: no member of a group that is down m
 }
 
 TEST_CASE_FIXTURE(SixNodes, "cluster health: nodes that are leaving do not count as remaining") {
-    add_group({1}).allowed = {1, 2};
-    CHECK(check_decommission(1).ok());
-    nodes[2].is_leaving = true;
-    CHECK(!check_decommission(1).ok());
-    nodes[3].is_leaving = true;
+    nodes[2].is_leaving = nodes[3].is_leaving = true;
     CHECK(check_decommission(4).ok());
     nodes[4].is_leaving = true;
     CHECK(!check_decommission(5).ok());
+}
+
+TEST_CASE_FIXTURE(SixNodes, "cluster health: a removal does not take a replica from a table") {
+    GroupHealth& pair = add_group({1, 2, 3});
+    pair.replicas = 2;
+    pair.witnesses = {3};
+    pair.eligible = {1, 2};
+    CHECK(!check_decommission(1).ok());
+    CHECK(check_decommission(3).ok());
+    pair.eligible.insert(4);
+    CHECK(check_decommission(1).ok());
+    pair.eligible.erase(4);
+    stop(1);
+    CHECK(check_decommission(1).ok());
+    pair.voters = pair.live = pair.planned = {2};
+    pair.quorum = 1;
+    CHECK(pair.state() == "under-replicated");
 }
 
 TEST_CASE_FIXTURE(SixNodes, "cluster health: a node is needed until its replacement has the rows") {

@@ -33,10 +33,10 @@ Result<ClusterHealth> ClusterMembership::health() const {
     const GroupDirectory directory = TRY(GroupDirectory::read(store_));
     const PeerRefusals refused = refusals();
     const std::set<RaftNode> joined = groups_.joined_nodes(), leaving = leaving_nodes();
-    std::set<RaftNode> members, staying;
+    std::set<RaftNode> staying, in_service;
     std::map<RaftNode, NodeProgress> progress;
     for (const auto& [id, unused] : labels) {
-        members.insert(id);
+        if (may_lead(id)) in_service.insert(id);
         if (!leaving.contains(id)) staying.insert(id);
         progress[id] = host_.progress_of(id);
         const bool is_self = id == configuration_.node;
@@ -49,7 +49,7 @@ Result<ClusterHealth> ClusterMembership::health() const {
     GroupHealth first{kSystemGroup, system.leader, voters_of(system.configuration)};
     std::ranges::set_intersection(first.voters, staying,
                                   std::inserter(first.planned, first.planned.end()));
-    first.allowed = members;
+    first.eligible = in_service;
     observe_voters(first, 0, health, progress);
     health.groups.push_back(std::move(first));
 
@@ -65,7 +65,8 @@ Result<ClusterHealth> ClusterMembership::health() const {
         group.planned = spec.members.empty() ? staying : spec.planned_voters();
         // This node has not heard of a new group's first election yet.
         if (group.voters.empty()) group.voters = group.planned;
-        group.allowed = nodes_for_policy(spec.policy, members, labels);
+        group.eligible = nodes_for_policy(spec.policy, in_service, labels);
+        if (spec.state == GroupSpec::State::kActive) group.replicas = spec.policy.replicas;
         group.is_vacant = spec.is_vacant;
         observe_voters(group, spec.witness, health, progress);
         health.groups.push_back(std::move(group));

@@ -124,6 +124,17 @@ Status skip_row_ids_of(const PointCatalog& catalog, SequenceManager& sequences) 
     return {};
 }
 
+/// All databases share the commit timestamps, so following such a backup would hide their commits from AS OF SYSTEM TIME.
+Status check_not_in_future(const RestorePoint& point, NodeStorage& storage) {
+    constexpr std::int64_t kMaxLeadMicros = 10'000'000;
+    if (point.until <= storage.transactions().visible() ||
+        point.until.wall_micros() <= system_clock().wall_micros() + kMaxLeadMicros)
+        return {};
+    return Error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot restore a backup from the future into a cluster that is in use")
+        .hint("Use RESTORE TABLE, or restore into a new node and copy the database with pg_dump.");
+}
+
 }  // namespace
 
 Result<RestorePoint> restore_databases(const RestoreTask& task, const std::string& new_name,
@@ -151,6 +162,7 @@ Result<RestorePoint> restore_databases(const RestoreTask& task, const std::strin
     for (const std::string& name : task.databases)
         databases.push_back(TRY(find_whole_database(point, *catalog, name)));
     const CatalogPtr shared = TRY(catalog->of_database(kInvalidOid));
+    TRY(check_not_in_future(point, session.storage()));
     TRY(advance_timestamps_past(point, session.storage(), session.cancel_token()));
     TRY(skip_row_ids_of(*catalog, session.storage().sequences()));
     for (DatabaseDescriptor& database : databases) {

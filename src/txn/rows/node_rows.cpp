@@ -12,7 +12,8 @@ void NodeRows::start(Scheduler& scheduler, PeerNetwork& network, ReplicaGroups& 
         NodeRowStatus status{system.applied_index(), oldest()};
         for (const auto& replica : groups.all()) {
             if (replica->is_dormant()) continue;
-            if (replica->is_suspended()) status.suspended_groups.insert(replica->group());
+            if (replica->is_suspended() || replica->needs_state())
+                status.suspended_groups.insert(replica->group());
             if (replica->is_witness()) status.witnessed_groups.insert(replica->group());
         }
         board_.put(system.self(), status);
