@@ -68,15 +68,16 @@ struct Counts {
     long mutants = 0, valid = 0, faults = 0, interrupted = 0;
 };
 
-/// Runs `sql` and rolls it back. One of its allocations may throw, as any can when the statement is cancelled.
-Answer run_interrupted(const std::string& sql, Choices& choices, Connection& connection) {
-    const auto fail_after = [&](std::uint32_t bytes) {
-        return connection.execute(fmt::format("SELECT aerolith.fail_allocations({})", bytes));
+/// Runs `setup` and `sql`, and rolls them back. The allocation after `bytes` bytes of `sql` throws, as any can when a
+/// statement is cancelled.
+Answer run_interrupted(const std::string& setup, const std::string& sql, std::uint32_t bytes,
+                       Connection& connection) {
+    const auto fail_after = [&](std::uint32_t count) {
+        return connection.execute(fmt::format("SELECT aerolith.fail_allocations({})", count));
     };
     const auto is_refused = [](const Answer& answer) { return answer.sqlstate == kOutOfMemory; };
-    constexpr std::uint32_t kMinBytes = 16'000;
-    (void)connection.execute("BEGIN; SET LOCAL statement_timeout = 250");
-    (void)fail_after(kMinBytes + choices.below(kMinBytes << choices.below(6)));
+    (void)connection.execute("BEGIN; SET LOCAL statement_timeout = 250; " + setup);
+    (void)fail_after(bytes);
     const Answer answer = connection.execute(sql);
     for (int attempts = 1; is_refused(connection.execute("ROLLBACK")) || is_refused(fail_after(0));
          ++attempts)
@@ -115,13 +116,29 @@ void mutate_file(const std::string& path, unsigned seed, int mutants, const Shap
             check(mutant, answer);
         }
         for (int round = 0; round < (mutants + 1) / 2; ++round) {
-            const Answer answer = run_interrupted(statements[i], choices, *connection);
+            constexpr std::uint32_t kMinBytes = 16'000;
+            const std::uint32_t bytes = kMinBytes + choices.below(kMinBytes << choices.below(6));
+            const Answer answer = run_interrupted("", statements[i], bytes, *connection);
             counts.interrupted += answer.sqlstate == kOutOfMemory;
             check(statements[i], answer);
         }
         const Answer answer = connection->execute(statements[i]);
         if (answer.tag.starts_with("CREATE") && answer.tag.find_first_of("TV", 7) == 7)
             tables = tables_of(*connection);
+    }
+    connection.reset();
+    database.drop();
+}
+
+/// Fails each allocation of a FETCH that starts its cursor's fiber. A random choice would rarely hit the small ones.
+void interrupt_first_fetch(Server& server) {
+    TestDatabase database(server, "test");
+    std::unique_ptr<Connection> connection = database.connect();
+    for (std::uint32_t bytes = 8; bytes < 16'000; bytes += 8) {
+        const Answer answer = run_interrupted("DECLARE c CURSOR FOR SELECT generate_series(1, 3)",
+                                              "FETCH c", bytes, *connection);
+        expect(!is_internal_error(answer) && connection->execute("ROLLBACK").ok(),
+               fmt::format("FETCH with a failure after {} bytes: {}", bytes, answer.summary()));
     }
     connection.reset();
     database.drop();
@@ -141,6 +158,7 @@ int main(int argc, char** argv) {
         fmt::print("seed {}\n", seed);
         const Shapes shapes = read_shapes(SHAPES_FILE);
         const auto server = start_server({.binary = argv[1]});
+        interrupt_first_fetch(*server);
         Counts counts;
         for (const std::string& path : files)
             mutate_file(path, seed, mutants, shapes, *server, counts);
