@@ -3,7 +3,6 @@
 #include <filesystem>
 
 #include "backup/backup.h"
-#include "cluster/health/cluster_health.h"
 #include "common/fast_paths.h"
 #include "common/process_memory.h"
 #include "jobs/job_table.h"
@@ -20,6 +19,7 @@
 #include "txn/groups/commit_groups.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"
+#include "txn/node/read_cluster_health.h"
 
 namespace aerolith {
 
@@ -348,7 +348,7 @@ std::vector<NodeMetric> node_metrics(Instance::Parts& parts) {
     if (ClusterNode* cluster = parts.storage->cluster()) {
         list.add("removed", !parts.check_member().ok(), "",
                  "1 if this node has been removed from its cluster.");
-        if (const Result<ClusterHealth> health = cluster->membership().health(); health.ok())
+        if (const Result<ClusterHealth> health = read_cluster_health(*cluster); health.ok())
             add_health(*health, cluster->replica().status().leader, list);
         add_groups(*cluster, list);
         add_commit_groups(parts.storage->transactions().rows().groups(), list);
