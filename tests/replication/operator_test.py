@@ -1,4 +1,4 @@
-"""Runs random operator commands under load, and obeys each message literally. No acknowledged row may become unreadable.
+"""Runs random operator commands under load, and obeys each message literally. All acknowledged rows must stay readable.
 
 AEROLITH_SEED and AEROLITH_OPERATOR_STEPS choose the sequence.
 """
@@ -66,7 +66,9 @@ class Operator:
 
     def decommission(self):
         number = self.random.choice(list(self.members))
-        if "delete its data directory" in self.command("decommission", "--node", number):
+        while "Repeat the command" in (output := self.command("decommission", "--node", number)):
+            pass
+        if "delete its data directory" in output:
             node = self.members.pop(number)
             node.kill()
             shutil.rmtree(node.data)
