@@ -71,10 +71,10 @@ class GroupEntryChecker {
         return mode_changes_ < next ? Kind::kTooEarly : Kind::kAccepted;
     }
 
-    /// Votes, lock records, prepared locks, the leader's identity and handover chunks change no row.
+    /// Votes, lock records, prepared and revoked locks, the leader's identity and handover chunks change no row.
     static bool is_unprotected(std::string_view name) {
         return !name.empty() &&
-               std::string_view("vlhLG").find(name.front()) != std::string_view::npos;
+               std::string_view("vlhrLG").find(name.front()) != std::string_view::npos;
     }
 
     Result<Kind> check_records() {

@@ -93,6 +93,7 @@ class CommitCoordinator {
             if (request.share->ends_prepared) request.share->prepared_id = request_.ends_prepared;
             if (request_.prepares) request.share->prepared_id = request_.prepares->key();
         }
+        locks_.add_attempt(id_);
         if (host_.byzantine) return attempt_checked();
         if (has_system_share_) return commit_with_system_group();
         TRY(collect_votes());
@@ -246,10 +247,16 @@ class CommitCoordinator {
     /// Returns success once all commit groups have accepted.
     Status collect_votes() {
         TRY(renew_requests());
+        const LeaderTimeouts& timeouts = host_.system.timeouts();
+        const Deadline withdraw_at = Deadline::after(attempt_timeout(id_, timeouts.next_leader));
         for (Deadline deadline = host_.system.next_leader_deadline();;) {
             TRY(exchange_votes());
             if (open_.empty()) return {};
             host_.system.pause();
+            // Only silence counts, because an overloaded group is slow but available.
+            if (have_all_answered() && !cancel_.is_cancelled())
+                deadline = Deadline::after(failure_ ? timeouts.release : timeouts.next_leader);
+            for (auto& [group, request] : open_) request.withdraws = !failure_ && withdraw_at.passed();
             if (failure_) {
                 if (deadline.passed() || host_.system.stopped()) return give_up();
                 continue;
@@ -264,9 +271,19 @@ class CommitCoordinator {
             }
             // A request may still be accepted, so only a logged refusal aborts the transaction.
             failure_ = renewed.take_error();
-            for (auto& [group, request] : open_) request.share.reset();
-            deadline = Deadline::after(host_.system.timeouts().release);
+            for (auto& [group, request] : open_) {
+                request.share.reset();
+                request.withdraws = false;
+            }
+            deadline = Deadline::after(timeouts.release);
         }
+    }
+
+    /// Returns whether each open group has answered since this function last returned true.
+    bool have_all_answered() {
+        if (!std::ranges::all_of(open_, [&](const auto& each) { return undecided_.contains(each.first); })) return false;
+        undecided_.clear();
+        return true;
     }
 
     Status renew_requests() {
@@ -295,7 +312,11 @@ class CommitCoordinator {
                 (void)own->vote(request, Deadline{0}, never);
         std::optional<GroupVote> refusal;
         for (const auto& [group, vote] : groups_.client().call_all(open_, never)) {
-            if (!vote.ok() || vote->kind == GroupVote::Kind::kUndecided) continue;
+            if (!vote.ok()) continue;
+            if (vote->kind == GroupVote::Kind::kUndecided) {
+                undecided_.insert(group);
+                continue;
+            }
             if (vote->kind == GroupVote::Kind::kLocksMissing) {
                 without_locks_.push_back(group);
                 continue;
@@ -371,6 +392,7 @@ class CommitCoordinator {
     bool has_system_share_ = false;
     std::map<GroupId, RequestGroupVote> open_;  // the groups that have not voted
     std::map<GroupId, RequestGroupVote> voted_;
+    std::set<GroupId> undecided_;      // the groups that have answered without a vote
     std::set<GroupId> keeping_locks_;  // the groups that have voted kMoved
     bool has_moved_ = false;           // the attempt has failed only with kMoved
     std::vector<GroupId> accepted_, without_locks_, prepared_in_;

@@ -113,14 +113,14 @@ Status CommitGroups::follow_leadership(GroupId group) {
     // After a restart or a snapshot, the store can have commits that are newer than any that this node has seen.
     if (std::exchange(tracked_store_, replacements) != replacements)
         host_.store.watch().note_missed(time.timestamp);
-    TRY(inherit_locks(*next));
+    const std::set<RaftNode> revoked = TRY(inherit_locks(*next));
     {
         // A successor can request the locks as soon as the identity is in the log, even if this leader never serves.
         const std::lock_guard lock(mutex_);
         former_leaders_.insert(
             {group, {next, Deadline::after(host_.system.timeouts().next_leader)}});
     }
-    TRY(next->log_identity(stopping_));
+    TRY(next->log_identity(revoked, time.timestamp, stopping_));
     (void)next->advance(time);
     const std::lock_guard lock(mutex_);
     leaders_[group] = next;
@@ -203,9 +203,9 @@ Status CommitGroups::await_moves(std::span<const ShardStart> starts, CancelToken
     return cancel.check();
 }
 
-GlobalTransactionId CommitGroups::begin_transaction() {
+GlobalTransactionId CommitGroups::begin_transaction(GroupLocks& locks) {
     const std::lock_guard lock(mutex_);
-    running_.insert(++next_number_);
+    running_.emplace(++next_number_, &locks);
     return {host_.system.self(), next_number_};
 }
 
@@ -213,6 +213,11 @@ void CommitGroups::end_transaction(GlobalTransactionId id) {
     const std::lock_guard lock(mutex_);
     DEBUG_ASSERT(running_.contains(id.number));
     running_.erase(id.number);
+}
+
+Result<ListRunningTransactions::Answer> CommitGroups::running_at(RaftNode gateway, CancelToken& cancel) {
+    auto replies = client_.call_nodes({{gateway, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}}, cancel);
+    return decode_group_fields<ListRunningTransactions::Answer>(TRY(std::move(replies.front())));
 }
 
 ListKeyLocks::Answer CommitGroups::list_locks(bool only_waiting, CancelToken& cancel) {
@@ -253,12 +258,15 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
     }
     if (kind == GroupMessage::kIsReady) return encode_group_fields(activation_.is_ready());
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
+    if (kind == GroupMessage::kReportLocks) return report_locks(group);
     if (kind == GroupMessage::kListCopies)
         return encode_group_fields(groups_with_local_rows(host_));
     const auto own = leader(group);
     if (kind == GroupMessage::kRunning) {
+        ListRunningTransactions::Answer numbers;
         const std::lock_guard lock(mutex_);
-        return encode_group_fields(running_);
+        for (const auto& [number, locks] : running_) numbers.insert(numbers.end(), number);
+        return encode_group_fields(numbers);
     }
     if (!own) return no_leader_error();
     switch (kind) {

@@ -14,6 +14,8 @@ namespace aerolith {
 /// The CommitRequest::log_index of a commit that has no entry in the system group's log.
 inline constexpr std::uint64_t kLoggedInCommitGroups = UINT64_MAX;
 
+class GroupLocks;
+
 struct CommitGroupsHost {
     GroupLayout layout;
     GroupGuard disabled;
@@ -74,9 +76,12 @@ class CommitGroups final : public PeerHandler {
     /// Waits, for a limited time, until the successors of this node's former leaders have inherited their row locks.
     void await_lock_inheritance();
 
-    /// Registers a transaction of this node. Leaders keep its locks until end_transaction().
-    GlobalTransactionId begin_transaction();
+    /// Registers a transaction of this node. Leaders keep its locks until end_transaction(), and other threads
+    /// may call GroupLocks::report() until then.
+    GlobalTransactionId begin_transaction(GroupLocks& locks);
     void end_transaction(GlobalTransactionId id);
+    /// Returns the numbers of the transactions that run at `gateway`. Fails if it does not answer.
+    Result<ListRunningTransactions::Answer> running_at(RaftNode gateway, CancelToken& cancel);
     /// Returns the row locks of the groups that answer.
     ListKeyLocks::Answer list_locks(bool only_waiting, CancelToken& cancel);
 
@@ -101,7 +106,14 @@ class CommitGroups final : public PeerHandler {
                                                                std::string_view body,
                                                                CancelToken& cancel);
     // --- lock_inheritance.cpp
-    Status inherit_locks(GroupLeader& next);
+    /// Returns the gateways whose locks `next` could not get.
+    Result<std::set<RaftNode>> inherit_locks(GroupLeader& next);
+    /// Like inherit_locks(), from the gateways.
+    Result<std::set<RaftNode>> collect_locks(GroupLeader& next, RaftNode predecessor);
+    /// Answers ReportLocks.
+    std::string report_locks(GroupId group);
+    /// Returns the replies of the nodes that answer.
+    std::map<RaftNode, std::string> ask_live_nodes(std::vector<RaftNode> nodes, const std::string& request);
     /// Serves an encoded InheritLocks from the current or former leader that it names. Fails if there is none.
     Result<std::string> hand_over_locks(GroupId group, std::string_view fields,
                                         CancelToken& cancel);
@@ -109,7 +121,7 @@ class CommitGroups final : public PeerHandler {
 
     // --- group_recovery.cpp
     void recover_transactions();
-    Status recover_commit(GroupLeader& leader, const PendingCommit& commit);
+    Status recover_commit(GroupLeader& leader, const PendingCommit& commit, bool has_ended);
     Status forget_outcomes();
 
     const CommitGroupsHost host_;
@@ -134,7 +146,7 @@ class CommitGroups final : public PeerHandler {
     /// A group can have several: if a leader fails to log its identity, its predecessor is asked again.
     std::multimap<GroupId, FormerLeader> former_leaders_;
     std::map<RaftNode, Deadline> shutting_down_;  // when each announcement expires
-    std::set<std::uint64_t> running_;
+    std::map<std::uint64_t, GroupLocks*> running_;
     std::uint64_t next_number_;
     std::vector<std::unique_ptr<Service>> services_;  // the first runs stamp_commits()
     std::uint64_t tracked_store_ =

@@ -57,6 +57,7 @@ enum class GroupGuard : std::uint8_t {
     kConfirmedAbort,
     kMatchingReplies,
     kHandoverCheck,
+    kLoggedRevocation,
 };
 
 }  // namespace aerolith

@@ -28,7 +28,7 @@ Status GroupLeader::recover(CancelToken& cancel) {
         if (commit->share.participants.empty()) commit->share.participants = {group()};
         // Missing parts have been applied.
         (void)staged_.collect_spans(commit->id.transaction, commit->share.parts, commit->staged);
-        commit->phase = PendingCommit::Phase::kPrepared;
+        commit->set_prepared();
         KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);
         holder.is_committing = true;
         holds_.set_committing(commit->share, true);

@@ -56,10 +56,16 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     // --- Leadership changes (lock_inheritance.cpp)
     /// Returns the last leader that may have served requests, if any. REQUIRES: recover() has succeeded.
     Result<std::optional<LeaderIdentity>> predecessor();
-    /// Makes this leader the predecessor of the next one. Must precede the first request.
-    Status log_identity(CancelToken& cancel);
+    /// Makes this leader the predecessor of the next one, and records that the gateways `revoked` have lost the locks
+    /// that were granted up to `now`. Must precede the first request.
+    Status log_identity(const std::set<RaftNode>& revoked, Timestamp now, CancelToken& cancel);
     Result<InheritLocks::Answer> serve(const InheritLocks& request, CancelToken& cancel);
-    /// Takes over the locks of the direct predecessor. REQUIRES: no request has been served.
+    /// Returns whether no earlier leader has released the locks that `gateway` reports.
+    Result<bool> is_intact(RaftNode gateway, const ReportLocks::Claim& claim);
+    /// Like drop_locks(), for a transaction that may still be running. Logs the loss first, so that no later leader
+    /// restores the locks. Does not block.
+    void revoke_locks(GlobalTransactionId id);
+    /// Takes over the locks that the direct predecessor had. REQUIRES: no request has been served.
     Status inherit(const InheritLocks::Answer& holders);
     /// Returns whether another node leads the group, and has yet to inherit row locks from this leader.
     bool awaits_inheritance();
@@ -84,7 +90,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     std::vector<GlobalTransactionId> old_transactions();
     /// Returns the transaction's commit if it is prepared, otherwise nullptr. The caller may read its `id` and `share`.
     PendingCommitPtr prepared(GlobalTransactionId id);
-    /// Releases the transaction's locks and erases its staged writes, unless it is committing.
+    /// Releases the locks of a transaction that has ended, and erases its staged writes, unless it is committing.
     void drop_locks(GlobalTransactionId id);
     /// Erases the oldest votes if they precede `period`; see CommitId::period_of().
     void forget_votes_before(std::string_view period);
@@ -111,6 +117,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// The first bytes of the names of the group's records
     static constexpr char kPrepareRecord[] = "p", kVoteRecord[] = "v", kLockRecord[] = "l",
                           kHoldRecord[] = "h", kLeaderRecord[] = "L";
+    /// Followed by a gateway, the timestamp up to which its locks may have been lost. On its own, the same for all.
+    static constexpr char kRevocationRecord[] = "r";
 
   private:
     using Lock = std::unique_lock<std::mutex>;
@@ -143,6 +151,11 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     ResolvedTimestamp resolved_at(Timestamp issued);
     bool has_pending_write(std::string_view key) const;
     Result<bool> may_relock(const KeyLock& lock);
+    void remove_holder(GlobalTransactionId id);
+    /// Returns whether the holder is committing, and its client may have been answered a moment ago.
+    bool may_have_ended(const KeyLockTable::Holder& holder) const;
+    /// Returns LockKeys::Answer::committers for a queued request.
+    std::vector<GlobalTransactionId> committers_before(const KeyLockTable::Holder& waiter) const;
     /// Grants the remaining locks of the request. Returns false if the request has to wait.
     Result<bool> try_lock(KeyLockTable::Holder& holder, const LockKeys& request);
     /// Moves the transaction's locks to disk, without the mutex, if they exceed the memory limit.
@@ -200,6 +213,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     KeyLockTable locks_;
     /// Each hold has one holder in `locks_`, with the node PreparedHolds::kNoGateway.
     PreparedHolds holds_{locks_};
+    /// The transactions whose revocation is proposed and not yet applied.
+    std::set<GlobalTransactionId> revoking_;
     /// At most one commit per transaction, whose phase only advances. No two admitted commits write the same key.
     PendingCommits pending_;
     /// The commits of `pending_` in phase kMarked that take_unstamped() has not returned. Empty if `is_checked_`.

@@ -57,9 +57,9 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             return *stored;
         } else if (!commit) {
             return undecided;  // stamp() has withdrawn it
-        } else if (!request.share) {
+        } else if (!request.share || request.withdraws) {
             if (!guards(GroupGuard::kLoggedRefusal)) return GroupVote{Kind::kRefused, newest_};
-            refuse(std::exchange(commit, nullptr), Kind::kRefused);
+            refuse(std::exchange(commit, nullptr), request.withdraws ? Kind::kMoved : Kind::kRefused, request.withdraws);
         } else if (!staged_.collect_spans(request.id.transaction, commit->share.parts,
                                           commit->staged)) {
             refuse(std::exchange(commit, nullptr), Kind::kRefused);
@@ -156,7 +156,7 @@ void GroupLeader::log_acceptance(const PendingCommitPtr& commit, OracleTime time
     if (is_checked_) entry.records.push_back(checked_share_record(*commit));
     propose(entry, [commit] {
         DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kLogging);
-        commit->phase = PendingCommit::Phase::kPrepared;
+        commit->set_prepared();
         commit->wake();
     });
 }

@@ -39,6 +39,26 @@ Result<bool> GroupLeader::may_relock(const KeyLock& lock) {
     return (version.found ? version.commit : host_.store.horizon_of(lock.key)) <= lock.granted;
 }
 
+// A gateway answers its client once all groups have prepared. A sole participant releases the locks before it votes.
+bool GroupLeader::may_have_ended(const KeyLockTable::Holder& holder) const {
+    DEBUG_ASSERT(is_held(mutex_));
+    const auto found = pending_.find(holder.id);
+    if (!holder.is_committing || found == pending_.end()) return holder.is_committing;
+    const PendingCommit& commit = *found->second;
+    if (commit.phase == PendingCommit::Phase::kPrepared) return !commit.in_doubt_at.passed();
+    return commit.phase > PendingCommit::Phase::kPrepared && (commit.share.participants.size() > 1 || commit.is_large());
+}
+
+std::vector<GlobalTransactionId> GroupLeader::committers_before(const KeyLockTable::Holder& waiter) const {
+    DEBUG_ASSERT(is_held(mutex_) && waiter.awaited);
+    std::vector<GlobalTransactionId> ids;
+    for (const KeyLockTable::Holder* other : locks_.conflicts(waiter, *waiter.awaited)) {
+        const auto found = pending_.find(other->id);
+        if (found != pending_.end() && found->second->phase != PendingCommit::Phase::kResolving) ids.push_back(other->id);
+    }
+    return ids;
+}
+
 Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys& request) {
     DEBUG_ASSERT(is_held(mutex_));
     DEBUG_ASSERT(!holder.is_committing && holder.count() >= request.held.count);
@@ -55,9 +75,9 @@ Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys&
             locks_.grant(holder, wanted);
             continue;
         }
-        // Even NOWAIT waits for a committing holder, whose client may already have been answered.
-        if (!request.queues && !std::ranges::all_of(others, &KeyLockTable::Holder::is_committing))
-            break;
+        // Even NOWAIT must find the row free after the holder's client has been answered.
+        const auto ends_soon = [this](const KeyLockTable::Holder* other) { return may_have_ended(*other); };
+        if (!request.queues && !std::ranges::all_of(others, ends_soon)) break;
         locks_.enqueue(holder, wanted);
         return false;
     }
@@ -98,11 +118,12 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
     Lock lock(mutex_);
     TRY(spill_locks(lock, request));
     for (;;) {
-        if (!is_current()) return no_leader_error();
+        if (!is_current() || revoking_.contains(request.transaction)) return no_leader_error();
         KeyLockTable::Holder& holder = locks_.holder(request.transaction);
         if (holder.is_committing || request.number < holder.request || !holder.has(request.held))
             return LockKeys::Answer{State::kLocksMissing};
-        if (std::exchange(holder.request, request.number) != request.number) {
+        const bool is_new = std::exchange(holder.request, request.number) != request.number;
+        if (is_new) {
             locks_.truncate(holder, request.held.count);
             holder.process_id = request.process_id;
             holder.transaction_id = request.transaction_id;
@@ -122,6 +143,11 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
             answer.versions.resize(holder.count() - request.held.count);
             if (holder.count() == 0) locks_.remove(request.transaction);
             break;
+        }
+        if (is_new && !request.queues) {
+            LockKeys::Answer waiting{State::kWaiting};
+            waiting.committers = committers_before(holder);
+            if (!waiting.committers.empty()) return waiting;
         }
         const std::shared_ptr<Event> wakeup = holder.wakeup = std::make_shared<Event>();
         lock.unlock();
@@ -167,6 +193,11 @@ Result<ListKeyLocks::Answer> GroupLeader::serve(const ListKeyLocks& request, Can
 
 void GroupLeader::drop_locks(GlobalTransactionId id) {
     const Lock lock(mutex_);
+    remove_holder(id);
+}
+
+void GroupLeader::remove_holder(GlobalTransactionId id) {
+    DEBUG_ASSERT(is_held(mutex_));
     if (!locks_.holder(id).is_committing) locks_.remove(id);
     discard_parts(id);
 }

@@ -11,15 +11,37 @@ GroupLocks::~GroupLocks() {
     groups_.end_transaction(id_);
 }
 
-HeldKeyLocks GroupLocks::held_in(GroupId group) {
-    return {held_[group].size() + (evicted_.contains(group) ? evicted_[group] : 0), tokens_[group]};
+HeldKeyLocks GroupLocks::held_in(GroupId group) const {
+    const auto found = locks_.find(group);
+    return found == locks_.end() ? HeldKeyLocks() : HeldKeyLocks{found->second.count(), found->second.token};
 }
 
 std::vector<GroupId> GroupLocks::locked_groups() const {
     std::vector<GroupId> groups;
-    for (const auto& [group, locks] : held_)
-        if (!locks.empty() || evicted_.contains(group)) groups.push_back(group);
+    for (const auto& [group, locks] : locks_)
+        if (locks.count() > 0) groups.push_back(group);
     return groups;
+}
+
+void GroupLocks::add_attempt(const CommitId& id) {
+    const std::lock_guard lock(mutex_);
+    attempts_.push_back(id);
+}
+
+// Reads `id_` only if there are locks, because the constructor may still be running.
+std::optional<ReportLocks::Claim> GroupLocks::report(GroupId group, LockBudget& budget) {
+    const std::lock_guard lock(mutex_);
+    ++reports_;
+    const auto found = locks_.find(group);
+    if (found == locks_.end() || found->second.count() == 0) return std::nullopt;
+    const InGroup& locks = found->second;
+    ReportLocks::Claim claim{{id_, owner_.process_id(), owner_.transaction_id(), last_request_, locks.token, false,
+                              std::nullopt, locks.evicted},
+                             locks.since, attempts_};
+    std::size_t bytes = 0;
+    for (const Held& each : locks.held) bytes += memory_of(each.lock);
+    budget.add(claim.holder, std::views::transform(locks.held, &Held::lock), bytes);
+    return claim;
 }
 
 bool GroupLocks::holds(std::string_view key, RowLockMode mode) const {
@@ -47,15 +69,20 @@ Result<LockKeys::Answer> GroupLocks::ask(GroupId group, const LockKeys& request)
     return std::move(answers[group]);
 }
 
-void GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
-                        std::size_t index) {
+bool GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer, std::size_t index,
+                        std::uint64_t reports) {
     DEBUG_ASSERT(index < request.locks.size() && index < answer.versions.size());
-    Held& held = held_[group].emplace_back(Held{request.locks[index], answer.versions[index]});
+    const std::lock_guard lock(mutex_);
+    if (reports != reports_) return false;
+    InGroup& locks = locks_[group];
+    if (locks.count() == 0) locks.since = answer.time.timestamp;
+    Held& held = locks.held.emplace_back(Held{request.locks[index], answer.versions[index]});
     held.lock.granted = answer.time.timestamp;
     by_key_.emplace(held.lock.key, &held);
     bytes_ += memory_of(held.lock);
     order_.push_back(static_cast<std::uint16_t>(group));
-    tokens_[group] = answer.token;
+    locks.token = answer.token;
+    return true;
 }
 
 void GroupLocks::unindex(const Held& held) {
@@ -72,20 +99,28 @@ void GroupLocks::bound_memory() {
     constexpr std::size_t kMinBytes = 4u << 20;
     const SpillSpace* spill = groups_.host().spill;
     if (!spill || bytes_ <= std::max(kMinBytes, spill->lock_bytes())) return;
+    const std::lock_guard lock(mutex_);
     for (const std::size_t goal = bytes_ / 2; bytes_ > goal;) {
-        const GroupId group = order_[order_.size() - by_key_.size()];
-        DEBUG_ASSERT(!held_[group].empty());
-        unindex(held_[group].front());
-        held_[group].pop_front();
-        ++evicted_[group];
+        InGroup& locks = locks_.at(order_[order_.size() - by_key_.size()]);
+        DEBUG_ASSERT(!locks.held.empty());
+        locks.evicted.add(locks.held.front().lock);
+        unindex(locks.held.front());
+        locks.held.pop_front();
     }
 }
 
 Status GroupLocks::relock(GroupId group) {
     constexpr std::size_t kBatchBytes = 2u << 20;
-    if (evicted_.contains(group)) return locks_lost_error();
-    const std::deque<Held>& locks = held_[group];
+    std::unique_lock lock(mutex_);
+    InGroup& own = locks_[group];
+    // The leader lacks the locks, so its successor must not restore them.
+    own.since = {};
+    const std::uint64_t reports = reports_;
+    lock.unlock();
+    if (own.evicted.count > 0) return locks_lost_error();
+    const std::deque<Held>& locks = own.held;
     HeldKeyLocks regained;
+    Timestamp since;
     do {
         LockKeys request = new_request(group);
         request.held = regained;
@@ -94,8 +129,11 @@ Status GroupLocks::relock(GroupId group) {
         const LockKeys::Answer answer = TRY(ask(group, request));
         if (answer.versions.size() != request.locks.size()) return locks_lost_error();
         regained.token = answer.token;
+        if (request.held.count == 0) since = answer.time.timestamp;
     } while (regained.count < locks.size());
-    tokens_[group] = regained.token;
+    lock.lock();
+    own.token = regained.token;
+    if (reports == reports_) own.since = since;
     return {};
 }
 
@@ -131,21 +169,31 @@ Result<std::optional<std::string>> GroupLocks::acquire_and_read(const KeyLock& l
     LockKeys request = new_request(group);
     request.locks = {lock};
     request.read_at = snapshot;
-    Result<LockKeys::Answer> answer = ask(group, request);
-    if (!answer.ok()) {
-        release_unrecorded({group});
-        return answer.take_error();
+    for (;;) {
+        const std::uint64_t reports = reports_;
+        Result<LockKeys::Answer> answer = ask(group, request);
+        if (!answer.ok()) {
+            release_unrecorded({group});
+            return answer.take_error();
+        }
+        if (answer->versions.empty()) return std::optional<std::string>();
+        if (record(group, request, *answer, 0, reports)) return std::optional(std::move(answer->row));
     }
-    if (answer->versions.empty()) return std::optional<std::string>();
-    record(group, request, *answer, 0);
-    return std::optional(std::move(answer->row));
+}
+
+bool GroupLocks::is_any_running(std::span<const GlobalTransactionId> transactions) {
+    return std::ranges::any_of(transactions, [&](GlobalTransactionId id) {
+        if (!groups_.host().find(kSystemGroup)->is_in_contact(id.node)) return false;
+        const auto running = groups_.running_at(id.node, cancel_);
+        return running.ok() && running->contains(id.number);
+    });
 }
 
 Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, bool queues) {
     using State = LockKeys::Answer::State;
     const Deadline timeout = owner_.lock_deadline();
     Deadline check = Deadline::after(owner_.deadlock_timeout);
-    // Without `queues`, only a committing holder is waited for, but its outcome can be in doubt for long.
+    // Without `queues`, only a holder that has ended is waited for, until its outcome is applied.
     const Deadline in_doubt = Deadline::after(groups_.host().system.timeouts().release);
     bool may_be_victim = true;
     std::optional<Deadline> unowned;  // until when the key may have no owner
@@ -156,10 +204,11 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
             earlier(timeout, check).nanos - current_clock().monotonic_nanos();
         request.wait_millis = static_cast<std::uint32_t>(
             std::clamp<std::int64_t>(nanos_left / 1'000'000 + 1, 1, kGroupWaitSlice.count()));
+        const std::uint64_t reports = reports_;
         const LockKeys::Answer answer = TRY(ask(group, request));
         if (answer.state == State::kDone) {
             if (answer.versions.empty()) return LockOutcome::kNotAvailable;
-            record(group, request, answer, 0);
+            if (!record(group, request, answer, 0, reports)) continue;
             return answer.has_waited ? LockOutcome::kWaited : LockOutcome::kAcquired;
         }
         TRY(cancel_.check());
@@ -173,7 +222,7 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
         } else if (answer.state == State::kLocksMissing) {
             TRY(relock(group));
             request = new_request(group);
-        } else if (!queues && in_doubt.passed()) {
+        } else if (!queues && (in_doubt.passed() || is_any_running(answer.committers))) {
             release_unrecorded({group});
             return LockOutcome::kNotAvailable;
         } else if (check.passed()) {
@@ -209,6 +258,7 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
         if (!requests.contains(group)) requests[group] = new_request(group);
         requests[group].locks.push_back(lock);
     }
+    const std::uint64_t reports = reports_;
     auto answers = groups_.client().call_all(requests, cancel_);
     for (auto& [group, answer] : answers)
         if (!answer.ok() || !groups_.host().system.reach(answer->time, cancel_).ok())
@@ -218,8 +268,9 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
     for (; count < locks.size(); ++count) {
         const GroupId group = asked[count];
         if (group == 0) continue;
-        if (recorded[group] == answers.at(group)->versions.size()) break;
-        record(group, requests[group], *answers.at(group), recorded[group]++);
+        if (recorded[group] == answers.at(group)->versions.size() ||
+            !record(group, requests[group], *answers.at(group), recorded[group]++, reports))
+            break;
     }
     // Keeping the locks after a gap would change the locking order, and cause deadlocks.
     std::set<GroupId> surplus(asked.begin() + static_cast<std::ptrdiff_t>(count), asked.end());
@@ -230,18 +281,18 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
 
 void GroupLocks::release_after(std::size_t position) {
     std::set<GroupId> changed;
-    for (; order_.size() > position; order_.pop_back()) {
-        std::deque<Held>& locks = held_[order_.back()];
-        DEBUG_ASSERT(!locks.empty() || evicted_.contains(order_.back()));
-        if (!locks.empty()) {
-            unindex(locks.back());
-            locks.pop_back();
-        } else if (--evicted_[order_.back()] == 0) {
-            evicted_.erase(order_.back());
+    for (const std::lock_guard lock(mutex_); order_.size() > position; order_.pop_back()) {
+        InGroup& locks = locks_.at(order_.back());
+        DEBUG_ASSERT(locks.count() > 0);
+        if (locks.held.empty()) {
+            locks.evicted.truncate(locks.evicted.count - 1);
+        } else {
+            unindex(locks.held.back());
+            locks.held.pop_back();
         }
         if (!handed_over_.contains(order_.back())) changed.insert(order_.back());
     }
-    DEBUG_ASSERT(!order_.empty() || (by_key_.empty() && evicted_.empty() && bytes_ == 0));
+    DEBUG_ASSERT(!order_.empty() || (by_key_.empty() && locked_groups().empty() && bytes_ == 0));
     if (!changed.empty()) release_unrecorded(changed);
 }
 

@@ -4,12 +4,12 @@
 
 namespace aerolith {
 
-/// The row locks of one transaction in the commit groups, as its gateway knows them. Destroying it releases them. Not
-/// thread-safe.
+/// The row locks of one transaction in the commit groups, as its gateway knows them. Destroying it releases them.
+/// Only report() is thread-safe.
 class GroupLocks {
   public:
     GroupLocks(CommitGroups& groups, LockOwner& owner, CancelToken& cancel)
-        : groups_(groups), owner_(owner), cancel_(cancel), id_(groups.begin_transaction()) {}
+        : groups_(groups), owner_(owner), cancel_(cancel), id_(groups.begin_transaction(*this)) {}
     ~GroupLocks();
     GroupLocks(const GroupLocks&) = delete;
 
@@ -30,18 +30,32 @@ class GroupLocks {
     // --- For the commit
     GlobalTransactionId id() const { return id_; }
     std::vector<GroupId> locked_groups() const;
-    HeldKeyLocks held_in(GroupId group);
+    HeldKeyLocks held_in(GroupId group) const;
     /// Acquires the locks again at a leader that does not have them. Fails with 40001 if that is not safe.
     Status relock(GroupId group);
     /// Fails with 40001 if a lock was lost. For a transaction without writes, on which no group votes.
     Status confirm();
     /// Records that the outcome of the commit releases the locks in `group`.
     void hand_over(GroupId group) { handed_over_.insert(group); }
+    /// Records the attempt whose votes are about to be requested.
+    void add_attempt(const CommitId& id);
+
+    /// Returns the locks in `group` for a new leader, or nullopt if there are none. Grants that are still under way are
+    /// requested again.
+    std::optional<ReportLocks::Claim> report(GroupId group, LockBudget& budget);
 
   private:
     struct Held {
         KeyLock lock;
         Timestamp version;
+    };
+    struct InGroup {
+        KeyLockRanges evicted;  // the locks that precede `held`
+        std::deque<Held> held;
+        LockToken token;
+        Timestamp since;  // see ReportLocks::Claim
+
+        std::size_t count() const { return evicted.count + held.size(); }
     };
     /// Evicts the oldest locks if memory is short. Their leaders keep them, but relock() is no longer possible.
     void bound_memory();
@@ -50,8 +64,12 @@ class GroupLocks {
     Result<LockKeys::Answer> ask(GroupId group, const LockKeys& request);
     /// Changes `group` if the key has moved.
     Result<LockOutcome> await_lock(GroupId& group, const KeyLock& lock, bool queues);
-    void record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
-                std::size_t index);
+    /// `reports` is the value of reports_ from before the request. Returns false if the grant may be from a leader whose
+    /// successor has not been told of it.
+    [[nodiscard]] bool record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
+                              std::size_t index, std::uint64_t reports);
+    /// Returns whether the client of one of the transactions is known to be still waiting.
+    bool is_any_running(std::span<const GlobalTransactionId> transactions);
     /// Makes the leaders release the locks, and withdraw the requests, that this object has no record of.
     void release_unrecorded(const std::set<GroupId>& groups);
     /// Runs LockTable::check_remote_wait() at the system group's leader. Returns false if that does not answer.
@@ -60,15 +78,17 @@ class GroupLocks {
     CommitGroups& groups_;
     LockOwner& owner_;
     CancelToken& cancel_;
-    const GlobalTransactionId id_;
-    std::uint64_t last_request_ = 0;
-    std::map<GroupId, std::deque<Held>> held_;
-    std::map<GroupId, std::size_t> evicted_;  // the number of locks that precede those in held_
-    std::size_t bytes_ = 0;                   // memory_of() the locks in held_
-    std::vector<std::uint16_t> order_;        // the group of each lock, oldest first
+    std::size_t bytes_ = 0;             // memory_of() the locks in all InGroup::held
+    std::vector<std::uint16_t> order_;  // the group of each lock, oldest first
     std::unordered_multimap<std::string_view, const Held*> by_key_;
-    std::map<GroupId, LockToken> tokens_;
     std::set<GroupId> handed_over_;
+
+    /// Held by report(), and by the transaction while it changes the fields below.
+    std::mutex mutex_;
+    std::map<GroupId, InGroup> locks_;
+    std::vector<CommitId> attempts_;
+    std::atomic<std::uint64_t> last_request_{0}, reports_{0};
+    const GlobalTransactionId id_;  // last, because its initialization publishes this object
 };
 
 }  // namespace aerolith

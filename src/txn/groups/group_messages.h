@@ -36,6 +36,7 @@ enum class GroupMessage : std::uint8_t {
     kStage = 14,
     kFinish = 15,
     kInheritLocks = 16,  ///< from a leader to its predecessor
+    kReportLocks = 41,   ///< from a leader to all nodes
     kShuttingDown = 32,  ///< one-way, to all nodes
     kReadCurrent = 18,
     kReceipt = 40,
@@ -77,6 +78,12 @@ struct CommitId {
         return bytes;
     }
 };
+
+/// Returns how long an attempt may collect votes before it is withdrawn, which breaks cycles among pending commits. The
+/// time doubles with each attempt, so that a slow commit completes.
+inline std::chrono::milliseconds attempt_timeout(const CommitId& id, std::chrono::milliseconds first) {
+    return std::min<std::chrono::milliseconds>(first * (1 << std::min(id.attempt, 3u)), kCommitLifetime / 2);
+}
 
 struct KeyLock {
     std::string key;
@@ -129,7 +136,9 @@ struct LockKeys {
         std::vector<Timestamp> versions;
         LockToken token;
         std::string row{};  ///< for `read_at`
-        void fields(auto& archive) { archive(state, has_waited, time, versions, token, row); }
+        /// For kWaiting without `queues`: the committing holders, whose gateways know whether they have ended.
+        std::vector<GlobalTransactionId> committers{};
+        void fields(auto& archive) { archive(state, has_waited, time, versions, token, row, committers); }
     };
 };
 
@@ -184,8 +193,8 @@ struct CommitShare {
 };
 
 /// A group's decision about a commit. Only kAccepted and the refusals are logged, and they are final. kMoved means that
-/// a participant does not own its share, or lets a large commit go first. The transaction then keeps its locks and staged
-/// writes for another attempt.
+/// a participant does not own its share, that it lets a large commit go first, or that the attempt was withdrawn. The
+/// transaction then keeps its locks and staged writes for another attempt.
 struct GroupVote {
     enum class Kind : std::uint8_t { kUndecided, kLocksMissing, kAccepted, kRefused, kMoved };
     Kind kind = Kind::kUndecided;
@@ -206,7 +215,9 @@ struct RequestGroupVote {
     HeldKeyLocks held;
     LockEpoch epoch;
     Timestamp expires;  ///< the highest timestamp that this request may get
-    void fields(auto& archive) { archive(id, share, held, epoch, expires); }
+    /// If set, a group that has not voted yet votes kMoved, so that a slow commit is repeated and does not fail.
+    bool withdraws = false;
+    void fields(auto& archive) { archive(id, share, held, epoch, expires, withdraws); }
 
     SpanSet reads{};  ///< see CheckedShare; only a PrepareShare transmits them
 };

@@ -35,7 +35,7 @@ static Result<GroupVote> system_vote(const CommitGroupsHost& host, const CommitI
     return GroupVote{GroupVote::Kind::kAccepted, {version.commit, version.commit}};
 }
 
-Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& commit) {
+Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& commit, bool has_ended) {
     std::vector<GroupVote> votes;
     if (commit.share.participants.front() == kSystemGroup) {
         votes.push_back(TRY(system_vote(host_, commit.id, stopping_)));
@@ -43,8 +43,11 @@ Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& co
         std::map<GroupId, RequestGroupVote> requests;
         // The client may have been told of a commit, so a lost group counts as having accepted.
         const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
-        for (const GroupId group : commit.share.participants)
-            if (!directory.is_lost(group)) requests[group].id = commit.id;
+        for (const GroupId group : commit.share.participants) {
+            if (directory.is_lost(group)) continue;
+            requests[group].id = commit.id;
+            requests[group].withdraws = !has_ended;
+        }
         for (const auto& [group, vote] : client_.call_all(requests, stopping_))
             votes.push_back(vote.ok() ? *vote : GroupVote());
     }
@@ -84,24 +87,25 @@ void CommitGroups::recover_transactions() {
         const bool hangs = silent.contains(node) && host_.network.connected(node) &&
                            !host_.find(kSystemGroup)->is_in_contact(node);
         if (hangs && !given_up.passed()) continue;
-        const auto replies = client_.call_nodes(
-            {{hangs ? 0 : node, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}},
-            stopping_);
-        const auto running = decode_group_fields<ListRunningTransactions::Answer>(
-            replies[0].ok() ? *replies[0] : std::string());
+        const auto running = running_at(hangs ? 0 : node, stopping_);
+        // A gateway that sends heartbeats is probably just overloaded.
+        const std::chrono::nanoseconds grace(silent.contains(node) ? std::chrono::milliseconds(0) : timeouts.next_leader);
+        const bool is_given_up = Deadline{given_up.nanos + grace.count()}.passed();
         if (running.ok()) silent_gateways_.erase(node);
         for (const auto& [each, id] : transactions) {
             const bool runs = running.ok() && running->contains(id.number);
-            const bool has_ended = !runs && (running.ok() || given_up.passed());
+            const bool has_ended = !runs && (running.ok() || is_given_up);
             if (const PendingCommitPtr commit = each->prepared(id)) {
                 const bool is_overdue =
-                    host_.system.visible() > timestamp_after(commit->id.began, timeouts.answer);
+                    host_.system.visible() > timestamp_after(commit->id.began, attempt_timeout(commit->id, timeouts.answer));
                 if (each->is_checked())
                     (void)settle_checked_commit(*this, *each, commit->id, has_ended, stopping_);
                 else if ((!runs || is_overdue) && host_.disabled != GroupGuard::kRecovery)
-                    (void)recover_commit(*each, *commit);
-            } else if (has_ended) {
+                    (void)recover_commit(*each, *commit, has_ended);
+            } else if (has_ended && running.ok()) {
                 each->drop_locks(id);
+            } else if (has_ended) {
+                each->revoke_locks(id);
             }
         }
     }

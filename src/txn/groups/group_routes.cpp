@@ -65,8 +65,15 @@ bool GroupRoutes::refresh(CancelToken& cancel) {
     return starts_ != before;
 }
 
+bool GroupRoutes::are_all_groups_up(CancelToken& cancel) {
+    if (system_.is_byzantine() || system_.current().leader == 0) return false;
+    std::map<GroupId, ListOwnedKeys> requests;
+    for (const GroupId group : layout_.groups()) requests[group] = {};
+    return std::ranges::all_of(client_.call_all(requests, cancel), [](const auto& each) { return each.second.ok(); });
+}
+
 Status GroupRoutes::reroute(Deadline deadline, CancelToken& cancel) {
-    if (deadline.passed() || system_.stopped())
+    if (system_.stopped() || (deadline.passed() && !are_all_groups_up(cancel)))
         return Error(SqlState::kCannotConnectNow,
                      "rows that are moving between commit groups are unavailable")
             .hint("A majority of the members of both groups must be running and connected.");

@@ -26,7 +26,11 @@ class GroupRoutes {
     void learn(const SpanSet& keys, GroupId group);
     /// Asks all leaders for their keys. Returns whether a route has changed.
     bool refresh(CancelToken& cancel);
-    /// Prepares to repeat a request that a group has rejected. Fails with 57P03 after `deadline`.
+    /// Returns whether the system group and all commit groups have a leader that answers. A delay is then caused by load.
+    /// Always false in byzantine mode, in which a leader can answer and yet never proceed.
+    bool are_all_groups_up(CancelToken& cancel);
+    /// Prepares to repeat a request that a group has rejected. After `deadline`, fails with 57P03 unless
+    /// are_all_groups_up().
     Status reroute(Deadline deadline, CancelToken& cancel);
 
   private:

@@ -153,7 +153,7 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
         std::erase_if(requests, [&](const auto& each) { return results.contains(each.first); });
         if (requests.empty()) return results;
         TRY(cancel.check());
-        if (deadline.passed())
+        if (deadline.passed() && !routes_.are_all_groups_up(cancel))
             return GroupClient::unavailable(requests.begin()->first)
                 .detail("The outcome of a commit that writes the rows is not known.");
         auto answers = TRY(client_.ask_all(requests, cancel));

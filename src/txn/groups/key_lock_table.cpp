@@ -7,6 +7,7 @@ KeyLockTable::Holder& KeyLockTable::holder(GlobalTransactionId id) {
     const auto [found, is_new] = holders_.try_emplace(id);
     if (is_new) {
         ++last_token_.number;
+        found->second.id = id;
         found->second.token = last_token_;
         found->second.check_at = Deadline::after(kGroupWaitSlice);
     }

@@ -13,6 +13,7 @@ namespace aerolith {
 class KeyLockTable {
   public:
     struct Holder {
+        GlobalTransactionId id;
         std::int32_t process_id = 0;
         std::uint32_t transaction_id = 0;
         std::uint64_t request = 0;  ///< the newest LockKeys::number

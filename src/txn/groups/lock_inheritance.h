@@ -37,4 +37,37 @@ struct InheritLocks {
     using Answer = std::vector<Holder>;  ///< waiting transactions are in the order of their arrival
 };
 
+/// Requests a gateway's row locks in the group, for a new leader whose predecessor does not answer.
+struct ReportLocks {
+    static constexpr GroupMessage kKind = GroupMessage::kReportLocks;
+    void fields(auto&) {}
+
+    struct Claim {
+        InheritLocks::Holder holder;
+        Timestamp since;  ///< KeyLock::granted of the oldest lock
+        std::vector<CommitId> attempts;  ///< of the transaction's commit, any of which may have released the locks
+        void fields(auto& archive) { archive(holder, since, attempts); }
+    };
+    using Answer = std::vector<Claim>;
+};
+
+/// Copies locks into the holders of one message. Escalates those that would make the message too large.
+class LockBudget {
+  public:
+    /// `bytes` is the sum of memory_of() the locks.
+    void add(InheritLocks::Holder& holder, auto&& locks, std::size_t bytes) {
+        const bool fits = bytes <= bytes_left_;
+        if (fits) bytes_left_ -= bytes;
+        for (const KeyLock& lock : locks) {
+            if (fits)
+                holder.locks.push_back(lock);
+            else
+                holder.spilled.add(lock);
+        }
+    }
+
+  private:
+    std::size_t bytes_left_ = 16u << 20;
+};
+
 }  // namespace aerolith

@@ -25,6 +25,7 @@ struct PendingCommit {
     SpanSet reads;   ///< see CheckedShare
     LockEpoch epoch;
     Timestamp expires;
+    Deadline in_doubt_at{0};  ///< in phase kPrepared, when the outcome stops being imminent
     std::vector<std::shared_ptr<Event>>
         waiters;  ///< woken when an entry is applied or the commit is withdrawn
 
@@ -36,6 +37,10 @@ struct PendingCommit {
                            }));
         std::ranges::sort(keys);
         return {};
+    }
+    void set_prepared() {
+        phase = Phase::kPrepared;
+        in_doubt_at = Deadline::after(4 * kGroupWaitSlice);
     }
     bool is_large() const { return !share.parts.empty(); }
     /// Returns whether the commit can stay pending for long without any failure. The system group stages its share last.

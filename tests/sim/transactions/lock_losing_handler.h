@@ -4,7 +4,7 @@
 
 namespace aerolith::sim {
 
-/// Drops the requests for a former leader's row locks, so that a leadership transfer loses them as a crash does.
+/// Drops a new leader's requests for row locks, so that a leadership change loses them as a partition does.
 class LockLosingHandler final : public PeerHandler {
   public:
     explicit LockLosingHandler(CommitGroups& groups) : groups_(groups) {}
@@ -14,7 +14,7 @@ class LockLosingHandler final : public PeerHandler {
     }
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override {
-        if (request.starts_with(static_cast<char>(InheritLocks::kKind))) return no_leader_error();
+        if (request.starts_with(static_cast<char>(InheritLocks::kKind)) || request.starts_with(static_cast<char>(ReportLocks::kKind))) return no_leader_error();
         return groups_.called(from, request, cancel);
     }
     void disconnected(RaftNode peer) override { groups_.disconnected(peer); }
