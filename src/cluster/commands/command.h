@@ -51,6 +51,7 @@ enum class CommandKind : std::uint16_t {
     kGroupCommit = 28,
     kChangeOwnership = 29,
     kSetGroupPlacement = 30,
+    kSetGroupRepairs = 31,
 };
 
 class PartIngester;

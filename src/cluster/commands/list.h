@@ -13,6 +13,7 @@
 #include "cluster/commands/set_admin_state.h"
 #include "cluster/commands/set_evidence.h"
 #include "cluster/commands/set_group_placement.h"
+#include "cluster/commands/set_group_repairs.h"
 #include "cluster/commands/set_labels.h"
 #include "cluster/commands/set_member.h"
 #include "cluster/commands/set_replication.h"
@@ -33,7 +34,7 @@ using AllCommands =
                 SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests,
                 SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts, GroupCommit,
-                ChangeOwnership, SetGroupPlacement>;
+                ChangeOwnership, SetGroupPlacement, SetGroupRepairs>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

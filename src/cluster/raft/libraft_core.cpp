@@ -301,6 +301,7 @@ RaftStatus LibraftCore::status() const {
     status.commit = commit_;
     status.first_index = log_.first_index();
     status.last_index = log_.last_index();
+    status.last_term = log_.term_at(status.last_index);
     status.configuration = from_libraft(raft_.configuration);
     if (raft_.configuration_uncommitted_index != 0)
         status.uncommitted_configuration = log_.term_at(raft_.configuration_uncommitted_index);

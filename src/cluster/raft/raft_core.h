@@ -45,6 +45,7 @@ struct RaftStatus {
     RaftConfiguration configuration;  ///< the latest configuration in the log, committed or not
     /// The term of the entry with `configuration` while it is not known to be committed; otherwise 0.
     RaftTerm uncommitted_configuration = 0;
+    RaftTerm last_term = 0;  ///< of the entry at `last_index`
 };
 
 enum class RaftOutcome : std::uint8_t {

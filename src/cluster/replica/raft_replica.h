@@ -146,6 +146,11 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void request(Request request, std::function<void(RaftOutcome)> done);
     /// Starts a leadership transfer to `to`, or to the most up-to-date voter if `to` is 0.
     void transfer_leadership(RaftNode to, std::function<void(RaftOutcome)> done);
+    /// Makes this replica the only voter from `term` on, without a quorum. Its whole log then counts as committed, and the
+    /// entries that it lacks are lost. Does nothing if it has an entry of that term, or lacks the rows. Thread-safe.
+    /// REQUIRES: a majority of the voters never takes part again, and the group is not in byzantine mode.
+    void force_sole_voter(RaftTerm term);
+
     RaftStatus status() const;
     CertificateStatus certificate() const;
     ReplicationMode replication() const { return options_.signing.replication.mode; }

@@ -81,6 +81,12 @@ std::string standing(std::uint64_t node) {
     return name;
 }
 
+std::string repair(std::uint64_t group) {
+    std::string name(kRepairPrefix);
+    append_big(name, group);
+    return name;
+}
+
 std::string labels(std::uint64_t node) {
     std::string name(kLabelsPrefix);
     append_big(name, node);

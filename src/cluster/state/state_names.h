@@ -31,6 +31,7 @@ namespace aerolith::state_names {
 //   table locks table(u32)              -> timestamp(u64) for each lock mode, see CommitChecker
 //   locks dropped node(u64)             -> index(u64) of the last DropLocks for the node
 //   active commit groups                -> see GroupDirectory
+//   repair group(u64)                   -> see GroupRepair
 //   index rule id(u32)                  -> see IndexRule
 //   group group(u64) name               -> see GroupCommit
 //   group 0(u64) group(u64)             -> empty; present while this node lacks rows of the group, see GroupCopy
@@ -47,6 +48,7 @@ inline constexpr std::string_view kCommitGroups = "active commit groups";
 inline constexpr std::string_view kGroupPrefix = "group ";
 inline constexpr std::string_view kErasedIndexPrefix = "erased index ";
 inline constexpr std::string_view kIndexRulePrefix = "index rule ";
+inline constexpr std::string_view kRepairPrefix = "repair ";
 inline constexpr std::string_view kTakeover = "takeover";
 inline constexpr std::string_view kDroppedIndexPrefix = "dropped ";
 inline constexpr std::string_view kMemberPrefix = "member ";
@@ -72,6 +74,7 @@ std::string incomplete_group(std::uint64_t group);
 std::string group_snapshot_horizon(std::uint64_t group);
 std::string erased_index(std::uint32_t index_id);
 std::string index_rule(std::uint32_t index_id);
+std::string repair(std::uint64_t group);
 std::string digest_plan(std::uint64_t index);
 std::string digests(std::uint64_t index, std::uint64_t node);
 std::string sequence(std::uint32_t oid, std::uint64_t generation);

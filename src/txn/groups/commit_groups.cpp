@@ -61,6 +61,7 @@ void CommitGroups::stop() {
     for (const auto& each : leaders()) each->end();
     lock.lock();
     leaders_.clear();
+    leaders_in_repair_.clear();
     former_leaders_.clear();
 }
 
@@ -96,6 +97,12 @@ Status CommitGroups::follow_leadership(GroupId group) {
         former_leaders_.insert(
             {group, {previous, Deadline::after(host_.system.timeouts().next_leader)}});
     }
+    if (const auto previous = leader_in_repair(group)) {
+        if (previous->is_current() && TRY(is_being_repaired(host_.store, group))) return {};
+        previous->end();
+        const std::lock_guard lock(mutex_);
+        leaders_in_repair_.erase(group);
+    }
     TRY(stopping_.check());
     const std::shared_ptr<RaftReplica> replica = host_.find(group);
     const Leadership leadership = replica ? replica->leadership() : Leadership();
@@ -113,6 +120,12 @@ Status CommitGroups::follow_leadership(GroupId group) {
     // After a restart or a snapshot, the store can have commits that are newer than any that this node has seen.
     if (std::exchange(tracked_store_, replacements) != replacements)
         host_.store.watch().note_missed(time.timestamp);
+    if (TRY(is_being_repaired(host_.store, group))) {
+        TRY(next->discard_earlier_locks(time.timestamp, stopping_));
+        const std::lock_guard lock(mutex_);
+        leaders_in_repair_[group] = next;
+        return {};
+    }
     const std::set<RaftNode> revoked = TRY(inherit_locks(*next));
     {
         // A successor can request the locks as soon as the identity is in the log, even if this leader never serves.
@@ -259,6 +272,8 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
     if (kind == GroupMessage::kIsReady) return encode_group_fields(activation_.is_ready());
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
     if (kind == GroupMessage::kReportLocks) return report_locks(group);
+    if (kind >= GroupMessage::kListReplicas && kind <= GroupMessage::kCorrectOwnership)
+        return serve_repair(kind, group, reader.rest(), cancel);
     if (kind == GroupMessage::kListCopies)
         return encode_group_fields(groups_with_local_rows(host_));
     const auto own = leader(group);

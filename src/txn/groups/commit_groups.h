@@ -119,6 +119,10 @@ class CommitGroups final : public PeerHandler {
                                         CancelToken& cancel);
     void expire_former_leaders();
 
+    // --- group_repair.cpp
+    Result<std::string> serve_repair(GroupMessage kind, GroupId group, std::string_view body, CancelToken& cancel);
+    std::shared_ptr<GroupLeader> leader_in_repair(GroupId group);
+
     // --- group_recovery.cpp
     void recover_transactions();
     Status recover_commit(GroupLeader& leader, const PendingCommit& commit, bool has_ended);
@@ -139,6 +143,8 @@ class CommitGroups final : public PeerHandler {
 
     std::mutex mutex_;
     std::map<GroupId, std::shared_ptr<GroupLeader>> leaders_;
+    /// These serve only the requests of the repair, because their groups may claim the keys of others.
+    std::map<GroupId, std::shared_ptr<GroupLeader>> leaders_in_repair_;
     struct FormerLeader {
         std::shared_ptr<GroupLeader> leader;
         Deadline kept_until;

@@ -3,6 +3,7 @@
 #include "cluster/commands/group_commit.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/state/state_names.h"
+#include "txn/groups/group_repair.h"
 #include "txn/groups/lock_inheritance.h"
 #include "txn/groups/pending_commits.h"
 #include "txn/groups/prepared_holds.h"
@@ -69,6 +70,12 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Status inherit(const InheritLocks::Answer& holders);
     /// Returns whether another node leads the group, and has yet to inherit row locks from this leader.
     bool awaits_inheritance();
+
+    // --- The repair of a lost quorum (group_repair.cpp)
+    /// Logs that no transaction keeps or regains a row lock from before `now`.
+    Status discard_earlier_locks(Timestamp now, CancelToken& cancel);
+    Result<ReadOwnership::Answer> serve(const ReadOwnership& request, CancelToken& cancel);
+    Result<bool> serve(const CorrectOwnership& request, CancelToken& cancel);
 
     // --- Byzantine mode (byzantine/group_leader_checked.cpp)
     /// Returns whether the members check the group's entries. resolve() then does nothing.

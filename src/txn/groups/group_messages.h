@@ -40,6 +40,11 @@ enum class GroupMessage : std::uint8_t {
     kShuttingDown = 32,  ///< one-way, to all nodes
     kReadCurrent = 18,
     kReceipt = 40,
+    // See group_repair.h
+    kListReplicas = 42,
+    kTakeOver = 43,
+    kReadOwnership = 44,
+    kCorrectOwnership = 45,
     kListCopies = 22,  ///< to any node, which answers with the set of groups whose rows it has
 };
 

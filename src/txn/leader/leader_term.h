@@ -199,6 +199,9 @@ class LeaderTerm {
     Status assign_history(const PlacementChange& order, CancelToken& cancel);
     /// Executes PlacementChange::Kind::kMove.
     Status move_group_replica(const PlacementChange& order);
+    /// Executes PlacementChange::Kind::kRepair.
+    Status begin_repairs(const std::set<RaftNode>& lost, CancelToken& cancel);
+    Status advance_repairs();
     void maintain_commit_groups(std::int64_t now);
     /// Adapts the number of commit groups, and their members, to the nodes.
     Status resize_commit_groups();

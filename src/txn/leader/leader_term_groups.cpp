@@ -133,6 +133,35 @@ Status LeaderTerm::move_group_replica(const PlacementChange& order) {
     });
 }
 
+Status LeaderTerm::begin_repairs(const std::set<RaftNode>& lost, CancelToken& cancel) {
+    TRY(create_commit_groups(cancel));
+    TRY(changing_map_.lock(cancel));
+    const std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
+    TRY(check_last_change());
+    GroupPlacement placement = TRY(read_group_placement(parts_.store, parts_.map));
+    const SetGroupRepairs entry = TRY(plan_group_repairs(*parts_.rows->groups, std::move(placement), lost, cancel));
+    return entry.removed.empty() ? Status() : propose_change(encode_entry(entry));
+}
+
+Status LeaderTerm::advance_repairs() {
+    const std::vector<GroupRepair> repairs = TRY(read_group_repairs(parts_.store));
+    if (std::ranges::all_of(repairs, &GroupRepair::is_finished)) return {};
+    TRY(change_groups([&](GroupPlacement& placement) {
+        for (const GroupRepair& repair : repairs) {
+            if (repair.survivor != 0) continue;
+            GroupSpec& spec = placement.directory.groups.at(repair.group - kFirstCommitGroup);
+            spec.state = GroupSpec::State::kLost;
+            spec.is_down = spec.is_vacant = true;
+        }
+        return Status();
+    }));
+    CancelToken never;
+    const std::lock_guard one_at_a_time(changing_map_);
+    TRY(check_last_change());
+    return advance_group_repairs(
+        *parts_.rows->groups, [this](const SetGroupRepairs& entry) { return propose_change(encode_entry(entry)); }, never);
+}
+
 Status LeaderTerm::resize_commit_groups() {
     CommitGroups& groups = *parts_.rows->groups;
     CancelToken never;
@@ -207,6 +236,7 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
 void LeaderTerm::maintain_commit_groups(std::int64_t now) {
     constexpr std::int64_t kPauseFactor = 20, kMaxPauseNanos = 5'000'000'000;
     if (now < plan_groups_at_) return;
+    (void)advance_repairs();
     (void)resize_commit_groups();
     if (is_open()) (void)erase_unused_rules();  // it takes locks
     (void)balance_commit_groups(now);

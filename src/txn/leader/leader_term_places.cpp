@@ -12,6 +12,8 @@ std::string LeaderTerm::take(RaftNode, const ChangePlacementRequest& request, Ca
         changed = assign_history(order, cancel);
     if (order.kind == PlacementChange::Kind::kMove && uses_commit_groups())
         changed = move_group_replica(order);
+    if (order.kind == PlacementChange::Kind::kRepair && uses_commit_groups())
+        changed = begin_repairs(order.lost, cancel);
     if (ended_.load()) return stale();
     return changed.ok() ? done() : failure(changed.error());
 }

@@ -58,7 +58,7 @@ enum class LeaderRequest : std::uint8_t {
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
-inline constexpr std::uint8_t kLeaderVersion = 10;
+inline constexpr std::uint8_t kLeaderVersion = 11;
 
 /// Ends a session's leases (see LeaseRequest), and reports the row locks that its node has granted under them. It is
 /// resent until the leader confirms it.

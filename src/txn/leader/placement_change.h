@@ -14,7 +14,9 @@ struct PlacementChange {
         kAssignHistory = 1,
         kMove = 2,
         /// Sets the IndexRules of a table. Each span is an index, and the first is the table.
-        kAssign = 7
+        kAssign = 7,
+        /// Removes the nodes `lost`, and rebuilds their groups from surviving replicas; see plan_group_repairs().
+        kRepair = 8
     };
     struct Span {
         std::string_view start, end;
@@ -32,9 +34,10 @@ struct PlacementChange {
     RaftNode to = 0;    ///< for kMove: the destination
     /// For kAssign, IndexRule::family.
     RaftIndex index = 0;
+    std::set<RaftNode> lost{};
 
     void fields(auto& archive) {
-        archive(kind, is_transactional, spans, replicas, labels, node, to, index);
+        archive(kind, is_transactional, spans, replicas, labels, node, to, index, lost);
     }
 };
 

@@ -64,6 +64,7 @@ RecoveryPoint RecoveryPointTracker::next_point(CommitGroups& groups,
     if (system->is_suspended()) return {};
     // Without a quorum in the system group nothing commits, so waiting for a group loses nothing.
     const bool has_progress = std::exchange(last_visible_, visible) < visible;
+    const Result<GroupDirectory> directory = GroupDirectory::read(host.store);
     for (const GroupId group : host.layout.groups()) {
         const auto replica = host.find(group);
         if (!replica || !groups.rows().is_member(group) || !replica->has_rows()) continue;
@@ -71,7 +72,9 @@ RecoveryPoint RecoveryPointTracker::next_point(CommitGroups& groups,
         int& stalled = stalled_rounds_[group];
         if (visible < timestamp_after(applied.timestamp, kStalledGroupLag)) stalled = 0;
         if (stalled == kMaxStalledRounds) continue;
-        if (has_progress) ++stalled;
+        // The rows of a group without a quorum stay readable until it returns or is repaired.
+        const GroupSpec* spec = directory.ok() ? directory->find(group) : nullptr;
+        if (has_progress && !(spec && spec->is_down && !spec->is_vacant)) ++stalled;
         if (applied.timestamp <= previous.timestamp &&
             std::ranges::count(previous.groups, group, &RecoveryPoint::Position::group) == 0)
             continue;
