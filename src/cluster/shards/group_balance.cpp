@@ -13,47 +13,112 @@ static void add_range_load(RangeLoad& total, const RangeLoad& load) {
     total.writes += load.writes;
 }
 
-std::optional<std::vector<Shard>> GroupBalance::rebalanced() const {
-    if (auto shards = rebalanced_by(&RangeLoad::writes, limits_.writes)) return shards;
-    return rebalanced_by(&RangeLoad::bytes, 2 * limits_.bytes);
-}
-
-std::optional<std::vector<Shard>> GroupBalance::rebalanced_by(Measure measure,
-                                                              std::uint64_t min_gap) const {
-    if (min_gap == 0) return std::nullopt;
-    std::map<std::uint64_t, RangeLoad> totals;
+GroupBalance::Totals GroupBalance::totals_by_group() const {
+    Totals totals;
     for (std::size_t i = 0; i < loads_.size(); ++i)
         add_range_load(totals[assignment_.slices()[i].group], loads_[i]);
-    const auto total_of = [&](std::uint64_t group) { return totals[group].*measure; };
+    return totals;
+}
 
+RangeLoad GroupBalance::load_of(const ShardAssignment::Unit& unit) const {
+    RangeLoad load;
+    for (const std::size_t i : unit) add_range_load(load, loads_[i]);
+    return load;
+}
+
+std::vector<std::uint64_t> GroupBalance::pool_of(const ShardAssignment::Unit& unit) const {
+    const ShardAssignment::Slice& first = assignment_.first_of(unit);
+    if (assignment_.directory().is_down(first.group)) return {};
+    return assignment_.directory().live_pool(first.rule.policy);
+}
+
+std::optional<std::vector<Shard>> GroupBalance::balanced_by_writes() const {
+    if (limits_.writes == 0) return std::nullopt;
+    Totals totals = totals_by_group();
+    const auto writes_of = [&](std::uint64_t group) { return totals[group].writes; };
     const ShardAssignment::Unit* best = nullptr;
-    std::uint64_t best_share = 0, best_target = 0;
+    std::uint64_t best_writes = 0, best_target = 0;
     for (const ShardAssignment::Unit& unit : assignment_.units()) {
-        RangeLoad load;
-        for (const std::size_t i : unit) add_range_load(load, loads_[i]);
-        if (load.*measure <= best_share) continue;
-        const ShardAssignment::Slice& first = assignment_.first_of(unit);
-        const std::vector<std::uint64_t> pool =
-            assignment_.directory().live_pool(first.rule.policy);
-        if (pool.empty() || assignment_.directory().is_down(first.group)) continue;
-        const std::uint64_t target = std::ranges::min(pool, {}, total_of);
-        if (total_of(first.group) < total_of(target) + std::max(min_gap, 2 * (load.*measure)))
-            continue;
-        const auto would_unbalance_writes = [&](std::uint64_t group) {
-            return totals[target].writes + (group == first.group ? 2 : 1) * load.writes >=
-                   totals[group].writes + limits_.writes;
-        };
-        if (measure == &RangeLoad::bytes && load.writes > 0 &&
-            std::ranges::any_of(pool, would_unbalance_writes))
-            continue;
+        const std::uint64_t writes = load_of(unit).writes;
+        if (writes <= best_writes) continue;
+        const std::vector<std::uint64_t> pool = pool_of(unit);
+        if (pool.empty()) continue;
+        const std::uint64_t target = std::ranges::min(pool, {}, writes_of);
+        if (writes_of(assignment_.first_of(unit).group) < writes_of(target) + std::max(limits_.writes, 2 * writes)) continue;
         best = &unit;
-        best_share = load.*measure;
+        best_writes = writes;
         best_target = target;
     }
     if (!best) return std::nullopt;
     ShardAssignment changed = assignment_;
     changed.move(*best, best_target);
     return changed.shards();
+}
+
+// A fifth of the mean. A tiny database stays in one group, where its commits are cheapest.
+std::uint64_t GroupBalance::tolerated_gap(const std::vector<std::uint64_t>& pool, Totals& totals) const {
+    std::uint64_t bytes = 0;
+    for (const std::uint64_t group : pool) bytes += totals[group].bytes;
+    return std::max(bytes / pool.size() / 5, limits_.bytes / 512);
+}
+
+// The largest units go first, each to the smallest group (as in longest-processing-time scheduling).
+std::optional<std::vector<Shard>> GroupBalance::balanced_by_size() const {
+    // Splits and moves for writes wait until all keys have arrived.
+    const std::uint64_t max_moved = 8 * limits_.bytes;
+    Totals before = totals_by_group(), totals = before;
+    std::vector<std::pair<RangeLoad, const ShardAssignment::Unit*>> units;
+    for (const ShardAssignment::Unit& unit : assignment_.units()) units.emplace_back(load_of(unit), &unit);
+    std::ranges::stable_sort(units, std::greater(), [](const auto& each) { return each.first.bytes; });
+
+    ShardAssignment changed = assignment_;
+    std::uint64_t moved = 0;
+    bool is_worthwhile = false;
+    for (const auto& each : units) {
+        const RangeLoad& load = each.first;
+        if (load.bytes == 0 || moved >= max_moved) break;
+        const std::vector<std::uint64_t> pool = pool_of(*each.second);
+        if (pool.empty()) continue;
+        const std::uint64_t source = assignment_.first_of(*each.second).group;
+        const auto smallest = [&](Totals& of) {
+            return std::ranges::min(pool, {}, [&](std::uint64_t group) { return of[group].bytes; });
+        };
+        const std::uint64_t tolerated = tolerated_gap(pool, before), target = smallest(totals);
+        if (before[source].bytes <= before[smallest(before)].bytes + tolerated ||
+            totals[source].bytes < totals[target].bytes + load.bytes * 3 / 2 + 1)
+            continue;
+        const auto would_unbalance_writes = [&](std::uint64_t group) {
+            return totals[target].writes + (group == source ? 2 : 1) * load.writes >= totals[group].writes + limits_.writes;
+        };
+        if (load.writes > 0 && std::ranges::any_of(pool, would_unbalance_writes)) continue;
+        changed.move(*each.second, target);
+        add_range_load(totals[target], load);
+        totals[source].bytes -= std::min(totals[source].bytes, load.bytes);
+        totals[source].writes -= std::min(totals[source].writes, load.writes);
+        moved += load.bytes;
+        is_worthwhile = is_worthwhile || moved >= max_moved || before[source].bytes >= totals[source].bytes + tolerated / 2;
+    }
+    return is_worthwhile ? std::optional(changed.shards()) : std::nullopt;
+}
+
+std::optional<std::size_t> GroupBalance::slice_to_split() const {
+    if (limits_.bytes == 0) return std::nullopt;
+    Totals totals = totals_by_group();
+    std::optional<std::size_t> largest;
+    for (const ShardAssignment::Unit& unit : assignment_.units()) {
+        for (const std::size_t i : unit) {
+            if (loads_[i].bytes <= (largest ? loads_[*largest].bytes : min_split_bytes())) continue;
+            const std::vector<std::uint64_t> pool = pool_of(unit);
+            const std::uint64_t own = totals[assignment_.slices()[i].group].bytes;
+            const auto is_much_smaller = [&](std::uint64_t group) {
+                // A slice that could move as it is stays for its writes, and so would its halves.
+                const std::uint64_t gap = own - std::min(own, totals[group].bytes);
+                return gap > tolerated_gap(pool, totals) && gap <= load_of(unit).bytes * 3 / 2;
+            };
+            if (std::ranges::any_of(pool, is_much_smaller)) largest = i;
+        }
+    }
+    return largest;
 }
 
 std::size_t GroupBalance::slice_from(const std::string& key) const {
@@ -65,14 +130,13 @@ std::size_t GroupBalance::slice_from(const std::string& key) const {
                                     slices.begin());
 }
 
-bool GroupBalance::is_small(const KeySpan& span) const {
-    constexpr std::uint64_t kFraction = 4;
+bool GroupBalance::is_small(const KeySpan& span, std::uint64_t max_bytes) const {
     RangeLoad total;
     for (std::size_t i = slice_from(span.start), end = slice_from(span.end); i < end; ++i) {
         if (assignment_.directory().is_down(assignment_.slices()[i].group)) return false;
         add_range_load(total, loads_[i]);
     }
-    return total.bytes < limits_.bytes / kFraction && total.writes <= limits_.writes / kFraction;
+    return total.bytes < max_bytes && total.writes <= limits_.writes / 4;
 }
 
 std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& key) const {
@@ -92,7 +156,7 @@ std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& k
         const std::size_t at = shard_at(shards_, each);
         const Shard &left = shards_[at - 1], &right = shards_[at];
         if (!right.is_automatic || has_no_keys(left) || (!is_inner && left.group != right.group) ||
-            !is_small({left.start, rows_of(right).end}))
+            !is_small({left.start, rows_of(right).end}, left.group == right.group ? limits_.bytes / 4 : min_split_bytes() / 2))
             return {};
     }
     return keys;

@@ -24,18 +24,32 @@ class GroupBalance {
                  std::span<const RangeLoad> loads, Limits limits)
         : shards_(shards), assignment_(assignment), loads_(loads), limits_(limits) {}
 
-    /// Returns the shard map with one unit moved to another group of its policy, or nullopt if the groups are balanced.
-    /// Two groups must differ by the write limit or by twice the size limit, and by twice the unit's share. Writes take
-    /// precedence, and a move for size never causes a move for writes.
-    std::optional<std::vector<Shard>> rebalanced() const;
+    /// Returns the shard map with one unit moved to another group of its policy, or nullopt if no two groups differ by the
+    /// write limit and by twice the unit's writes.
+    std::optional<std::vector<Shard>> balanced_by_writes() const;
+    /// Returns the shard map with as many units moved as even out the bytes of a policy's groups, or nullopt if there is
+    /// little to gain. These moves never cause a move for writes.
+    std::optional<std::vector<Shard>> balanced_by_size() const;
+    /// Returns the position of a slice that should be halved because its group is too large, or nullopt. Applies if
+    /// balanced_by_size() finds nothing to move.
+    std::optional<std::size_t> slice_to_split() const;
+
     /// Returns the boundaries to remove together with the one at `key`, including it. The result is empty unless all are
-    /// automatic, and the merged shards stay below a quarter of the limits. Different tables merge only within a group.
+    /// automatic, and the merged shards stay below a quarter of the limits. Different tables merge only within a group,
+    /// and shards of different groups only if slice_to_split() could not have separated them.
     std::vector<std::string> mergeable_boundaries(const std::string& key) const;
 
   private:
-    using Measure = std::uint64_t RangeLoad::*;
-    std::optional<std::vector<Shard>> rebalanced_by(Measure measure, std::uint64_t min_gap) const;
-    bool is_small(const KeySpan& span) const;
+    using Totals = std::map<std::uint64_t, RangeLoad>;
+
+    Totals totals_by_group() const;
+    RangeLoad load_of(const ShardAssignment::Unit& unit) const;
+    /// Returns the groups among which the unit may move; none if its own is down.
+    std::vector<std::uint64_t> pool_of(const ShardAssignment::Unit& unit) const;
+    /// Returns the difference in bytes from which the groups of `pool` are rebalanced.
+    std::uint64_t tolerated_gap(const std::vector<std::uint64_t>& pool, Totals& totals) const;
+    std::uint64_t min_split_bytes() const { return limits_.bytes / 16; }
+    bool is_small(const KeySpan& span, std::uint64_t max_bytes) const;
     /// Returns the position of the first slice that starts at or after `key`.
     std::size_t slice_from(const std::string& key) const;
 

@@ -47,7 +47,10 @@ struct BalancedTables : GroupPlacement {
         return (GroupBalance(shards, assignment, loads, {100, 100}).*method)(arguments...);
     }
     void rebalance() {
-        for (int moves = 0; const auto next = decide(&GroupBalance::rebalanced); ++moves) {
+        for (int moves = 0;; ++moves) {
+            auto next = decide(&GroupBalance::balanced_by_writes);
+            if (!next) next = decide(&GroupBalance::balanced_by_size);
+            if (!next) return;
             REQUIRE(moves < 10);
             shards = *next;
             assign();
@@ -58,13 +61,40 @@ struct BalancedTables : GroupPlacement {
 TEST_CASE_FIXTURE(BalancedTables, "commit groups: a table moves for its size, with its index") {
     load = {{key(1), {60}}, {key(2), {60}}, {key(3), {50}}, {key(4), {20}}};
     rebalance();
-    CHECK(groups() == "22222");
-    load[key(3)].bytes = 70;
-    rebalance();
     CHECK(groups() == "32232");
     directory.groups[1].state = GroupSpec::State::kDraining;
     assign();
     CHECK(groups() == "22222");
+}
+
+TEST_CASE_FIXTURE(BalancedTables, "commit groups: many small tables spread in one step") {
+    directory.groups[2] = GroupSpec();
+    for (std::uint32_t table = 1; table <= 200; ++table) {
+        rule(table) = {{}, table, true};
+        load[key(table)].bytes = 1 + table % 3;
+    }
+    shards = decide(&GroupBalance::balanced_by_size).value();
+    std::map<std::uint64_t, std::uint64_t> bytes;
+    for (const auto& [start, each] : load) bytes[shards[shard_at(shards, start)].group] += each.bytes;
+    REQUIRE(bytes.size() == 3);
+    for (const auto& each : bytes) CHECK(each.second == doctest::Approx(401.0 / 3).epsilon(0.05));
+    CHECK_FALSE(decide(&GroupBalance::balanced_by_size));
+    CHECK_FALSE(decide(&GroupBalance::slice_to_split));
+}
+
+TEST_CASE_FIXTURE(BalancedTables, "commit groups: a table that is too large to move is split") {
+    load = {{key(1), {90}}, {key(2), {1}}, {key(3), {1}}};
+    rebalance();
+    CHECK(groups() == "22222");
+    const std::size_t slice = decide(&GroupBalance::slice_to_split).value();
+    CHECK(ShardAssignment(*this).slices()[slice].keys.start == key(1));
+    change(ShardStart::Group::kSame, key(1, "m"));
+    load[key(1)].bytes = load[key(1, "m")].bytes = 45;
+    rebalance();
+    CHECK(groups()[0] != groups("m")[0]);
+    CHECK_FALSE(decide(&GroupBalance::slice_to_split));
+    load[key(1)].bytes = load[key(1, "m")].bytes = 4;
+    CHECK(decide(&GroupBalance::mergeable_boundaries, key(1, "m")).empty());
 }
 
 TEST_CASE_FIXTURE(BalancedTables, "commit groups: a move for size does not undo one for writes") {

@@ -42,7 +42,11 @@ void CommitGroups::start() {
     every(200, [this] { (void)publish_resolved(); });
     every(200, [this] { recover_transactions(); });
     every(2000, [this] { (void)forget_outcomes(); });
-    every(2000, [this] { expire_former_leaders(); });
+    every(200, [this] {
+        expire_former_leaders();
+        if (const std::uint64_t wanted = flushes_wanted_; wanted > flushes_done_ && host_.store.engine().flush().ok())
+            flushes_done_ = wanted;
+    });
     // A former owner that is down cannot reject requests.
     every(1000, [this] {
         if (!routes_.matches(*host_.map.shards())) (void)routes_.refresh(stopping_);

@@ -138,6 +138,7 @@ class CommitGroups final : public PeerHandler {
     std::atomic<std::uint64_t> point_statements_{0};
     CancelToken stopping_;
     WriteLoad load_{host_.shard_writes};  // of the groups that this node leads
+    std::atomic<std::uint64_t> flushes_wanted_{0}, flushes_done_{0};  // for MeasureKeys::flushes
     std::map<RaftNode, Deadline>
         silent_gateways_;  // when each loses its locks; used by recover_transactions()
 

@@ -268,7 +268,9 @@ struct MeasureKeys {
     static constexpr GroupMessage kKind = GroupMessage::kMeasure;
     using Answer = std::vector<RangeLoad>;
     std::vector<SpanField> spans;
-    void fields(auto& archive) { archive(spans); }
+    /// If set, the leader flushes its store first. Rows count with their compressed size only once they are flushed.
+    bool flushes = false;
+    void fields(auto& archive) { archive(spans, flushes); }
 };
 
 /// Hands over keys that the group `from` has released in its log.

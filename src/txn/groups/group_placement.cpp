@@ -134,12 +134,13 @@ Status assign_and_await(CommitGroups& groups, const PlacementChange& order,
 }
 
 Result<std::vector<RangeLoad>> measure_slices(CommitGroups& groups,
-                                              const ShardAssignment& assignment,
+                                              const ShardAssignment& assignment, bool flushes,
                                               CancelToken& cancel) {
     std::map<GroupId, MeasureKeys> requests;
     for (const ShardAssignment::Slice& slice : assignment.slices())
         if (!assignment.directory().is_down(slice.group))
             requests[slice.group].spans.push_back({slice.keys});
+    for (auto& [group, request] : requests) request.flushes = flushes;
     const auto answers = groups.client().call_all(requests, cancel);
     std::map<GroupId, std::size_t> used;
     std::vector<RangeLoad> loads;
@@ -159,6 +160,13 @@ Result<std::vector<RangeLoad>> measure_slices(CommitGroups& groups,
 
 Result<std::string> CommitGroups::measure_keys(GroupLeader& leader, std::string_view body) {
     const MeasureKeys request = TRY(decode_group_fields<MeasureKeys>(body));
+    // A flush would block the thread of the network.
+    if (request.flushes) {
+        const std::uint64_t wanted = ++flushes_wanted_;
+        const Deadline deadline = Deadline::after(4 * kGroupWaitSlice);
+        for (; flushes_done_ < wanted; host_.system.pause())
+            if (deadline.passed() || host_.system.stopped()) return no_leader_error();
+    }
     const SpanSet owned = leader.ownership().owned;
     (void)load_.advance(host_.runtime.clock.monotonic_nanos());
     MeasureKeys::Answer loads;

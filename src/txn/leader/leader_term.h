@@ -207,8 +207,14 @@ class LeaderTerm {
     Status resize_commit_groups();
     /// Erases the rules of indexes that were purged, or whose creation was rolled back.
     Status erase_unused_rules();
-    /// Makes at most one move, split for load, or merge. Fails with 57P03 while keys are moving.
+    /// Makes at most one change of the shard map, for load or size. Fails with 57P03 while keys are moving.
     Status balance_commit_groups(std::int64_t now);
+    /// Moves or splits shards so that the groups get similar sizes. Returns whether it has changed the shard map.
+    Result<bool> balance_by_size(const GroupPlacement& seen);
+    /// Sets the shard map, unless the placement is no longer `seen`.
+    Status replace_map(const GroupPlacement& seen, const std::vector<Shard>& shards);
+    /// Splits the keys `within` of `shard` into halves of similar size, if that is possible.
+    Status halve_shard(const Shard& shard, const KeySpan& within, ShardStart::Group group);
     /// Splits at most one shard because of its write rate. The rates of the other shards are then measured again.
     void split_busy_shard();
     void merge_dropped_shards();
@@ -258,7 +264,7 @@ class LeaderTerm {
     std::int64_t shards_looked_at_ = 0;
     std::int64_t suspicious_until_ = 0;
     std::int64_t look_for_parts_at_ = 0;
-    std::int64_t plan_groups_at_ = 0, rates_settle_at_ = 0;
+    std::int64_t plan_groups_at_ = 0, rates_settle_at_ = 0, measure_sizes_at_ = 0;
     MergeCandidateFinder small_;
     FiberMutex changing_map_;
     std::optional<PendingProposal> last_change_;  // under changing_map_

@@ -191,6 +191,28 @@ Status LeaderTerm::erase_unused_rules() {
     });
 }
 
+Status LeaderTerm::replace_map(const GroupPlacement& seen, const std::vector<Shard>& shards) {
+    return change_groups([&](GroupPlacement& placement) {
+        if (placement == seen) placement.shards = shards;
+        return Status();
+    });
+}
+
+Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen) {
+    CommitGroups& groups = *parts_.rows->groups;
+    const ShardAssignment assignment(seen);
+    CancelToken never;
+    const std::vector<RangeLoad> loads = TRY(measure_slices(groups, assignment, true, never));
+    const GroupBalance balance(seen.shards, assignment, loads, {parts_.shard_bytes, groups.host().shard_writes});
+    if (const auto shards = balance.balanced_by_size()) {
+        TRY(replace_map(seen, *shards));
+    } else if (const auto position = balance.slice_to_split()) {
+        const ShardAssignment::Slice& slice = assignment.slices()[*position];
+        TRY(halve_shard(seen.shards[slice.shard], slice.keys, ShardStart::Group::kSame));
+    }
+    return *parts_.map.shards() != seen.shards;
+}
+
 Status LeaderTerm::balance_commit_groups(std::int64_t now) {
     const std::uint64_t shard_writes = parts_.rows->groups.load()->host().shard_writes;
     if (parts_.shard_bytes == 0 && shard_writes == 0) return {};
@@ -201,16 +223,16 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
         std::exchange(rates_settle_at_, now + 2 * WriteLoad::kWindowNanos);
     CancelToken never;
     const std::vector<RangeLoad> loads =
-        TRY(measure_slices(*parts_.rows->groups, assignment, never));
-    const auto replace_map = [&](const std::vector<Shard>& shards) {
-        return change_groups([&](GroupPlacement& placement) {
-            if (placement == seen) placement.shards = shards;
-            return Status();
-        });
-    };
+        TRY(measure_slices(*parts_.rows->groups, assignment, false, never));
     const GroupBalance balance(seen.shards, assignment, loads, {parts_.shard_bytes, shard_writes});
     if (shard_writes == 0 || now >= settles_at) {
-        if (const auto shards = balance.rebalanced()) return replace_map(*shards);
+        if (const auto shards = balance.balanced_by_writes()) return replace_map(seen, *shards);
+        // The exact measurement costs a flush, so it needs a reason, and is not repeated soon if it finds nothing.
+        if (now >= measure_sizes_at_ && (balance.balanced_by_size() || balance.slice_to_split())) {
+            const Result<bool> changed = balance_by_size(seen);
+            if (changed.ok() && *changed) return {};
+            if (changed.ok()) measure_sizes_at_ = now + 6 * WriteLoad::kWindowNanos;
+        }
     }
     rates_settle_at_ = settles_at;
 
@@ -229,7 +251,7 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
         merged = merged_in_groups(std::move(merged), key);
     const ShardId shard = seen.shards[shard_at(seen.shards, *joint)].id;
     return run_as_job("shard merge", fmt::format("shard {}", shard.value),
-                      [&](Job&) { return replace_map(merged); });
+                      [&](Job&) { return replace_map(seen, merged); });
 }
 
 // A round takes time in proportion to the number of indexes. The next round retries after a failure.

@@ -157,22 +157,26 @@ Status LeaderTerm::split_shard(const Shard& shard, const std::string& middle,
                       [&](Job&) { return change_map(split); });
 }
 
+Status LeaderTerm::halve_shard(const Shard& shard, const KeySpan& within, ShardStart::Group group) {
+    CommittedRows rows(parts_.store, parts_.rows);
+    CancelToken never;
+    const Result<std::vector<KeySpan>> halves = rows.divide(within, 2, never);
+    if (!halves.ok() || halves->size() < 2) return {};
+    return split_shard(shard, at_slot_start(within.start, (*halves)[1].start, rows), group, {});
+}
+
 void LeaderTerm::split_large_shards() {
     if (parts_.shard_bytes == 0) return;
     const auto shards = parts_.map.shards();
     if (shards->size() >= kMaxShards) return;
     CommittedRows rows(parts_.store, parts_.rows);
-    CancelToken never;
     for (const Shard& shard : *shards) {
         if (shard.id == kSystemShard) continue;
         const KeySpan span = rows_of(shard);
         if (rows.approximate_bytes(span) < parts_.shard_bytes) continue;
         const LiveRows live = live_rows(span, dropped_indexes(parts_.store), rows);
         if (live.bytes < parts_.shard_bytes) continue;
-        Result<std::vector<KeySpan>> halves = rows.divide(live.largest, 2, never);
-        if (!halves.ok() || halves->size() < 2) continue;
-        const std::string middle = at_slot_start(live.largest.start, (*halves)[1].start, rows);
-        if (!split_shard(shard, middle, ShardStart::Group::kNew, {}).ok()) return;
+        if (!halve_shard(shard, live.largest, ShardStart::Group::kNew).ok()) return;
     }
 }
 
