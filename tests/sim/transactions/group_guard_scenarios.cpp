@@ -123,15 +123,43 @@ class GuardScripts {
     /// One group refuses, and the other does not learn of it. It would commit if the first were then lost.
     bool error_precedes_abort() {
         cluster_.hold([this](const Message& each) {
-            if (Cluster::is(each, kReply, GroupMessage::kVote) && each.caller == kLeaderA)
-                return has_refused_ = true;
-            return Cluster::is(each, kOneWay, GroupMessage::kResolve) ||
-                   (Cluster::is(each, kRequest, GroupMessage::kVote) && each.caller == kGateway &&
-                    each.callee == kLeaderB && !has_refused_);
+            if (Cluster::is(each, kReply, GroupMessage::kVote) && each.caller == kLeaderA) return true;
+            if (Cluster::is(each, kOneWay, GroupMessage::kResolve)) return true;
+            if (!Cluster::is(each, kRequest, GroupMessage::kVote) || each.callee != kLeaderB || has_refused_) return false;
+            delayed_ = each.request;
+            return true;
         });
         const Cluster::Task writer = cluster_.spawn(kGateway, Cluster::update({a_, b_}));
+        cluster_.await_held();
+        cluster_.run_for(50);
+        // As a leader does that has given up on the gateway
+        cluster_.must(kLeaderB, [this](Transaction& transaction) -> Status {
+            RequestGroupVote refusal;
+            refusal.id = TRY(decode_group_fields<RequestGroupVote>(delayed_.substr(1 + sizeof(GroupId)))).id;
+            TRY(cluster_.at(kLeaderB).cluster().groups()->leader(kGroupB)->serve(refusal, transaction.session().cancel()));
+            return {};
+        });
+        has_refused_ = true;
         if (cluster_.join(writer)) cluster_.fail("the commit was not refused");
         return failure().empty() && (*writer)->error().state() != outcome_unknown().state();
+    }
+
+    /// A leader gives up on a gateway, grants its lock to another transaction, and crashes.
+    bool revoked_lock_returns() {
+        cluster_.hold([](const Message& each) { return Cluster::is(each, kRequest, GroupMessage::kRunning); });
+        const Cluster::Task first = cluster_.spawn(kGateway, [this](Transaction& transaction) -> Status {
+            TRY(Cluster::increment(transaction, a_));
+            pause_task();
+            return transaction.commit();
+        });
+        cluster_.run_until("the lock", [&] { return is_paused_; });
+        cluster_.must(kLeaderB, Cluster::update({a_}));
+        cluster_.release();
+        cluster_.restart(kLeaderA);
+        cluster_.await_leader(kGroupA);
+        is_paused_ = false;
+        const int commits = cluster_.join(first) ? 2 : 1;
+        return select_at(kOracle, a_) != commits;
     }
 
     /// A leader is replaced while it takes its followers for busy, because the beginnings of messages keep arriving.
@@ -280,6 +308,7 @@ constexpr GuardScenario kGuardScenarios[] = {
     {GroupGuard::kRemoteHorizon, "remote horizon", &GuardScripts::archive_has_gap},
     {GroupGuard::kLoggedRefusal, "logged refusal", &GuardScripts::commit_is_partial},
     {GroupGuard::kConfirmedAbort, "confirmed abort", &GuardScripts::error_precedes_abort},
+    {GroupGuard::kLoggedRevocation, "logged revocation", &GuardScripts::revoked_lock_returns},
     {GroupGuard::kLeaseCheck, "lease check", &GuardScripts::deposed_leader_reads},
     {GroupGuard::kTableLockFence, "table lock fence", &GuardScripts::locked_table_changes},
     {GroupGuard::kPointReadWait, "point read wait", &GuardScripts::point_read_is_stale},

@@ -12,6 +12,10 @@ bool run_guard_scenarios(std::uint64_t seeds);
 bool run_scale_scenarios();
 /// Checks that groups become available again after scripted faults.
 bool run_recovery_scenarios();
+/// Checks that row locks outlast the crash of a leader, and that a slow commit neither fails nor delays SKIP LOCKED.
+bool run_lock_scenarios();
+/// Repairs a group that has lost two of its three nodes. In even seeds, the survivor has missed the last changes.
+bool run_repair_scenarios(std::uint64_t seeds);
 /// Gives each node of two clusters the same load, and compares their busiest nodes apart from the oracle.
 bool compare_group_load(std::uint64_t few_nodes, std::uint64_t many_nodes);
 

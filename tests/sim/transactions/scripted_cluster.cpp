@@ -113,6 +113,14 @@ void ScriptedCluster::move_leader(GroupId group, RaftNode to) {
     });
 }
 
+void ScriptedCluster::await_leader(GroupId group) {
+    run_until("a leader", [&] {
+        ReplicaNode* next = leader(group);
+        const auto serving = next ? at(next->id()).cluster().groups()->leader(group) : nullptr;
+        return serving && serving->is_current();
+    });
+}
+
 ScriptedCluster::Task ScriptedCluster::spawn(RaftNode gateway, Body body) {
     Task task = std::make_shared<std::optional<Status>>();
     if (has_failed()) return task;

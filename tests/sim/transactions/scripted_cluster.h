@@ -40,7 +40,11 @@ class ScriptedCluster final : public ReplicaStory {
         node(id).crash();
         start(node(id));
     }
+    /// Ends the node for good.
+    void lose(RaftNode id) { node(id).crash(); }
     void move_leader(GroupId group, RaftNode to);
+    /// Waits until a leader of the commit group serves requests.
+    void await_leader(GroupId group);
     /// Starts `body` in a READ COMMITTED transaction, which is rolled back unless `body` commits.
     Task spawn(RaftNode gateway, Body body);
     /// Waits for the task, and returns whether it has succeeded.
