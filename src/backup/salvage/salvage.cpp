@@ -50,7 +50,8 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
     for (const std::string_view names :
          {kAppliedPrefix, kShardMap, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
           kLabelsPrefix, kVersion, kReplication, kPartPrefix, kDigestsPrefix, kUnloggedLoad,
-          kSnapshotInstalled, kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix, kRepairPrefix})
+          kSnapshotInstalled, kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix,
+          kRepairPrefix})
         batch.erase_states(names);
     batch.put_state(applied(kSystemGroup), encode_applied({salvaged.index, salvaged.commit}));
     TRY(batch.commit());

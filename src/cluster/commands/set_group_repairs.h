@@ -12,8 +12,9 @@ struct GroupRepair {
     std::set<RaftNode> lost;  ///< the nodes that the operator has given up
     /// The node whose replica becomes the only voter. 0 if the group has no replica left, and ends.
     RaftNode survivor = 0;
-    RaftTerm term = 0;           ///< in which the survivor takes over
-    Timestamp complete_through;  ///< the survivor has all of the group's commits up to here; 0 if that is not known
+    RaftTerm term = 0;  ///< in which the survivor takes over
+    Timestamp
+        complete_through;  ///< the survivor has all of the group's commits up to here; 0 if that is not known
     bool is_finished = false;
     SpanSet keys{};          ///< that the group has at the end of the repair
     SpanSet missing_keys{};  ///< those of `keys` whose rows no surviving replica had

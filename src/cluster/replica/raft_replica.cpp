@@ -161,12 +161,18 @@ void RaftReplica::force_sole_voter(RaftTerm term) {
     enqueue([this, term] {
         const RaftStatus status = core_->status();
         if (status.last_term >= term || !has_rows() || lacks_state()) return;
-        const auto silent = std::ranges::find_if(status.configuration, [this](const RaftMember& member) { return !is_in_contact(member.id); });
+        const auto silent = std::ranges::find_if(
+            status.configuration,
+            [this](const RaftMember& member) { return !is_in_contact(member.id); });
         if (silent == status.configuration.end()) return;
         const RaftTerm next = std::max(term, status.term);
-        const auto members = std::make_shared<const std::string>(encode_configuration({{self(), RaftRole::kVoter}}));
+        const auto members =
+            std::make_shared<const std::string>(encode_configuration({{self(), RaftRole::kVoter}}));
         take(core_->receive({group(), silent->id, self(), next,
-                             AppendEntries{status.last_index, status.last_term, 0, {{next, RaftEntryKind::kConfiguration, members}}}}));
+                             AppendEntries{status.last_index,
+                                           status.last_term,
+                                           0,
+                                           {{next, RaftEntryKind::kConfiguration, members}}}}));
     });
 }
 

@@ -23,8 +23,9 @@ void RaftReplica::on_leader_announcement(RaftNode leader, RaftTerm term,
 bool RaftReplica::apply_leader_announcement(RaftStatus& status) const {
     if (group() == kSystemGroup) return false;
     std::lock_guard lock(mutex_);
-    const bool is_superseded = status.term < announced_leader_.term || (status.uncommitted_configuration != 0 &&
-                               status.uncommitted_configuration < announced_leader_.term);
+    const bool is_superseded = status.term < announced_leader_.term ||
+                               (status.uncommitted_configuration != 0 &&
+                                status.uncommitted_configuration < announced_leader_.term);
     if (is_voter(status.configuration, self()) && !is_superseded) return false;
     if (announced_leader_.term < status.term) return !find_member(status.configuration, self());
     const RaftMember* own = find_member(announced_leader_.members, self());

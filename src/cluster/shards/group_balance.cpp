@@ -44,7 +44,9 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_writes() const {
         const std::vector<std::uint64_t> pool = pool_of(unit);
         if (pool.empty()) continue;
         const std::uint64_t target = std::ranges::min(pool, {}, writes_of);
-        if (writes_of(assignment_.first_of(unit).group) < writes_of(target) + std::max(limits_.writes, 2 * writes)) continue;
+        if (writes_of(assignment_.first_of(unit).group) <
+            writes_of(target) + std::max(limits_.writes, 2 * writes))
+            continue;
         best = &unit;
         best_writes = writes;
         best_target = target;
@@ -56,7 +58,8 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_writes() const {
 }
 
 // A fifth of the mean. A tiny database stays in one group, where its commits are cheapest.
-std::uint64_t GroupBalance::tolerated_gap(const std::vector<std::uint64_t>& pool, Totals& totals) const {
+std::uint64_t GroupBalance::tolerated_gap(const std::vector<std::uint64_t>& pool,
+                                          Totals& totals) const {
     std::uint64_t bytes = 0;
     for (const std::uint64_t group : pool) bytes += totals[group].bytes;
     return std::max(bytes / pool.size() / 5, limits_.bytes / 512);
@@ -68,8 +71,10 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_size() const {
     const std::uint64_t max_moved = 8 * limits_.bytes;
     Totals before = totals_by_group(), totals = before;
     std::vector<std::pair<RangeLoad, const ShardAssignment::Unit*>> units;
-    for (const ShardAssignment::Unit& unit : assignment_.units()) units.emplace_back(load_of(unit), &unit);
-    std::ranges::stable_sort(units, std::greater(), [](const auto& each) { return each.first.bytes; });
+    for (const ShardAssignment::Unit& unit : assignment_.units())
+        units.emplace_back(load_of(unit), &unit);
+    std::ranges::stable_sort(units, std::greater(),
+                             [](const auto& each) { return each.first.bytes; });
 
     ShardAssignment changed = assignment_;
     std::uint64_t moved = 0;
@@ -88,7 +93,8 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_size() const {
             totals[source].bytes < totals[target].bytes + load.bytes * 3 / 2 + 1)
             continue;
         const auto would_unbalance_writes = [&](std::uint64_t group) {
-            return totals[target].writes + (group == source ? 2 : 1) * load.writes >= totals[group].writes + limits_.writes;
+            return totals[target].writes + (group == source ? 2 : 1) * load.writes >=
+                   totals[group].writes + limits_.writes;
         };
         if (load.writes > 0 && std::ranges::any_of(pool, would_unbalance_writes)) continue;
         changed.move(*each.second, target);
@@ -96,7 +102,8 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_size() const {
         totals[source].bytes -= std::min(totals[source].bytes, load.bytes);
         totals[source].writes -= std::min(totals[source].writes, load.writes);
         moved += load.bytes;
-        is_worthwhile = is_worthwhile || moved >= max_moved || before[source].bytes >= totals[source].bytes + tolerated / 2;
+        is_worthwhile = is_worthwhile || moved >= max_moved ||
+                        before[source].bytes >= totals[source].bytes + tolerated / 2;
     }
     return is_worthwhile ? std::optional(changed.shards()) : std::nullopt;
 }
@@ -156,7 +163,8 @@ std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& k
         const std::size_t at = shard_at(shards_, each);
         const Shard &left = shards_[at - 1], &right = shards_[at];
         if (!right.is_automatic || has_no_keys(left) || (!is_inner && left.group != right.group) ||
-            !is_small({left.start, rows_of(right).end}, left.group == right.group ? limits_.bytes / 4 : min_split_bytes() / 2))
+            !is_small({left.start, rows_of(right).end},
+                      left.group == right.group ? limits_.bytes / 4 : min_split_bytes() / 2))
             return {};
     }
     return keys;

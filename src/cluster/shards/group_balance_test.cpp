@@ -75,7 +75,8 @@ TEST_CASE_FIXTURE(BalancedTables, "commit groups: many small tables spread in on
     }
     shards = decide(&GroupBalance::balanced_by_size).value();
     std::map<std::uint64_t, std::uint64_t> bytes;
-    for (const auto& [start, each] : load) bytes[shards[shard_at(shards, start)].group] += each.bytes;
+    for (const auto& [start, each] : load)
+        bytes[shards[shard_at(shards, start)].group] += each.bytes;
     REQUIRE(bytes.size() == 3);
     for (const auto& each : bytes) CHECK(each.second == doctest::Approx(401.0 / 3).epsilon(0.05));
     CHECK_FALSE(decide(&GroupBalance::balanced_by_size));

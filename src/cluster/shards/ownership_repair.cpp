@@ -84,10 +84,12 @@ class OwnershipCorrector {
 
 // The clocks change last, because they decide between conflicting claims.
 std::optional<OwnershipCorrection> next_ownership_correction(
-    const std::map<std::uint64_t, GroupOwnership>& groups, const std::set<std::uint64_t>& repaired) {
+    const std::map<std::uint64_t, GroupOwnership>& groups,
+    const std::set<std::uint64_t>& repaired) {
     const OwnershipCorrector corrector(groups, repaired);
-    for (const auto phase : {&OwnershipCorrector::release_stale_keys, &OwnershipCorrector::adopt_unowned_keys,
-                             &OwnershipCorrector::advance_clock})
+    for (const auto phase :
+         {&OwnershipCorrector::release_stale_keys, &OwnershipCorrector::adopt_unowned_keys,
+          &OwnershipCorrector::advance_clock})
         for (const std::uint64_t group : repaired)
             if (auto step = (corrector.*phase)(group)) return step;
     return std::nullopt;

@@ -27,7 +27,8 @@ class HandoverHistory {
         while (steps-- > 0) {
             const std::uint64_t group = any_group(), recipient = any_group();
             GroupOwnership& state = groups[group];
-            const KeySpan keys = keys_of_index(kFirstUserIndexId + static_cast<std::uint32_t>(random_() % kIndexes));
+            const KeySpan keys =
+                keys_of_index(kFirstUserIndexId + static_cast<std::uint32_t>(random_() % kIndexes));
             if (state.outgoing) {
                 deliver(group);
             } else if (recipient != group && state.owned.covers(keys)) {
@@ -45,7 +46,8 @@ class HandoverHistory {
         if (recipient.clock.of(group) >= state.clock.of(group)) return state.outgoing.reset();
         recipient.owned.add(*state.outgoing);
         for (const auto& [each, unused] : groups) recipient.clock.raise(each, state.clock.of(each));
-        if (state.clock.of(state.recipient) == recipient.clock.of(state.recipient)) recipient.outgoing.reset();
+        if (state.clock.of(state.recipient) == recipient.clock.of(state.recipient))
+            recipient.outgoing.reset();
     }
 
     void check_one_owner_for_each_key() {
@@ -66,7 +68,8 @@ class HandoverHistory {
     std::mt19937_64 random_;
 };
 
-TEST_CASE("ownership repair: every key gets one owner, whichever handovers the groups have missed") {
+TEST_CASE(
+    "ownership repair: every key gets one owner, whichever handovers the groups have missed") {
     int corrections = 0;
     for (std::uint64_t seed = 1; seed <= 500; ++seed) {
         CAPTURE(seed);
@@ -81,7 +84,8 @@ TEST_CASE("ownership repair: every key gets one owner, whichever handovers the g
         history.run(static_cast<int>(seed % 40));
         REQUIRE_FALSE(next_ownership_correction(history.groups, {}));
         for (const auto& [group, state] : survivors) history.groups[group] = state;
-        for (int steps = 0; const auto step = next_ownership_correction(history.groups, repaired); ++corrections) {
+        for (int steps = 0; const auto step = next_ownership_correction(history.groups, repaired);
+             ++corrections) {
             REQUIRE(++steps < 100);
             REQUIRE(repaired.contains(step->group));
             history.groups[step->group] = step->next;

@@ -256,7 +256,8 @@ class CommitCoordinator {
             // Only silence counts, because an overloaded group is slow but available.
             if (have_all_answered() && !cancel_.is_cancelled())
                 deadline = Deadline::after(failure_ ? timeouts.release : timeouts.next_leader);
-            for (auto& [group, request] : open_) request.withdraws = !failure_ && withdraw_at.passed();
+            for (auto& [group, request] : open_)
+                request.withdraws = !failure_ && withdraw_at.passed();
             if (failure_) {
                 if (deadline.passed() || host_.system.stopped()) return give_up();
                 continue;
@@ -281,7 +282,9 @@ class CommitCoordinator {
 
     /// Returns whether each open group has answered since this function last returned true.
     bool have_all_answered() {
-        if (!std::ranges::all_of(open_, [&](const auto& each) { return undecided_.contains(each.first); })) return false;
+        if (!std::ranges::all_of(open_,
+                                 [&](const auto& each) { return undecided_.contains(each.first); }))
+            return false;
         undecided_.clear();
         return true;
     }

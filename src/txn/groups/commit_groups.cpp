@@ -44,7 +44,8 @@ void CommitGroups::start() {
     every(2000, [this] { (void)forget_outcomes(); });
     every(200, [this] {
         expire_former_leaders();
-        if (const std::uint64_t wanted = flushes_wanted_; wanted > flushes_done_ && host_.store.engine().flush().ok())
+        if (const std::uint64_t wanted = flushes_wanted_;
+            wanted > flushes_done_ && host_.store.engine().flush().ok())
             flushes_done_ = wanted;
     });
     // A former owner that is down cannot reject requests.
@@ -232,8 +233,10 @@ void CommitGroups::end_transaction(GlobalTransactionId id) {
     running_.erase(id.number);
 }
 
-Result<ListRunningTransactions::Answer> CommitGroups::running_at(RaftNode gateway, CancelToken& cancel) {
-    auto replies = client_.call_nodes({{gateway, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}}, cancel);
+Result<ListRunningTransactions::Answer> CommitGroups::running_at(RaftNode gateway,
+                                                                 CancelToken& cancel) {
+    auto replies = client_.call_nodes(
+        {{gateway, encode_group_fields(ListRunningTransactions::kKind, kSystemGroup)}}, cancel);
     return decode_group_fields<ListRunningTransactions::Answer>(TRY(std::move(replies.front())));
 }
 

@@ -113,14 +113,16 @@ class CommitGroups final : public PeerHandler {
     /// Answers ReportLocks.
     std::string report_locks(GroupId group);
     /// Returns the replies of the nodes that answer.
-    std::map<RaftNode, std::string> ask_live_nodes(std::vector<RaftNode> nodes, const std::string& request);
+    std::map<RaftNode, std::string> ask_live_nodes(std::vector<RaftNode> nodes,
+                                                   const std::string& request);
     /// Serves an encoded InheritLocks from the current or former leader that it names. Fails if there is none.
     Result<std::string> hand_over_locks(GroupId group, std::string_view fields,
                                         CancelToken& cancel);
     void expire_former_leaders();
 
     // --- group_repair.cpp
-    Result<std::string> serve_repair(GroupMessage kind, GroupId group, std::string_view body, CancelToken& cancel);
+    Result<std::string> serve_repair(GroupMessage kind, GroupId group, std::string_view body,
+                                     CancelToken& cancel);
     std::shared_ptr<GroupLeader> leader_in_repair(GroupId group);
 
     // --- group_recovery.cpp

@@ -59,7 +59,8 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             return undecided;  // stamp() has withdrawn it
         } else if (!request.share || request.withdraws) {
             if (!guards(GroupGuard::kLoggedRefusal)) return GroupVote{Kind::kRefused, newest_};
-            refuse(std::exchange(commit, nullptr), request.withdraws ? Kind::kMoved : Kind::kRefused, request.withdraws);
+            refuse(std::exchange(commit, nullptr),
+                   request.withdraws ? Kind::kMoved : Kind::kRefused, request.withdraws);
         } else if (!staged_.collect_spans(request.id.transaction, commit->share.parts,
                                           commit->staged)) {
             refuse(std::exchange(commit, nullptr), Kind::kRefused);

@@ -46,15 +46,18 @@ bool GroupLeader::may_have_ended(const KeyLockTable::Holder& holder) const {
     if (!holder.is_committing || found == pending_.end()) return holder.is_committing;
     const PendingCommit& commit = *found->second;
     if (commit.phase == PendingCommit::Phase::kPrepared) return !commit.in_doubt_at.passed();
-    return commit.phase > PendingCommit::Phase::kPrepared && (commit.share.participants.size() > 1 || commit.is_large());
+    return commit.phase > PendingCommit::Phase::kPrepared &&
+           (commit.share.participants.size() > 1 || commit.is_large());
 }
 
-std::vector<GlobalTransactionId> GroupLeader::committers_before(const KeyLockTable::Holder& waiter) const {
+std::vector<GlobalTransactionId> GroupLeader::committers_before(
+    const KeyLockTable::Holder& waiter) const {
     DEBUG_ASSERT(is_held(mutex_) && waiter.awaited);
     std::vector<GlobalTransactionId> ids;
     for (const KeyLockTable::Holder* other : locks_.conflicts(waiter, *waiter.awaited)) {
         const auto found = pending_.find(other->id);
-        if (found != pending_.end() && found->second->phase != PendingCommit::Phase::kResolving) ids.push_back(other->id);
+        if (found != pending_.end() && found->second->phase != PendingCommit::Phase::kResolving)
+            ids.push_back(other->id);
     }
     return ids;
 }
@@ -76,7 +79,9 @@ Result<bool> GroupLeader::try_lock(KeyLockTable::Holder& holder, const LockKeys&
             continue;
         }
         // Even NOWAIT must find the row free after the holder's client has been answered.
-        const auto ends_soon = [this](const KeyLockTable::Holder* other) { return may_have_ended(*other); };
+        const auto ends_soon = [this](const KeyLockTable::Holder* other) {
+            return may_have_ended(*other);
+        };
         if (!request.queues && !std::ranges::all_of(others, ends_soon)) break;
         locks_.enqueue(holder, wanted);
         return false;

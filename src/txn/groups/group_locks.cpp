@@ -13,7 +13,8 @@ GroupLocks::~GroupLocks() {
 
 HeldKeyLocks GroupLocks::held_in(GroupId group) const {
     const auto found = locks_.find(group);
-    return found == locks_.end() ? HeldKeyLocks() : HeldKeyLocks{found->second.count(), found->second.token};
+    return found == locks_.end() ? HeldKeyLocks()
+                                 : HeldKeyLocks{found->second.count(), found->second.token};
 }
 
 std::vector<GroupId> GroupLocks::locked_groups() const {
@@ -35,9 +36,10 @@ std::optional<ReportLocks::Claim> GroupLocks::report(GroupId group, LockBudget& 
     const auto found = locks_.find(group);
     if (found == locks_.end() || found->second.count() == 0) return std::nullopt;
     const InGroup& locks = found->second;
-    ReportLocks::Claim claim{{id_, owner_.process_id(), owner_.transaction_id(), last_request_, locks.token, false,
-                              std::nullopt, locks.evicted},
-                             locks.since, attempts_};
+    ReportLocks::Claim claim{{id_, owner_.process_id(), owner_.transaction_id(), last_request_,
+                              locks.token, false, std::nullopt, locks.evicted},
+                             locks.since,
+                             attempts_};
     std::size_t bytes = 0;
     for (const Held& each : locks.held) bytes += memory_of(each.lock);
     budget.add(claim.holder, std::views::transform(locks.held, &Held::lock), bytes);
@@ -69,8 +71,8 @@ Result<LockKeys::Answer> GroupLocks::ask(GroupId group, const LockKeys& request)
     return std::move(answers[group]);
 }
 
-bool GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer, std::size_t index,
-                        std::uint64_t reports) {
+bool GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
+                        std::size_t index, std::uint64_t reports) {
     DEBUG_ASSERT(index < request.locks.size() && index < answer.versions.size());
     const std::lock_guard lock(mutex_);
     if (reports != reports_) return false;
@@ -177,7 +179,8 @@ Result<std::optional<std::string>> GroupLocks::acquire_and_read(const KeyLock& l
             return answer.take_error();
         }
         if (answer->versions.empty()) return std::optional<std::string>();
-        if (record(group, request, *answer, 0, reports)) return std::optional(std::move(answer->row));
+        if (record(group, request, *answer, 0, reports))
+            return std::optional(std::move(answer->row));
     }
 }
 

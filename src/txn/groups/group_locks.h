@@ -66,8 +66,9 @@ class GroupLocks {
     Result<LockOutcome> await_lock(GroupId& group, const KeyLock& lock, bool queues);
     /// `reports` is the value of reports_ from before the request. Returns false if the grant may be from a leader whose
     /// successor has not been told of it.
-    [[nodiscard]] bool record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
-                              std::size_t index, std::uint64_t reports);
+    [[nodiscard]] bool record(GroupId group, const LockKeys& request,
+                              const LockKeys::Answer& answer, std::size_t index,
+                              std::uint64_t reports);
     /// Returns whether the client of one of the transactions is known to be still waiting.
     bool is_any_running(std::span<const GlobalTransactionId> transactions);
     /// Makes the leaders release the locks, and withdraw the requests, that this object has no record of.

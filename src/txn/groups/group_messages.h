@@ -86,8 +86,10 @@ struct CommitId {
 
 /// Returns how long an attempt may collect votes before it is withdrawn, which breaks cycles among pending commits. The
 /// time doubles with each attempt, so that a slow commit completes.
-inline std::chrono::milliseconds attempt_timeout(const CommitId& id, std::chrono::milliseconds first) {
-    return std::min<std::chrono::milliseconds>(first * (1 << std::min(id.attempt, 3u)), kCommitLifetime / 2);
+inline std::chrono::milliseconds attempt_timeout(const CommitId& id,
+                                                 std::chrono::milliseconds first) {
+    return std::min<std::chrono::milliseconds>(first * (1 << std::min(id.attempt, 3u)),
+                                               kCommitLifetime / 2);
 }
 
 struct KeyLock {
@@ -143,7 +145,9 @@ struct LockKeys {
         std::string row{};  ///< for `read_at`
         /// For kWaiting without `queues`: the committing holders, whose gateways know whether they have ended.
         std::vector<GlobalTransactionId> committers{};
-        void fields(auto& archive) { archive(state, has_waited, time, versions, token, row, committers); }
+        void fields(auto& archive) {
+            archive(state, has_waited, time, versions, token, row, committers);
+        }
     };
 };
 

@@ -35,7 +35,8 @@ static Result<GroupVote> system_vote(const CommitGroupsHost& host, const CommitI
     return GroupVote{GroupVote::Kind::kAccepted, {version.commit, version.commit}};
 }
 
-Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& commit, bool has_ended) {
+Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& commit,
+                                    bool has_ended) {
     std::vector<GroupVote> votes;
     if (commit.share.participants.front() == kSystemGroup) {
         votes.push_back(TRY(system_vote(host_, commit.id, stopping_)));
@@ -89,7 +90,8 @@ void CommitGroups::recover_transactions() {
         if (hangs && !given_up.passed()) continue;
         const auto running = running_at(hangs ? 0 : node, stopping_);
         // A gateway that sends heartbeats is probably just overloaded.
-        const std::chrono::nanoseconds grace(silent.contains(node) ? std::chrono::milliseconds(0) : timeouts.next_leader);
+        const std::chrono::nanoseconds grace(silent.contains(node) ? std::chrono::milliseconds(0)
+                                                                   : timeouts.next_leader);
         const bool is_given_up = Deadline{given_up.nanos + grace.count()}.passed();
         if (running.ok()) silent_gateways_.erase(node);
         for (const auto& [each, id] : transactions) {
@@ -97,7 +99,8 @@ void CommitGroups::recover_transactions() {
             const bool has_ended = !runs && (running.ok() || is_given_up);
             if (const PendingCommitPtr commit = each->prepared(id)) {
                 const bool is_overdue =
-                    host_.system.visible() > timestamp_after(commit->id.began, attempt_timeout(commit->id, timeouts.answer));
+                    host_.system.visible() >
+                    timestamp_after(commit->id.began, attempt_timeout(commit->id, timeouts.answer));
                 if (each->is_checked())
                     (void)settle_checked_commit(*this, *each, commit->id, has_ended, stopping_);
                 else if ((!runs || is_overdue) && host_.disabled != GroupGuard::kRecovery)

@@ -20,7 +20,8 @@ Result<bool> is_being_repaired(MvccStore& store, GroupId group) {
 
 /// Returns the states that all running groups had at one instant. A group's state never returns to an earlier value, so
 /// two equal readings prove that (a double collect). Fails with 57P03 if they differ.
-static Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups& groups, CancelToken& cancel) {
+static Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups& groups,
+                                                                   CancelToken& cancel) {
     const GroupDirectory directory = TRY(GroupDirectory::read(groups.host().store));
     std::map<GroupId, ReadOwnership> requests;
     for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
@@ -28,23 +29,27 @@ static Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups&
     const auto first = groups.client().call_all(requests, cancel);
     std::map<GroupId, GroupOwnership> states;
     for (const auto& [group, second] : groups.client().call_all(requests, cancel)) {
-        if (!first.at(group).ok() || !second.ok() || encode_group_fields(*first.at(group)) != encode_group_fields(*second))
+        if (!first.at(group).ok() || !second.ok() ||
+            encode_group_fields(*first.at(group)) != encode_group_fields(*second))
             return GroupClient::unavailable(group);
         // These keys are about to lose their owner.
-        if (second->state.outgoing && directory.is_lost(second->state.recipient)) return GroupClient::unavailable(group);
+        if (second->state.outgoing && directory.is_lost(second->state.recipient))
+            return GroupClient::unavailable(group);
         states[group] = second->state;
     }
     return states;
 }
 
-Status advance_group_repairs(CommitGroups& groups, const std::function<Status(const SetGroupRepairs&)>& log,
+Status advance_group_repairs(CommitGroups& groups,
+                             const std::function<Status(const SetGroupRepairs&)>& log,
                              CancelToken& cancel) {
     std::map<GroupId, GroupRepair> repairs = TRY(read_unfinished_repairs(groups.host().store));
     std::set<GroupId> repaired;
     for (const auto& [group, repair] : repairs) {
         if (repair.survivor == 0) continue;
         repaired.insert(group);
-        (void)groups.client().call_nodes({{repair.survivor, encode_group_fields(GroupMessage::kTakeOver, group)}}, cancel);
+        (void)groups.client().call_nodes(
+            {{repair.survivor, encode_group_fields(GroupMessage::kTakeOver, group)}}, cancel);
     }
     while (!repairs.empty()) {
         const std::map<GroupId, GroupOwnership> states = TRY(collect_ownership(groups, cancel));
@@ -63,8 +68,12 @@ Status advance_group_repairs(CommitGroups& groups, const std::function<Status(co
             repairs.at(step->group).missing_keys.add(step->adopted);
             TRY(log({{repairs.at(step->group)}}));
         }
-        const CorrectOwnership request{{states.at(step->group)}, {step->next}, step->adopted, step->erased};
-        if (!groups.client().call_all<CorrectOwnership>({{step->group, request}}, cancel).at(step->group).ok())
+        const CorrectOwnership request{
+            {states.at(step->group)}, {step->next}, step->adopted, step->erased};
+        if (!groups.client()
+                 .call_all<CorrectOwnership>({{step->group, request}}, cancel)
+                 .at(step->group)
+                 .ok())
             return GroupClient::unavailable(step->group);
     }
     return {};
@@ -73,7 +82,9 @@ Status advance_group_repairs(CommitGroups& groups, const std::function<Status(co
 // The lost entries may have granted, revoked or committed any lock.
 Status GroupLeader::discard_earlier_locks(Timestamp now, CancelToken& cancel) {
     GroupCommit entry;
-    entry.records = {{kRevocationRecord, encode_group_fields(now)}, {kLockRecord, encode_group_fields(now)}, {kLeaderRecord, {}}};
+    entry.records = {{kRevocationRecord, encode_group_fields(now)},
+                     {kLockRecord, encode_group_fields(now)},
+                     {kLeaderRecord, {}}};
     PendingProposal proposal(*replica_, encode_entry(entry), {.term = term_});
     return proposal.await_or_fail(cancel, [this] { return is_current(); });
 }
@@ -88,8 +99,11 @@ Result<ReadOwnership::Answer> GroupLeader::serve(const ReadOwnership&, CancelTok
 Result<bool> GroupLeader::serve(const CorrectOwnership& request, CancelToken& cancel) {
     Lock lock(mutex_);
     TRY(await_ownership(lock, cancel));
-    if (encode_group_fields(ReadOwnership::Answer{ownership_}) != encode_group_fields(request.expected)) return false;
-    TRY(change_ownership(lock, {request.next.state, {request.adopted, {}}, request.erased}, cancel));
+    if (encode_group_fields(ReadOwnership::Answer{ownership_}) !=
+        encode_group_fields(request.expected))
+        return false;
+    TRY(change_ownership(lock, {request.next.state, {request.adopted, {}}, request.erased},
+                         cancel));
     return true;
 }
 
@@ -102,16 +116,20 @@ static ListReplicas::Answer describe_replicas(CommitGroups& groups) {
         if (!replica) continue;
         const RaftStatus status = replica->status();
         const std::set<RaftNode> voters = voters_of(status.configuration);
-        const auto connected = std::ranges::count_if(voters, [&](RaftNode node) { return node == self || host.network.connected(node); });
+        const auto connected = std::ranges::count_if(
+            voters, [&](RaftNode node) { return node == self || host.network.connected(node); });
         // A node that has never been a member has the group's empty first state, and no log.
-        const bool has_rows = replica->has_rows() && !replica->needs_state() && (voters.contains(self) || status.last_index > 1);
+        const bool has_rows = replica->has_rows() && !replica->needs_state() &&
+                              (voters.contains(self) || status.last_index > 1);
         lines.push_back({group, self, status.term, status.last_term, status.last_index, has_rows,
-                         voters.contains(self) && 2 * connected > std::ssize(voters), groups.rows().applied_through(group).timestamp});
+                         voters.contains(self) && 2 * connected > std::ssize(voters),
+                         groups.rows().applied_through(group).timestamp});
     }
     return lines;
 }
 
-Result<std::string> CommitGroups::serve_repair(GroupMessage kind, GroupId group, std::string_view body, CancelToken& cancel) {
+Result<std::string> CommitGroups::serve_repair(GroupMessage kind, GroupId group,
+                                               std::string_view body, CancelToken& cancel) {
     if (host_.byzantine) return FieldReader::corrupt();
     if (kind == ListReplicas::kKind) return encode_group_fields(describe_replicas(*this));
     const std::map<GroupId, GroupRepair> repairs = TRY(read_unfinished_repairs(host_.store));
@@ -127,7 +145,8 @@ Result<std::string> CommitGroups::serve_repair(GroupMessage kind, GroupId group,
     if (repair && replica->leadership().term >= repair->term) own = leader_in_repair(group);
     if (!repair && kind == ReadOwnership::kKind) own = leader(group);
     if (!own) return no_leader_error();
-    if (kind == ReadOwnership::kKind) return encode_group_fields(TRY(own->serve(ReadOwnership(), cancel)));
+    if (kind == ReadOwnership::kKind)
+        return encode_group_fields(TRY(own->serve(ReadOwnership(), cancel)));
     const auto request = TRY(decode_group_fields<CorrectOwnership>(body));
     return encode_group_fields(TRY(own->serve(request, cancel)));
 }

@@ -24,7 +24,9 @@ struct ListReplicas {
         bool has_rows = false;
         bool can_elect = false;  ///< the node is a voter, and connected to a majority of the voters
         Timestamp resolved;      ///< see GroupRows::applied_through()
-        void fields(auto& archive) { archive(group, node, term, last_term, last_index, has_rows, can_elect, resolved); }
+        void fields(auto& archive) {
+            archive(group, node, term, last_term, last_index, has_rows, can_elect, resolved);
+        }
     };
     using Answer = std::vector<Line>;
 };
@@ -61,7 +63,8 @@ Result<SetGroupRepairs> plan_group_repairs(CommitGroups& groups, GroupPlacement 
 
 /// Continues the unfinished repairs as far as the groups answer, and passes their progress to `log`, which must commit it.
 /// REQUIRES: this node leads the system group, and no other change of the repairs runs.
-Status advance_group_repairs(CommitGroups& groups, const std::function<Status(const SetGroupRepairs&)>& log,
+Status advance_group_repairs(CommitGroups& groups,
+                             const std::function<Status(const SetGroupRepairs&)>& log,
                              CancelToken& cancel);
 
 }  // namespace aerolith

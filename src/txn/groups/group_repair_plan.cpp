@@ -22,7 +22,8 @@ class RepairPlanner {
         observe_groups(directory, host_, members_);
         for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
             if (directory.is_down(group) && !directory.is_lost(group)) TRY(plan_group(group));
-        if (std::ranges::any_of(entry_.repairs, [](const GroupRepair& each) { return each.survivor != 0; }))
+        if (std::ranges::any_of(entry_.repairs,
+                                [](const GroupRepair& each) { return each.survivor != 0; }))
             return entry_;
         return refusal("No commit group that has a surviving replica has lost its quorum.")
             .hint("Remove the nodes with `aerolith cluster decommission`, which loses no rows.");
@@ -30,12 +31,15 @@ class RepairPlanner {
 
   private:
     Error refusal(std::string reason) const {
-        return error(SqlState::kObjectNotInPrerequisiteState, "cannot repair the commit groups without node{} {}",
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot repair the commit groups without node{} {}",
                      lost_.size() == 1 ? "" : "s", fmt::join(lost_, ", "))
             .detail(std::move(reason));
     }
 
-    bool is_connected(RaftNode node) const { return node == host_.system.self() || host_.network.connected(node); }
+    bool is_connected(RaftNode node) const {
+        return node == host_.system.self() || host_.network.connected(node);
+    }
 
     Status classify_nodes() {
         std::set<RaftNode> repaired;
@@ -49,10 +53,13 @@ class RepairPlanner {
         for (const RaftNode node : lost_) {
             if (repaired.contains(node)) continue;
             if (!members_.contains(node))
-                return error(SqlState::kInvalidParameterValue, "node {} is not in the cluster", node);
+                return error(SqlState::kInvalidParameterValue, "node {} is not in the cluster",
+                             node);
             if (is_connected(node))
                 return refusal(fmt::format("Node {} is running.", node))
-                    .hint("Name only nodes that are permanently lost; `aerolith cluster status` shows which are connected.");
+                    .hint(
+                        "Name only nodes that are permanently lost; `aerolith cluster status` "
+                        "shows which are connected.");
             entry_.removed.insert(node);
         }
         return {};
@@ -63,13 +70,16 @@ class RepairPlanner {
         std::vector<RaftNode> nodes;
         std::ranges::set_difference(members_, lost_, std::back_inserter(nodes));
         std::vector<PeerNetwork::Request> requests;
-        for (const RaftNode node : nodes) requests.push_back({node, encode_group_fields(ListReplicas::kKind, kSystemGroup)});
+        for (const RaftNode node : nodes)
+            requests.push_back({node, encode_group_fields(ListReplicas::kKind, kSystemGroup)});
         const auto replies = groups_.client().call_nodes(std::move(requests), cancel);
         for (std::size_t i = 0; i < nodes.size(); ++i) {
             if (!replies[i].ok())
-                return refusal(fmt::format("Node {} does not answer, and may have newer rows.", nodes[i]))
+                return refusal(fmt::format("Node {} does not answer, and may have newer rows.",
+                                           nodes[i]))
                     .hint("Start that node, or name it as lost too.");
-            for (const ListReplicas::Line& line : TRY(decode_group_fields<ListReplicas::Answer>(*replies[i])))
+            for (const ListReplicas::Line& line :
+                 TRY(decode_group_fields<ListReplicas::Answer>(*replies[i])))
                 replicas_[line.group].push_back(line);
         }
         return {};
@@ -79,12 +89,16 @@ class RepairPlanner {
         // Far above the terms that the lost nodes can have reached among themselves
         constexpr RaftTerm kTermGap = 1000;
         const std::vector<ListReplicas::Line>& replicas = replicas_[group];
-        if (std::ranges::none_of(replicas, &ListReplicas::Line::has_rows)) return plan_end_of_group(group);
-        const ListReplicas::Line newest = std::ranges::max(replicas, {}, [](const ListReplicas::Line& each) {
-            return std::tuple(each.last_term, each.last_index, each.has_rows);
-        });
+        if (std::ranges::none_of(replicas, &ListReplicas::Line::has_rows))
+            return plan_end_of_group(group);
+        const ListReplicas::Line newest =
+            std::ranges::max(replicas, {}, [](const ListReplicas::Line& each) {
+                return std::tuple(each.last_term, each.last_index, each.has_rows);
+            });
         if (!newest.has_rows)
-            return refusal(fmt::format("Node {} has the newest log of commit group {}, but not its rows.", newest.node, group))
+            return refusal(fmt::format(
+                               "Node {} has the newest log of commit group {}, but not its rows.",
+                               newest.node, group))
                 .hint("Stop that node, and name it as lost too.");
         if (newest.can_elect)
             return refusal(fmt::format("Commit group {} has a majority of its voters.", group))
@@ -96,12 +110,15 @@ class RepairPlanner {
 
     Status plan_end_of_group(GroupId group) {
         const ShardAssignment assignment(placement_);
-        const std::string reason = fmt::format("No running node has the rows of commit group {}.", group);
+        const std::string reason =
+            fmt::format("No running node has the rows of commit group {}.", group);
         if (group == kFirstCommitGroup)
-            return refusal(reason).hint("Start one of its nodes, or restore a backup into a new cluster.");
+            return refusal(reason).hint(
+                "Start one of its nodes, or restore a backup into a new cluster.");
         if (std::ranges::count(assignment.slices(), group, &ShardAssignment::Slice::group) > 0)
             return refusal(reason).hint(
-                "Start one of its nodes, or drop the tables that aerolith.relation_groups lists for this group.");
+                "Start one of its nodes, or drop the tables that aerolith.relation_groups lists "
+                "for this group.");
         entry_.repairs.push_back({group, lost_, 0, 0, {}});
         return {};
     }

@@ -69,7 +69,8 @@ bool GroupRoutes::are_all_groups_up(CancelToken& cancel) {
     if (system_.is_byzantine() || system_.current().leader == 0) return false;
     std::map<GroupId, ListOwnedKeys> requests;
     for (const GroupId group : layout_.groups()) requests[group] = {};
-    return std::ranges::all_of(client_.call_all(requests, cancel), [](const auto& each) { return each.second.ok(); });
+    return std::ranges::all_of(client_.call_all(requests, cancel),
+                               [](const auto& each) { return each.second.ok(); });
 }
 
 Status GroupRoutes::reroute(Deadline deadline, CancelToken& cancel) {

@@ -17,7 +17,8 @@ static std::string revocation_record(RaftNode gateway) {
     return GroupLeader::kRevocationRecord + encode_group_fields(gateway);
 }
 
-Status GroupLeader::log_identity(const std::set<RaftNode>& revoked, Timestamp now, CancelToken& cancel) {
+Status GroupLeader::log_identity(const std::set<RaftNode>& revoked, Timestamp now,
+                                 CancelToken& cancel) {
     DEBUG_ASSERT(first_index_ != 0);
     GroupCommit entry;
     for (const RaftNode gateway : revoked)
@@ -66,7 +67,8 @@ Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
         holder.token = each.token;
         holder.has_waited = each.has_waited;
         // A prepared commit has its locks from the log.
-        if (!holder.is_committing && holder.count() == 0) locks_.restore(holder, each.spilled, each.locks);
+        if (!holder.is_committing && holder.count() == 0)
+            locks_.restore(holder, each.spilled, each.locks);
     }
     for (const InheritLocks::Holder& each : holders) {
         if (!each.awaited || each.commit) continue;
@@ -152,20 +154,24 @@ void CommitGroups::await_lock_inheritance() {
 }
 
 // A node that still sends heartbeats is only slow, and gets longer attempts.
-std::map<RaftNode, std::string> CommitGroups::ask_live_nodes(std::vector<RaftNode> nodes, const std::string& request) {
+std::map<RaftNode, std::string> CommitGroups::ask_live_nodes(std::vector<RaftNode> nodes,
+                                                             const std::string& request) {
     std::map<RaftNode, std::string> answers;
     if (const RaftNode self = host_.system.self(); std::erase(nodes, self) > 0)
-        if (Result<std::string> own = called(self, request, stopping_); own.ok()) answers[self] = std::move(*own);
+        if (Result<std::string> own = called(self, request, stopping_); own.ok())
+            answers[self] = std::move(*own);
     const std::chrono::milliseconds release = host_.system.timeouts().release;
     for (auto timeout = release / 2; timeout <= 2 * release && !nodes.empty(); timeout *= 2) {
         const Deadline deadline = Deadline::after(timeout);
         std::vector<PeerNetwork::Request> requests;
         for (const RaftNode node : nodes) requests.push_back({node, request});
-        auto replies = host_.network.call_all(PeerService::kGroups, std::move(requests), deadline, &stopping_);
+        auto replies =
+            host_.network.call_all(PeerService::kGroups, std::move(requests), deadline, &stopping_);
         for (std::size_t i = 0; i < nodes.size(); ++i)
             if (replies[i].ok()) answers[nodes[i]] = std::move(*replies[i]);
         std::erase_if(nodes, [&](RaftNode node) {
-            return answers.contains(node) || !deadline.passed() || !host_.find(kSystemGroup)->is_in_contact(node);
+            return answers.contains(node) || !deadline.passed() ||
+                   !host_.find(kSystemGroup)->is_in_contact(node);
         });
     }
     return answers;
@@ -174,8 +180,9 @@ std::map<RaftNode, std::string> CommitGroups::ask_live_nodes(std::vector<RaftNod
 Result<std::set<RaftNode>> CommitGroups::inherit_locks(GroupLeader& next) {
     const std::optional<LeaderIdentity> previous = TRY(next.predecessor());
     if (!previous) return std::set<RaftNode>();
-    const auto answers = ask_live_nodes(
-        {previous->node}, encode_group_fields(InheritLocks::kKind, next.group(), InheritLocks{previous->first_index}));
+    const auto answers =
+        ask_live_nodes({previous->node}, encode_group_fields(InheritLocks::kKind, next.group(),
+                                                             InheritLocks{previous->first_index}));
     if (answers.empty()) return collect_locks(next, previous->node);
     TRY(next.inherit(TRY(decode_group_fields<InheritLocks::Answer>(answers.begin()->second))));
     return std::set<RaftNode>();
@@ -187,8 +194,8 @@ Result<std::set<RaftNode>> CommitGroups::collect_locks(GroupLeader& next, RaftNo
     // A predecessor that hangs must not delay the failover twice.
     if (!host_.find(kSystemGroup)->is_in_contact(predecessor)) std::erase(gateways, predecessor);
     InheritLocks::Answer holders;
-    for (const auto& [gateway, reply] :
-         ask_live_nodes(std::move(gateways), encode_group_fields(ReportLocks::kKind, next.group()))) {
+    for (const auto& [gateway, reply] : ask_live_nodes(
+             std::move(gateways), encode_group_fields(ReportLocks::kKind, next.group()))) {
         Result<ReportLocks::Answer> claims = decode_group_fields<ReportLocks::Answer>(reply);
         if (!claims.ok()) continue;
         revoked.erase(gateway);

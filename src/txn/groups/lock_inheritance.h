@@ -45,7 +45,8 @@ struct ReportLocks {
     struct Claim {
         InheritLocks::Holder holder;
         Timestamp since;  ///< KeyLock::granted of the oldest lock
-        std::vector<CommitId> attempts;  ///< of the transaction's commit, any of which may have released the locks
+        std::vector<CommitId>
+            attempts;  ///< of the transaction's commit, any of which may have released the locks
         void fields(auto& archive) { archive(holder, since, attempts); }
     };
     using Answer = std::vector<Claim>;

@@ -139,7 +139,8 @@ Status LeaderTerm::begin_repairs(const std::set<RaftNode>& lost, CancelToken& ca
     const std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
     TRY(check_last_change());
     GroupPlacement placement = TRY(read_group_placement(parts_.store, parts_.map));
-    const SetGroupRepairs entry = TRY(plan_group_repairs(*parts_.rows->groups, std::move(placement), lost, cancel));
+    const SetGroupRepairs entry =
+        TRY(plan_group_repairs(*parts_.rows->groups, std::move(placement), lost, cancel));
     return entry.removed.empty() ? Status() : propose_change(encode_entry(entry));
 }
 
@@ -159,7 +160,9 @@ Status LeaderTerm::advance_repairs() {
     const std::lock_guard one_at_a_time(changing_map_);
     TRY(check_last_change());
     return advance_group_repairs(
-        *parts_.rows->groups, [this](const SetGroupRepairs& entry) { return propose_change(encode_entry(entry)); }, never);
+        *parts_.rows->groups,
+        [this](const SetGroupRepairs& entry) { return propose_change(encode_entry(entry)); },
+        never);
 }
 
 Status LeaderTerm::resize_commit_groups() {
@@ -203,7 +206,8 @@ Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen) {
     const ShardAssignment assignment(seen);
     CancelToken never;
     const std::vector<RangeLoad> loads = TRY(measure_slices(groups, assignment, true, never));
-    const GroupBalance balance(seen.shards, assignment, loads, {parts_.shard_bytes, groups.host().shard_writes});
+    const GroupBalance balance(seen.shards, assignment, loads,
+                               {parts_.shard_bytes, groups.host().shard_writes});
     if (const auto shards = balance.balanced_by_size()) {
         TRY(replace_map(seen, *shards));
     } else if (const auto position = balance.slice_to_split()) {

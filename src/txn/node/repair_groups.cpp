@@ -6,29 +6,34 @@
 namespace aerolith {
 
 /// Returns what the repairs after the loss of the nodes still wait for, or an empty string if they are complete.
-static Result<std::string> describe_unfinished_repair(ClusterNode& cluster, MvccStore& store, const std::set<RaftNode>& lost) {
+static Result<std::string> describe_unfinished_repair(ClusterNode& cluster, MvccStore& store,
+                                                      const std::set<RaftNode>& lost) {
     const auto is_lost = [&](RaftNode node) { return lost.contains(node); };
     std::vector<GroupRepair> repairs = TRY(read_group_repairs(store));
-    std::erase_if(repairs, [&](const GroupRepair& each) { return std::ranges::none_of(each.lost, is_lost); });
+    std::erase_if(
+        repairs, [&](const GroupRepair& each) { return std::ranges::none_of(each.lost, is_lost); });
     if (repairs.empty()) return std::string("waiting for the decision to reach this node");
     const ClusterHealth health = TRY(cluster.membership().health());
     for (const GroupRepair& repair : repairs)
         if (repair.survivor != 0 && !repair.is_finished)
-            return fmt::format("node {} is taking over commit group {}", repair.survivor, repair.group);
+            return fmt::format("node {} is taking over commit group {}", repair.survivor,
+                               repair.group);
     for (const GroupHealth& group : health.groups) {
         if (group.id == kSystemGroup || group.is_vacant) continue;
         const bool is_repaired = std::ranges::count(repairs, group.id, &GroupRepair::group) > 0;
         if (std::ranges::any_of(group.voters, is_lost) ||
-            (is_repaired && (group.leader == 0 || group.voters != group.planned || group.is_copying)))
+            (is_repaired &&
+             (group.leader == 0 || group.voters != group.planned || group.is_copying)))
             return fmt::format("commit group {} is being copied to new replicas", group.id);
     }
     return std::string();
 }
 
-static Status await_repairs(ClusterNode& cluster, MvccStore& store, const std::set<RaftNode>& lost, CancelToken& cancel,
-                            const ClusterAdministration::Progress& progress) {
+static Status await_repairs(ClusterNode& cluster, MvccStore& store, const std::set<RaftNode>& lost,
+                            CancelToken& cancel, const ClusterAdministration::Progress& progress) {
     std::string reported;
-    for (Event never;; (void)wait(never, Deadline::after(std::chrono::milliseconds(100)), &cancel)) {
+    for (Event never;;
+         (void)wait(never, Deadline::after(std::chrono::milliseconds(100)), &cancel)) {
         TRY(cancel.check());
         const std::string pending = TRY(describe_unfinished_repair(cluster, store, lost));
         if (pending.empty()) return {};
@@ -36,11 +41,13 @@ static Status await_repairs(ClusterNode& cluster, MvccStore& store, const std::s
     }
 }
 
-Status repair_groups(ClusterNode& cluster, MvccStore& store, const std::set<RaftNode>& lost, CancelToken& cancel,
-                     const ClusterAdministration::Progress& progress) {
-    if (lost.empty()) return Error(SqlState::kInvalidParameterValue, "the list of lost nodes is empty");
+Status repair_groups(ClusterNode& cluster, MvccStore& store, const std::set<RaftNode>& lost,
+                     CancelToken& cancel, const ClusterAdministration::Progress& progress) {
+    if (lost.empty())
+        return Error(SqlState::kInvalidParameterValue, "the list of lost nodes is empty");
     if (!cluster.transactions().groups())
-        return Error(SqlState::kObjectNotInPrerequisiteState, "cannot repair commit groups: the cluster has none")
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot repair commit groups: the cluster has none")
             .hint("Remove the nodes with `aerolith cluster decommission`, which loses no rows.");
     PlacementChange order;
     order.kind = PlacementChange::Kind::kRepair;

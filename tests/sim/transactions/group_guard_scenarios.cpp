@@ -123,9 +123,12 @@ class GuardScripts {
     /// One group refuses, and the other does not learn of it. It would commit if the first were then lost.
     bool error_precedes_abort() {
         cluster_.hold([this](const Message& each) {
-            if (Cluster::is(each, kReply, GroupMessage::kVote) && each.caller == kLeaderA) return true;
+            if (Cluster::is(each, kReply, GroupMessage::kVote) && each.caller == kLeaderA)
+                return true;
             if (Cluster::is(each, kOneWay, GroupMessage::kResolve)) return true;
-            if (!Cluster::is(each, kRequest, GroupMessage::kVote) || each.callee != kLeaderB || has_refused_) return false;
+            if (!Cluster::is(each, kRequest, GroupMessage::kVote) || each.callee != kLeaderB ||
+                has_refused_)
+                return false;
             delayed_ = each.request;
             return true;
         });
@@ -135,8 +138,10 @@ class GuardScripts {
         // As a leader does that has given up on the gateway
         cluster_.must(kLeaderB, [this](Transaction& transaction) -> Status {
             RequestGroupVote refusal;
-            refusal.id = TRY(decode_group_fields<RequestGroupVote>(delayed_.substr(1 + sizeof(GroupId)))).id;
-            TRY(cluster_.at(kLeaderB).cluster().groups()->leader(kGroupB)->serve(refusal, transaction.session().cancel()));
+            refusal.id =
+                TRY(decode_group_fields<RequestGroupVote>(delayed_.substr(1 + sizeof(GroupId)))).id;
+            TRY(cluster_.at(kLeaderB).cluster().groups()->leader(kGroupB)->serve(
+                refusal, transaction.session().cancel()));
             return {};
         });
         has_refused_ = true;
@@ -146,12 +151,15 @@ class GuardScripts {
 
     /// A leader gives up on a gateway, grants its lock to another transaction, and crashes.
     bool revoked_lock_returns() {
-        cluster_.hold([](const Message& each) { return Cluster::is(each, kRequest, GroupMessage::kRunning); });
-        const Cluster::Task first = cluster_.spawn(kGateway, [this](Transaction& transaction) -> Status {
-            TRY(Cluster::increment(transaction, a_));
-            pause_task();
-            return transaction.commit();
+        cluster_.hold([](const Message& each) {
+            return Cluster::is(each, kRequest, GroupMessage::kRunning);
         });
+        const Cluster::Task first =
+            cluster_.spawn(kGateway, [this](Transaction& transaction) -> Status {
+                TRY(Cluster::increment(transaction, a_));
+                pause_task();
+                return transaction.commit();
+            });
         cluster_.run_until("the lock", [&] { return is_paused_; });
         cluster_.must(kLeaderB, Cluster::update({a_}));
         cluster_.release();

@@ -16,11 +16,13 @@ class LockScripts {
 
     /// Two leaders crash in turn while a transaction is idle with a locked row.
     void crash_leaders() {
-        const Cluster::Task holder = cluster_.spawn(kGateway, [this](Transaction& transaction) -> Status {
-            TRY(Cluster::increment(transaction, a_));
-            for (is_paused_ = true; is_paused_ && failure().empty();) Cluster::pass_simulated_time(std::chrono::milliseconds(5));
-            return transaction.commit();
-        });
+        const Cluster::Task holder =
+            cluster_.spawn(kGateway, [this](Transaction& transaction) -> Status {
+                TRY(Cluster::increment(transaction, a_));
+                for (is_paused_ = true; is_paused_ && failure().empty();)
+                    Cluster::pass_simulated_time(std::chrono::milliseconds(5));
+                return transaction.commit();
+            });
         cluster_.run_until("the lock", [&] { return is_paused_; });
         for (const RaftNode leader : {kLeaderA, kLeaderB}) {
             cluster_.move_leader(kGroupA, leader);
@@ -36,20 +38,23 @@ class LockScripts {
     /// One participant's vote takes longer than all timeouts, although its leader answers.
     void delay_commit() {
         cluster_.hold([](const Message& each) {
-            return Cluster::is(each, Message::Kind::kRequest, LeaderRequest::kIssueTimestamps) && each.caller == kLeaderB;
+            return Cluster::is(each, Message::Kind::kRequest, LeaderRequest::kIssueTimestamps) &&
+                   each.caller == kLeaderB;
         });
         const Cluster::Task writer = cluster_.spawn(kGateway, Cluster::update({a_, b_}));
         cluster_.await_held();
         cluster_.run_for(100);
         const std::int64_t began = cluster_.clock().monotonic_nanos();
         if (try_lock()) cluster_.fail("the row was locked twice");
-        if (cluster_.clock().monotonic_nanos() - began > 200'000'000) cluster_.fail("SKIP LOCKED has waited");
+        if (cluster_.clock().monotonic_nanos() - began > 200'000'000)
+            cluster_.fail("SKIP LOCKED has waited");
         cluster_.run_for(12'000);
         cluster_.release();
         if (!cluster_.join(writer)) cluster_.fail("the slow commit failed");
         cluster_.must(kOracle, [this](Transaction& transaction) -> Status {
             for (const std::string& key : {a_, b_})
-                if (TRY(Cluster::select(transaction, key)) != 1) cluster_.fail("the commit was not applied once");
+                if (TRY(Cluster::select(transaction, key)) != 1)
+                    cluster_.fail("the commit was not applied once");
             return {};
         });
     }
@@ -65,7 +70,9 @@ class LockScripts {
         is_locked_ = false;
         cluster_.must(kOracle, [this](Transaction& transaction) -> Status {
             TRY(transaction.begin_statement());
-            is_locked_ = TRY(transaction.lock_row(a_, RowLockMode::kUpdate, WaitPolicy::kSkipLocked)) != LockOutcome::kNotAvailable;
+            is_locked_ =
+                TRY(transaction.lock_row(a_, RowLockMode::kUpdate, WaitPolicy::kSkipLocked)) !=
+                LockOutcome::kNotAvailable;
             return {};
         });
         return is_locked_;
@@ -85,7 +92,8 @@ bool run_lock_scenarios() {
         fmt::print("{}: {}\n", name, scripts.failure().empty() ? "passes" : scripts.failure());
         return scripts.failure().empty();
     };
-    return passes("locks after crashes", &LockScripts::crash_leaders) && passes("slow commit", &LockScripts::delay_commit);
+    return passes("locks after crashes", &LockScripts::crash_leaders) &&
+           passes("slow commit", &LockScripts::delay_commit);
 }
 
 }  // namespace aerolith::sim

@@ -14,20 +14,24 @@ class RepairScript {
     void run() {
         choose_roles();
         if (!failure().empty()) return;
-        for (const std::string& key : {kept_, leaving_, arriving_, other_}) cluster_.must(kGateway, Cluster::update({key}));
+        for (const std::string& key : {kept_, leaving_, arriving_, other_})
+            cluster_.must(kGateway, Cluster::update({key}));
         cluster_.run_for(500);
         if (lags_) cluster_.network().isolate(survivor_, kNodes);
         move(leaving_, other_);
         move(arriving_, kept_);
-        for (const std::string& key : {kept_, leaving_, other_}) cluster_.must(kGateway, Cluster::update({key}));
+        for (const std::string& key : {kept_, leaving_, other_})
+            cluster_.must(kGateway, Cluster::update({key}));
         cluster_.run_for(500);
         for (const RaftNode node : lost_) cluster_.lose(node);
         cluster_.network().heal();
         cluster_.run_for(2000);
         cluster_.must(kGateway, Cluster::update({other_}));
 
-        if (repair({*lost_.begin()})) cluster_.fail("a repair was accepted although a node is missing");
-        if (repair({*lost_.begin(), *lost_.rbegin(), survivor_})) cluster_.fail("a running node was given up");
+        if (repair({*lost_.begin()}))
+            cluster_.fail("a repair was accepted although a node is missing");
+        if (repair({*lost_.begin(), *lost_.rbegin(), survivor_}))
+            cluster_.fail("a running node was given up");
         if (!repair(lost_)) cluster_.fail("the repair was refused");
         cluster_.run_until("the repair", [&] { return is_repaired(); });
         if (!repair(lost_)) cluster_.fail("the repeated repair was refused");
@@ -40,7 +44,8 @@ class RepairScript {
 
     /// Chooses the group that node 1 is not in, and the survivor such that the system group keeps its quorum.
     void choose_roles() {
-        const bool is_in_first = std::ranges::count(cluster_.voters_of(kFirstCommitGroup), kGateway) > 0;
+        const bool is_in_first =
+            std::ranges::count(cluster_.voters_of(kFirstCommitGroup), kGateway) > 0;
         group_ = kFirstCommitGroup + is_in_first;
         const GroupId healthy = kFirstCommitGroup + !is_in_first;
         const std::vector<RaftNode> voters = cluster_.voters_of(group_);
@@ -60,7 +65,8 @@ class RepairScript {
             return cluster_.at(kGateway).split(key, like, transaction.session().cancel());
         });
         GroupRoutes& routes = cluster_.at(kGateway).cluster().groups()->routes();
-        cluster_.run_until("the move", [&] { return routes.group_of(key) == routes.group_of(like); });
+        cluster_.run_until("the move",
+                           [&] { return routes.group_of(key) == routes.group_of(like); });
     }
 
     bool repair(const std::set<RaftNode>& lost) {
@@ -73,22 +79,26 @@ class RepairScript {
     }
 
     bool is_repaired() {
-        const std::vector<GroupRepair> repairs = read_group_repairs(cluster_.at(kGateway).store()).value();
+        const std::vector<GroupRepair> repairs =
+            read_group_repairs(cluster_.at(kGateway).store()).value();
         if (repairs.size() != 1 || !repairs[0].is_finished) return false;
-        if (repairs[0].survivor != survivor_ || repairs[0].missing_keys.contains(arriving_) != lags_ ||
+        if (repairs[0].survivor != survivor_ ||
+            repairs[0].missing_keys.contains(arriving_) != lags_ ||
             repairs[0].missing_keys.contains(kept_) || repairs[0].keys.contains(leaving_))
             cluster_.fail("the report of the repair is wrong");
         return true;
     }
 
     void check_rows() {
-        const std::pair<std::string, int> expected[] = {{kept_, lags_ ? 1 : 2}, {leaving_, 2}, {arriving_, lags_ ? 0 : 1}, {other_, 3}};
+        const std::pair<std::string, int> expected[] = {
+            {kept_, lags_ ? 1 : 2}, {leaving_, 2}, {arriving_, lags_ ? 0 : 1}, {other_, 3}};
         cluster_.must(survivor_, Cluster::update({kept_, leaving_, arriving_, other_}));
         move(kept_, other_);
         for (const RaftNode node : {kGateway, survivor_}) {
             for (const auto& each : expected) {
                 cluster_.must(node, [this, each](Transaction& transaction) -> Status {
-                    if (const int value = TRY(Cluster::select(transaction, each.first)); value != each.second + 1)
+                    if (const int value = TRY(Cluster::select(transaction, each.first));
+                        value != each.second + 1)
                         cluster_.fail(fmt::format("row {} is {}", to_hex(each.first), value));
                     return {};
                 });
@@ -110,7 +120,8 @@ bool run_repair_scenarios(std::uint64_t seeds) {
     for (std::uint64_t seed = 1; seed <= seeds; ++seed) {
         RepairScript script(seed);
         script.run();
-        fmt::print("repair, seed {}: {}\n", seed, script.failure().empty() ? "passes" : script.failure());
+        fmt::print("repair, seed {}: {}\n", seed,
+                   script.failure().empty() ? "passes" : script.failure());
         if (!script.failure().empty()) return false;
     }
     return true;

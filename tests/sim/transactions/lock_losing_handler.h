@@ -14,7 +14,9 @@ class LockLosingHandler final : public PeerHandler {
     }
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override {
-        if (request.starts_with(static_cast<char>(InheritLocks::kKind)) || request.starts_with(static_cast<char>(ReportLocks::kKind))) return no_leader_error();
+        if (request.starts_with(static_cast<char>(InheritLocks::kKind)) ||
+            request.starts_with(static_cast<char>(ReportLocks::kKind)))
+            return no_leader_error();
         return groups_.called(from, request, cancel);
     }
     void disconnected(RaftNode peer) override { groups_.disconnected(peer); }
