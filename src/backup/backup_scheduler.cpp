@@ -12,17 +12,6 @@ bool archives(const BackupPlan& plan) {
     return !plan.place.empty() && plan.archive_interval.count() > 0;
 }
 
-/// Skips corrupt manifests, since the next backup replaces a corrupt one.
-Result<std::optional<Manifest>> newest_valid_backup(const Repository& repository) {
-    const std::vector<std::string> names = TRY(repository.backups());
-    for (auto name = names.rbegin(); name != names.rend(); ++name) {
-        Result<Manifest> read = repository.read_manifest(*name);
-        if (read.ok()) return std::optional(std::move(*read));
-        if (read.error().state() != SqlState::kDataCorrupted) return read.take_error();
-    }
-    return std::optional<Manifest>();
-}
-
 /// Returns where the archive ends after each backup before `newest`, latest first, for as long as it stops short of the
 /// following backup. Such gaps arise because a backup can be taken while no node is archiving.
 Result<std::vector<Timestamp>> open_ends_before(const Manifest& newest,

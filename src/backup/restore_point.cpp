@@ -31,6 +31,16 @@ std::string format_unix_micros(std::int64_t time) {
                        time / 1000 % 1000);
 }
 
+Result<std::optional<Manifest>> newest_valid_backup(const Repository& repository) {
+    const std::vector<std::string> names = TRY(repository.backups());
+    for (auto name = names.rbegin(); name != names.rend(); ++name) {
+        Result<Manifest> read = repository.read_manifest(*name);
+        if (read.ok()) return std::optional(std::move(*read));
+        if (read.error().state() != SqlState::kDataCorrupted) return read.take_error();
+    }
+    return std::optional<Manifest>();
+}
+
 RestorePoint roll_forward(Manifest backup, const std::vector<ArchiveWindow>& windows,
                           Timestamp until) {
     RestorePoint point{std::move(backup)};

@@ -15,6 +15,9 @@ struct RestorePoint {
     std::int64_t time() const { return std::max(backup.taken_at, until.wall_micros()); }
 };
 
+/// Returns the newest manifest that is not corrupt, or `nullopt` if there is none.
+Result<std::optional<Manifest>> newest_valid_backup(const Repository& repository);
+
 /// Returns the latest point, not after `until`, that `windows` can reach from `backup` without a gap.
 RestorePoint roll_forward(Manifest backup, const std::vector<ArchiveWindow>& windows,
                           Timestamp until = VersionLife::kOpenEnd);
