@@ -64,6 +64,8 @@ struct BackupTask {
     /// If true, an incremental backup finds its changes by comparing all rows with the newest backup, instead of
     /// reading only the keys written since.
     bool compares = false;
+    /// Allows a location whose newest backup belongs to another cluster. Not stored: the job's checkpoint implies it.
+    bool takes_over = false;
 
     void fields(auto& archive) { archive(place, keys, scope, is_full, kept, compares); }
 };
@@ -74,6 +76,7 @@ struct BackupTask {
 /// are found by reading and comparing both.
 /// The backup resumes from the job's checkpoint if the row versions at its snapshot and its files still exist and no
 /// other backup has been taken since. Otherwise it starts over.
+/// Fails with 55000 if the newest backup has another scope or, without `task.takes_over`, belongs to another cluster.
 Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, DurableJob& job);
 
 /// Reads and checks every file that a restore to `point` would read.

@@ -134,7 +134,8 @@ Status BackupScheduler::open_place() {
     if (newest && newest->timeline != place.timeline)
         return Error(SqlState::kObjectNotInPrerequisiteState,
                      "the existing backups belong to another cluster, or predate a restore or "
-                     "recovery; to use this location anyway, run BACKUP CLUSTER once");
+                     "recovery; to use this location anyway, run BACKUP CLUSTER once "
+                     "WITH (take_over)");
     if (newest) backed_up_at_.store(newest->taken_at);
     needs_backup_ = !newest && !backup_.valid();
     place_ = std::make_shared<const Place>(std::move(place));

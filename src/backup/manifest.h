@@ -53,8 +53,8 @@ struct Manifest {
     Timestamp snapshot;
     /// Format version of the backup's files; see written_version()
     std::uint32_t cluster_version = 0;
-    /// The ID of the commit history that the backup belongs to (see timeline_of()). 0 if the backup cannot be rolled
-    /// forward with the commit archive.
+    /// The ID of the commit history that the backup belongs to (see timeline_of()), or 0 if it is unknown. Negated
+    /// in a backup with a `scope`, so that no window of the commit archive applies to that backup.
     std::int64_t timeline = 0;
     /// The backup's scope as SQL, e.g. "DATABASE a, b". Empty for the whole cluster.
     std::string scope;

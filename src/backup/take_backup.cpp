@@ -48,7 +48,8 @@ class BackupTaker {
             return run_.repository.read_manifest(manifest_.name);
         const std::string newest = names.empty() ? "" : names.back();
         for (std::string& file : TRY(run_.repository.layers())) files_.insert(std::move(file));
-        if (!newest.empty()) TRY(read_previous(newest, task_.is_full));
+        TRY(check_location(newest));
+        if (!newest.empty() && !task_.is_full) read_previous(newest);
         TRY(failpoint("backup.started", run_.cancel));
         if (!TRY(can_resume(newest))) TRY(begin(newest));
         manifest_.source = transactions_.rows().has_all() ? source_ : 0;
@@ -62,9 +63,31 @@ class BackupTaker {
     }
 
   private:
+    /// See Manifest::timeline.
+    Result<std::int64_t> manifest_timeline() const {
+        const std::int64_t timeline = TRY(timeline_of(run_.storage));
+        return scope_.text.empty() ? timeline : -timeline;
+    }
+
+    /// A backup would hide those of another scope or cluster from RESTORE, and `keep` would delete them.
+    Status check_location(const std::string& newest) const {
+        const std::optional<Manifest> there = TRY(newest_valid_backup(run_.repository));
+        if (!there) return {};
+        TRY(check_same_scope(*there, scope_));
+        // A job with a checkpoint has passed this check before it was interrupted.
+        if (task_.takes_over || progress_.newest == newest) return {};
+        if (there->timeline == 0 || there->timeline == TRY(manifest_timeline())) return {};
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot write a backup to this location: its backups belong to another "
+                     "cluster, or predate a restore or recovery")
+            .hint(
+                "Use another location. To supersede the existing backups and let them expire, add "
+                "WITH (take_over), or --take-over on the command line.");
+    }
+
     Status begin(const std::string& newest) {
         progress_ = {newest};
-        if (scope_.text.empty()) manifest_.timeline = TRY(timeline_of(run_.storage));
+        manifest_.timeline = TRY(manifest_timeline());
         manifest_.scope = scope_.text;
         if (scope_.tables.empty())
             manifest_.databases.assign(scope_.databases.begin(), scope_.databases.end());
@@ -108,18 +131,13 @@ class BackupTaker {
             *slot_, {.isolation = IsolationLevel::kRepeatableRead, .read_only = true});
     }
 
-    Status read_previous(const std::string& name, bool is_full) {
+    void read_previous(const std::string& name) {
         Result<Manifest> read = run_.repository.read_manifest(name);
-        if (read.ok())
-            TRY(check_same_scope(*read, scope_));
-        else if (read.error().state() == SqlState::kObjectNotInPrerequisiteState)
-            return read.take_error();  // unsupported format
-        if (is_full) return {};
         if (!read.ok()) {
             run_.warnings.push_back(
                 "taking a full backup because the previous backup is unreadable: " +
                 read.error().message());
-            return {};
+            return;
         }
         constexpr std::chrono::microseconds kTrusted = std::chrono::days(7);
         previous_ = std::move(read->parts);
@@ -127,7 +145,6 @@ class BackupTaker {
         if (!task_.compares && read->source == source_ &&
             system_clock().wall_micros() - compared_at_ < kTrusted.count())
             since_ = read->snapshot;
-        return {};
     }
 
     Status choose_snapshot() {

@@ -17,7 +17,7 @@ struct BackupRequest {
     NodeClientOptions client;
     std::string repository, passphrase_file, key_file, backup, until;
     std::vector<std::string> databases;
-    bool is_full = false, lists = false, verifies = false, restores = false;
+    bool is_full = false, takes_over = false, lists = false, verifies = false, restores = false;
     int kept = 0;
 };
 
@@ -35,6 +35,7 @@ std::string statement_of(const BackupRequest& request) {
     if (!request.backup.empty()) options.push_back("backup = " + sql_text(request.backup));
     if (!request.until.empty()) options.push_back("until = " + sql_text(request.until));
     if (request.is_full) options.emplace_back("full");
+    if (request.takes_over) options.emplace_back("take_over");
     if (request.kept > 0) options.push_back(fmt::format("keep = {}", request.kept));
     std::string scope = request.databases.empty() ? "CLUSTER" : "DATABASE";
     for (const std::string& name : request.databases)
@@ -119,6 +120,8 @@ void add_backup_commands(CLI::App& app, int& exit_code) {
         app, "backup", "Back up a running cluster, or list or verify its backups", request,
         exit_code);
     backup->add_flag("--full", request->is_full, "Take a full backup instead of an incremental one");
+    backup->add_flag("--take-over", request->takes_over,
+                     "Use a location that has backups of another cluster, and let them expire");
     backup->add_option("--keep", request->kept, "Number of backups to keep; older ones are deleted after this backup")
         ->check(CLI::PositiveNumber);
     auto* list = backup->add_flag("--list", request->lists, "List the existing backups instead of taking one");

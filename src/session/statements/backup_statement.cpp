@@ -31,7 +31,7 @@ struct BackupOptions {
     std::string backup;  // empty: the newest
     std::optional<Timestamp> until;
     std::string new_database_name;
-    bool is_full = false, compares = false;
+    bool is_full = false, compares = false, takes_over = false;
     std::size_t kept = SIZE_MAX;
 };
 
@@ -54,6 +54,9 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
         } else if ((option.name == "full" || option.name == "compare") && takes) {
             (option.name == "full" ? options.is_full : options.compares) =
                 parse_boolean_word(text).value_or(false);
+            is_valid = parse_boolean_word(text).has_value();
+        } else if (option.name == "take_over" && takes) {
+            options.takes_over = parse_boolean_word(text).value_or(false);
             is_valid = parse_boolean_word(text).has_value();
         } else if (option.name == "new_db_name" && statement.verb == BackupVerb::kRestore) {
             if (statement.databases.size() != 1)
@@ -187,7 +190,8 @@ Result<RestorePoint> back_up(const ast::BackupStatement& statement, const Backup
                           TRY(scope_of_backup(statement, session)),
                           options.is_full,
                           options.kept,
-                          options.compares};
+                          options.compares,
+                          options.takes_over};
     DurableJob job(session.storage(), std::string(task.kJob), task.place, session.job_origin(),
                    task);
     return work.back_up(task, job);
