@@ -47,7 +47,7 @@ class BackupTaker {
         if (std::ranges::count(names, manifest_.name) > 0)
             return run_.repository.read_manifest(manifest_.name);
         const std::string newest = names.empty() ? "" : names.back();
-        for (std::string& file : TRY(run_.repository.layers())) files_.insert(std::move(file));
+        TRY(list_files());
         TRY(check_location(newest));
         if (!newest.empty() && !task_.is_full) read_previous(newest);
         TRY(failpoint("backup.started", run_.cancel));
@@ -58,6 +58,12 @@ class BackupTaker {
         TRY(failpoint("backup.data_written", run_.cancel));
         // Installing a snapshot from another node cancels all sessions. In that case the scan may have missed rows.
         TRY(run_.cancel.check());
+        // The repository's lock covers neither other clusters nor other spellings of the location.
+        TRY(list_files());
+        if (!has_all_files())
+            return Error(SqlState::kUndefinedFile,
+                         "could not complete the backup: some of its files were deleted meanwhile")
+                .hint("Check that nothing else writes to the location, and take the backup again.");
         TRY(run_.repository.write_manifest(manifest_));
         return std::move(manifest_);
     }
@@ -109,15 +115,24 @@ class BackupTaker {
         if (progress_.spans.empty() || progress_.newest != newest) return false;
         for (const Span& span : progress_.spans)
             if (span.first_part + span.parts > previous_.size()) return false;
-        if (!std::ranges::all_of(manifest_.parts,
-                                 [&](const BackupPart& part) { return has_files(part); }))
-            return false;
+        if (!has_all_files()) return false;
         begin_transaction();
         TRY(transactions_.catch_up(run_.cancel));
         Result<Snapshot> then = transaction_->snapshot_as_of(manifest_.snapshot);
         if (!then.ok() && then.error().state() == SqlState::kSnapshotTooOld) return false;
         snapshot_ = TRY(std::move(then));
         return true;
+    }
+
+    Status list_files() {
+        files_.clear();
+        for (std::string& file : TRY(run_.repository.layers())) files_.insert(std::move(file));
+        return {};
+    }
+
+    bool has_all_files() const {
+        return std::ranges::all_of(manifest_.parts,
+                                   [&](const BackupPart& part) { return has_files(part); });
     }
 
     bool has_files(const BackupPart& part) const {
