@@ -269,6 +269,14 @@ Status Repository::remove_manifest(const std::string& name) const {
     return store_->remove("backups/" + name);
 }
 
+Result<std::vector<std::string>> Repository::layers() const {
+    std::vector<std::string> names = TRY(store_->list("layers"));
+    std::erase_if(names, [](std::string_view name) {
+        return !is_backup_name(name.substr(0, name.find('-')));
+    });
+    return names;
+}
+
 Result<LayerFile> Repository::write_layer(std::string name, std::string_view layer) const {
     return write_listed("layers/", std::move(name), layer);
 }

@@ -55,7 +55,8 @@ class Repository {
     Status write_manifest(const Manifest& manifest) const;
     Status remove_manifest(const std::string& name) const;
 
-    Result<std::vector<std::string>> layers() const { return store_->list("layers"); }
+    /// Returns the names of the files in layers/ that a backup has written.
+    Result<std::vector<std::string>> layers() const;
     Result<LayerFile> write_layer(std::string name, std::string_view layer) const;
     /// Appends a layer to `bundle` in memory. The returned reference is valid once write_bundle() has stored the
     /// bundle.
