@@ -2,6 +2,7 @@
 
 #include <filesystem>
 
+#include "backup/copy_target.h"
 #include "storage/encryption/key_manager.h"
 #include "txn/node/data_directory.h"
 
@@ -44,13 +45,7 @@ Status decrypt_node(const std::string& data_directory, const std::string& target
         return error(SqlState::kObjectNotInPrerequisiteState,
                      "\"{}\" is not an encrypted data directory: it has no keyring",
                      data_directory);
-    const std::string unfinished = target + ".unfinished";
-    for (const std::string& path : {target, unfinished})
-        if (TRY(disk.exists(path)) || path.starts_with(data_directory + "/"))
-            return error(
-                SqlState::kObjectNotInPrerequisiteState,
-                "cannot decrypt into \"{}\": it already exists or is inside the data directory",
-                path);
+    const std::string unfinished = TRY(unfinished_copy_path(data_directory, target));
     const DataDirectory lock = TRY(DataDirectory::claim(disk, data_directory));
     KeyManager encryption(system_runtime(), data_directory);
     TRY(encryption.unlock(master_key));

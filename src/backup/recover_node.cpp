@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "backup/cluster_contents.h"
+#include "backup/copy_target.h"
 #include "cluster/membership/node_identity.h"
 #include "executor/rows/table_format.h"
 #include "storage/encryption/key_manager.h"
@@ -148,13 +149,7 @@ Result<Recovery> recover_node(const RecoveryOptions& options) {
                               note.path()));
     const DataDirectory survivor = TRY(DataDirectory::claim(disk, options.survivor));
     TRY(KeyManager(system_runtime(), options.survivor).unlock(options.master_key));
-    const std::string unfinished = options.target + ".unfinished";
-    for (const std::string& path : {options.target, unfinished})
-        if (TRY(disk.exists(path)) || path.starts_with(options.survivor + "/"))
-            return error(SqlState::kObjectNotInPrerequisiteState,
-                         "cannot recover into \"{}\": it already exists or is inside the surviving "
-                         "node's data directory",
-                         path);
+    const std::string unfinished = TRY(unfinished_copy_path(options.survivor, options.target));
     Result<Recovery> recovery = recover_into(options, TRY(identity.read(disk)).node, unfinished);
     if (!recovery.ok()) {
         std::error_code ignored;

@@ -1,6 +1,6 @@
 #include <CLI/CLI.hpp>
-#include <filesystem>
 
+#include "backup/copy_target.h"
 #include "backup/decrypt_node.h"
 #include "server/commands.h"
 #include "server/report.h"
@@ -12,20 +12,14 @@ struct DecryptOptions {
     std::string data_directory, target, master_key;
 };
 
-Result<std::string> canonical_directory(const std::string& path) {
-    std::error_code failure;
-    const auto resolved =
-        std::filesystem::weakly_canonical(std::filesystem::absolute(path, failure), failure);
-    if (failure || resolved.empty())
-        return error(SqlState::kIoError, "could not resolve path \"{}\"", path);
-    return (resolved / "").parent_path().string();
-}
-
 Status run_decrypt(const DecryptOptions& options) {
     const std::string source = TRY(canonical_directory(options.data_directory));
     const std::string target = TRY(canonical_directory(options.target));
     TRY(decrypt_node(source, target, options.master_key));
-    fmt::print("{} is now a plaintext copy of {}.\n", target, source);
+    fmt::print(
+        "{} is now a plaintext copy of {}.\n"
+        "Both are the same node: after you start one of them, never start the other.\n",
+        target, source);
     return {};
 }
 
