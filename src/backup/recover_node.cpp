@@ -25,10 +25,13 @@ namespace fs = std::filesystem;
 Status copy_node(const fs::path& from, const fs::path& to) {
     try {
         fs::create_directories(to);
-        for (fs::recursive_directory_iterator each(from), end; each != end; ++each) {
+        // The log or the store may be a link to another disk.
+        constexpr auto kFollow = fs::directory_options::follow_directory_symlink;
+        for (fs::recursive_directory_iterator each(from, kFollow), end; each != end; ++each) {
             const fs::path name = each->path().lexically_relative(from);
             std::error_code not_linked;
-            if (name == "cluster" || name == "tmp" || name == "segments")
+            if (name == "cluster" || name == "tmp" || name == "segments" ||
+                name.filename() == "lost+found")
                 each.disable_recursion_pending();
             else if (each->is_directory())
                 fs::create_directory(to / name);
