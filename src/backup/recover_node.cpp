@@ -151,6 +151,12 @@ Result<Recovery> recover_node(const RecoveryOptions& options) {
                               "acceptable, remove \"{}\" and try again.",
                               note.path()));
     const DataDirectory survivor = TRY(DataDirectory::claim(disk, options.survivor));
+    if (const std::string mark = survivor.store_path() + ".unsound"; TRY(disk.exists(mark)))
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot recover from this node: its store is marked as corrupt")
+            .hint(fmt::format("Use another surviving node, or restore a backup. If corrupt data is "
+                              "acceptable, remove \"{}\" and try again.",
+                              mark));
     TRY(KeyManager(system_runtime(), options.survivor).unlock(options.master_key));
     const std::string unfinished = TRY(unfinished_copy_path(options.survivor, options.target));
     Result<Recovery> recovery = recover_into(options, TRY(identity.read(disk)).node, unfinished);
