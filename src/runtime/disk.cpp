@@ -164,8 +164,14 @@ class SystemDisk final : public Disk {
         for (std::size_t at = 1; at <= path.size(); ++at) {
             if (at < path.size() && path[at] != '/') continue;
             std::string part = path.substr(0, at);
-            if (::mkdir(part.c_str(), 0700) != 0 && errno != EEXIST)
+            if (::mkdir(part.c_str(), 0700) != 0) {
+                if (errno == EEXIST) continue;
                 return disk_error("create", part);
+            }
+            // A parent that is writable but not readable cannot be synchronized.
+            Status synced = sync_directory(part + "/..");
+            if (!synced.ok() && synced.error().state() != SqlState::kInsufficientPrivilege)
+                return synced;
         }
         return {};
     }
