@@ -8,6 +8,8 @@
 #include <cerrno>
 #include <system_error>
 
+#include "runtime/disk.h"
+
 namespace aerolith {
 
 namespace {
@@ -94,13 +96,15 @@ Status write_new_file(const std::string& path, const std::string& text, int mode
     if (file < 0)
         return error(SqlState::kIoError, "could not create file \"{}\": {}", path,
                      std::generic_category().message(errno));
-    bool written = write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size());
+    bool written = write(file, text.data(), text.size()) == static_cast<ssize_t>(text.size()) &&
+                   fsync(file) == 0;
     int failure = errno;
     close(file);
     if (!written)
         return error(SqlState::kIoError, "could not write file \"{}\": {}", path,
                      std::generic_category().message(failure));
-    return {};
+    const std::size_t slash = path.rfind('/');
+    return system_disk().sync_directory(slash == path.npos ? "." : path.substr(0, slash + 1));
 }
 
 }  // namespace aerolith

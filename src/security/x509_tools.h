@@ -42,7 +42,7 @@ Result<std::string> certificate_pem(X509* certificate);
 Result<std::string> key_pem(EVP_PKEY* key);
 Result<CertificatePair> pem_pair(X509* certificate, EVP_PKEY* key);
 
-/// Creates the file `path` with permissions `mode` and writes `text` to it. Fails if the file already exists.
+/// Durably creates the file `path` with permissions `mode` and writes `text` to it. Fails if the file already exists.
 Status write_new_file(const std::string& path, const std::string& text, int mode);
 
 }  // namespace aerolith

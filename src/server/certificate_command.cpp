@@ -38,7 +38,7 @@ Status renew_certificate(const CertificatePair& pair, const std::string& certifi
     TRY(write_certificate(pair, certificate + ".new", key + ".new"));
     for (const std::string& file : {certificate, key})
         TRY(system_disk().rename(file + ".new", file));
-    return {};
+    return system_disk().sync_directory(key.substr(0, key.rfind('/') + 1));
 }
 
 Status make_client_certificate(const CertificateOptions& options) {

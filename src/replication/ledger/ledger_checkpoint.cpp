@@ -103,10 +103,6 @@ Status ensure_ledger_key(const std::string& directory) {
     const CertificatePair authority = TRY(make_cluster_authority("standalone", kDays));
     const CertificatePair node = TRY(make_node_certificate(authority, 1, kDays));
     TRY(write_certificate(node, files[0], files[1]));
-    for (const std::string& file : files) {
-        const std::unique_ptr<File> written = TRY(disk.open(file, OpenMode::kReadWrite));
-        TRY(written->sync_data());
-    }
     TRY(disk.replace_file(directory + "/ca.crt", authority.certificate_pem));
     return disk.sync_directory(directory + "/..");
 }
