@@ -74,6 +74,12 @@ Status make_node(const NodeCertificateOptions& options) {
     CertificatePair authority;
     authority.certificate_pem = TRY(system_disk().read_file(from + "/ca.crt"));
     authority.key_pem = TRY(system_disk().read_file(from + "/ca.key"));
+    if (TRY(system_disk().exists(options.directory + "/ca.key")) &&
+        TRY(system_disk().read_file(options.directory + "/ca.key")) != authority.key_pem)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot write to \"{}\": it holds another certificate authority",
+                     options.directory)
+            .hint("Choose another directory with --out.");
     CertificatePair pair = TRY(make_node_certificate(authority, options.node, options.days));
     TRY(system_disk().create_directories(options.directory));
     std::string certificate = options.directory + "/node.crt";
