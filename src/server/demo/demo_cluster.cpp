@@ -85,6 +85,20 @@ Status check_count(Disk& disk, const std::string& directory, int nodes) {
         .hint(fmt::format("Pass --nodes {}, or use another --data-dir.", found));
 }
 
+/// configure() would overwrite the identity of any other node.
+Status check_demo_node(Disk& disk, const std::string& directory) {
+    const NodeIdentity identity(directory);
+    if (TRY(identity.exists(disk))) {
+        const NodeConfiguration configuration = TRY(identity.read(disk));
+        if (configuration.cluster == kClusterName) return {};
+    } else if (!TRY(disk.exists(directory + "/AEROLITH"))) {
+        return {};
+    }
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "data directory \"{}\" does not belong to a demo cluster", directory)
+        .hint("Use another --data-dir.");
+}
+
 Status check_ports(const DemoCluster& cluster) {
     for (const DemoNode& node : cluster.nodes)
         if (free_port(node.port) == 0)
@@ -133,8 +147,10 @@ Result<DemoCluster> prepare_demo(const DemoOptions& options) {
         cluster.nodes.push_back(
             {static_cast<RaftNode>(i + 1), fmt::format("{}/node{}", cluster.directory, i + 1),
              options.port + i, free_port(options.port + kHttpPortDistance + i)});
-    for (const DemoNode& node : cluster.nodes)
+    for (const DemoNode& node : cluster.nodes) {
         TRY(DataDirectory::check_format(disk, node.data_directory));
+        TRY(check_demo_node(disk, node.data_directory));
+    }
     TRY(check_ports(cluster));
     std::size_t socket_path =
         fmt::format("{}/.s.PGSQL.{}.lock", cluster.directory, options.port).size();
