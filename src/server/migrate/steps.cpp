@@ -33,6 +33,15 @@ Status connect_source(Migration& migration) {
 Status check_before_cutover(Migration& migration) {
     print_line("Checking the size of the cutover");
     Findings findings(migration.options);
+    // Another migration could not be aborted while the source is closed, and might reopen the source.
+    for (const auto& row : TRY(migration.source.query(R"(
+            SELECT slot_name FROM pg_replication_slots WHERE database = current_database()
+                AND starts_with(slot_name, 'aerolith_migrate_') AND NOT temporary AND slot_name <> $1)",
+                                                      {migration.name})))
+        findings.problem(fmt::format(
+            "slot {} belongs to a migration to another target: run --abort with that target, or "
+            "drop the slot if the target is lost",
+            row[0]));
     TRY(check_cutover_size(migration, findings));
     return findings.verdict();
 }
