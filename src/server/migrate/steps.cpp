@@ -59,10 +59,19 @@ Status check_only(Migration& migration) {
 }
 
 Status finish_cutover(Migration& migration) {
-    if (migration.options.abort)
-        return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot abort the migration after its cutover")
+    if (migration.options.abort || migration.options.verify)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot {} the migration after its cutover",
+                     migration.options.abort ? "abort" : "verify")
             .hint("Run the command with --cutover to finish the cleanup.");
+    if (TRY(migration.source_server.exists(
+            "SELECT FROM pg_database WHERE datname = $1 AND datallowconn",
+            {migration.from.at("dbname")})))
+        return Error(SqlState::kObjectInUse, "the source was reopened after the cutover")
+            .detail("The target may lack changes that were made at the source since then.")
+            .hint(
+                "Transfer any such changes, close the source with ALTER DATABASE ... "
+                "ALLOW_CONNECTIONS false, and run the command again.");
     TRY(clean_up(migration));
     print_line("The migration is complete. The source database stays closed.");
     return {};
