@@ -9,6 +9,7 @@ foreach(name ${names})
   aerolith_suite(operations.${name} operations ${server} ${name})
 endforeach()
 aerolith_suite(operations.every_function operations ${server} every_function LABELS sanitize)
+aerolith_suite(operations.destructive /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/destructive_test.py ${server})
 aerolith_suite(operations.encryption /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/encryption_test.py ${server})
 aerolith_suite(operations.full_disk ${CMAKE_CURRENT_SOURCE_DIR}/full_disk.sh ${server})
 aerolith_suite(operations.connection_limits

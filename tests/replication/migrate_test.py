@@ -93,6 +93,28 @@ def test_steps_out_of_order_leave_source_open(postgres, node):
     migration.check_cleaned_up()
 
 
+def test_cutover_leaves_one_writable_database(postgres, node):
+    migration = Migration(postgres, node, "twice", "CREATE TABLE t (id int PRIMARY KEY)")
+    target, rehearsal = migration.target, node.database("rehearsal")
+    migration.target = migration.source
+    contains(migration.run("--all-steps", status=1), "already has tables")
+    for migration.target in target, rehearsal:
+        migration.run()
+    contains(migration.run("--cutover", status=1), "migration to another target")
+    assert migration.is_source_open()
+    migration.run("--abort")
+
+    # The state after a cutover was killed before its cleanup, and the operator has reopened the source.
+    migration.target = target
+    target.sql("UPDATE aerolith_migration.state SET phase = 'switched'")
+    contains(migration.run("--cutover", status=1), "reopened after the cutover")
+    postgres.sql("ALTER DATABASE twice ALLOW_CONNECTIONS false")
+    for action in "abort", "verify":
+        contains(migration.run(f"--{action}", status=1), f"cannot {action} the migration after its cutover")
+    migration.run("--cutover")
+    migration.check_cleaned_up()
+
+
 def cut_over_with_kills(migration):
     """Kills the command whenever it announces a step for the first time, and runs it again."""
     seen = set()
