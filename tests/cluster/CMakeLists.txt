@@ -40,10 +40,11 @@ aerolith_test_target(cluster_digests digests.cpp DEPENDS test_harness aerolith_s
 aerolith_suite(cluster.digests cluster_digests ${server})
 aerolith_test_target(cluster_audit_index audit_index.cpp DEPENDS test_harness aerolith_storage)
 aerolith_suite(cluster.audit_index cluster_audit_index ${server})
-aerolith_test_target(cluster_sessions sessions.cpp DEPENDS test_harness)
-aerolith_suite(cluster.sessions cluster_sessions ${server})
-aerolith_test_target(cluster_messages messages.cpp DEPENDS test_harness)
-aerolith_suite(cluster.messages cluster_messages ${server})
+aerolith_test_target(cluster_shared shared/*.cpp DEPENDS test_harness)
+aerolith_suite(cluster.shared cluster_shared ${server})
+aerolith_suite(cluster.shared.scripts with_server --server cluster --binary ${server} --
+  ${CMAKE_CURRENT_SOURCE_DIR}/shared/scripts.sh $<TARGET_FILE:sql_runner> ${CMAKE_SOURCE_DIR}
+  LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 aerolith_test_target(cluster_distributed distributed.cpp DEPENDS test_harness)
 aerolith_suite(cluster.distributed cluster_distributed ${server})
 aerolith_test_target(cluster_follower_reads follower_reads.cpp DEPENDS test_harness)

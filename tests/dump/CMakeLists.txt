@@ -8,6 +8,5 @@ aerolith_suite(oracle.pg_dump.user_orders with_server --server postgres -- ${CMA
 aerolith_suite(pg_dump.index_classes with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/index_classes.sh)
 aerolith_suite(oracle.pg_dump.index_classes with_server --server postgres -- ${CMAKE_CURRENT_SOURCE_DIR}/index_classes.sh)
 aerolith_suite(pg_dump.roles_and_jobs with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/roles_and_jobs.sh)
-aerolith_suite(pg_dump.sharding with_server --server cluster --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/sharding.sh)
 aerolith_suite(pg_dump.foreign_data with_server --binary ${server} -- ${CMAKE_CURRENT_SOURCE_DIR}/foreign_data.sh)
 aerolith_suite(oracle.pg_dump.foreign_data with_server --server postgres -- ${CMAKE_CURRENT_SOURCE_DIR}/foreign_data.sh)

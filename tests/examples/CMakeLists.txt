@@ -6,5 +6,4 @@ aerolith_suite(oracle.example.world with_server --server postgres -- ${world})
 
 set(manual ${CMAKE_CURRENT_SOURCE_DIR}/manual_test.sh ${CMAKE_SOURCE_DIR})
 aerolith_suite(manual.examples with_server --binary ${server} -- ${manual} node)
-aerolith_suite(manual.examples.cluster with_server --server cluster --binary ${server} -- ${manual} cluster)
 aerolith_suite(manual.links ${CMAKE_CURRENT_SOURCE_DIR}/links_test.py ${CMAKE_SOURCE_DIR} ${server})

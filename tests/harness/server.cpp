@@ -8,8 +8,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include <atomic>
 #include <chrono>
 #include <filesystem>
+#include <sstream>
 #include <stdexcept>
 
 #include "harness/cluster.h"
@@ -143,11 +145,16 @@ class PostgresServer final : public ChildServer {
     bool drops_root() const override { return true; }
 };
 
+/// A server, or the nodes of a cluster, that another process has started. Connections go to the nodes in turn.
 class RunningServer final : public Server {
   public:
-    explicit RunningServer(std::string conninfo) : conninfo_(std::move(conninfo)) {
+    /// `nodes` has one connection string on each line.
+    explicit RunningServer(const std::string& nodes) {
+        std::istringstream lines(nodes);
+        for (std::string line; std::getline(lines, line);) nodes_.push_back(line);
+        if (nodes_.empty()) nodes_.emplace_back();
         std::string problem;
-        auto connection = Connection::open(conninfo_, &problem);
+        auto connection = Connection::open(nodes_.front(), &problem);
         if (!connection) throw std::runtime_error(problem);
         auto answer = connection->execute("SELECT version()");
         if (!answer.ok()) throw std::runtime_error(answer.summary());
@@ -155,11 +162,13 @@ class RunningServer final : public Server {
         bool ours = answer.rows[0][0]->find("erolith") != std::string::npos;
         kind_ = ours ? "aerolith" : "postgresql";
     }
-    std::string conninfo() const override { return conninfo_; }
+    std::string conninfo() const override { return nodes_[connections_++ % nodes_.size()]; }
     std::string kind() const override { return kind_; }
 
   private:
-    std::string conninfo_, kind_;
+    std::vector<std::string> nodes_;
+    std::string kind_;
+    mutable std::atomic<std::size_t> connections_ = 0;
 };
 
 /// Three nodes of ours, or four in byzantine mode; every connection goes to another one than that before, but never to one
@@ -209,7 +218,7 @@ class ClusterServer final : public Server {
     std::string log_tail() override { return cluster_.log_tail(1); }
 
   private:
-    /// A new cluster transfers the leadership of commit groups, which drops the row locks of idle transactions.
+    /// A new cluster transfers the leadership of commit groups, which delays requests.
     void await_balanced_leaders() {
         await(cluster_, 1,
               "SELECT max(led) - min(led) <= 1 AND sum(led) = (SELECT count(*) FROM "

@@ -1,6 +1,6 @@
 // with_server [--server aerolith|postgres|URL] --binary B [--option O ...] -- command args...
 // Starts a private server, runs the command with libpq's environment pointing at it, ends with its
-// exit code.
+// exit code. AEROLITH_TEST_NODES has the connection string of each node on a line, for the option --server of a runner.
 #include <fmt/format.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -58,7 +58,11 @@ int main(int argc, char** argv) {
     CLI11_PARSE(app, argc, argv);
     try {
         auto server = start_server(choice);
-        export_conninfo(server->conninfo());
+        const std::string first = server->conninfo();
+        export_conninfo(first);
+        std::string nodes = first;
+        for (std::string next; (next = server->conninfo()) != first;) nodes += "\n" + next;
+        setenv("AEROLITH_TEST_NODES", nodes.c_str(), 1);
         setenv("AEROLITH_TEST_SERVER", server->kind().c_str(), 1);
         int code = run_command(command);
         if (!server->running()) fmt::print("the server ended:\n{}\n", server->log_tail());

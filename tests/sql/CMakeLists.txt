@@ -33,11 +33,9 @@ aerolith_suite(oracle.function_examples sql_runner --server postgres ${examples}
 # The whole corpus on three nodes, except the files whose results hold only in single-node mode.
 file(GLOB_RECURSE replicated CONFIGURE_DEPENDS *.slt)
 list(FILTER replicated EXCLUDE REGEX "/(administration|alter_system|cluster_functions|digests|packed_indexes|segments|counts|io_counts|statement_counts|transaction_counts|transaction_status|vector_search).slt$")
-# These files activate commit groups, which would change the cluster for all later files.
+# These files activate commit groups, which would change the cluster for all later files. cluster.shared.scripts runs them.
 set(placed ${CMAKE_CURRENT_SOURCE_DIR}/aerolith/replicas.slt ${CMAKE_CURRENT_SOURCE_DIR}/aerolith/vector_placement.slt)
 list(REMOVE_ITEM replicated ${placed})
-aerolith_suite(cluster.sql.placed sql_runner --server cluster --binary ${server} ${placed}
-               LABELS package ENVIRONMENT AEROLITH_TIMEOUT_SCALE=5)
 
 # Writes, locks and queued events on disk, in each way of committing.
 foreach(kind aerolith cluster byzantine)

@@ -1,15 +1,12 @@
-// cluster_messages <binary>: see README.md.
+// The number of messages that a statement sends.
 #include <fmt/format.h>
 
 #include <future>
 
-#include "harness/cluster_queries.h"
+#include "cluster/shared/shared_cluster.h"
 
-using namespace aerolith::testing;
-
+namespace aerolith::testing {
 namespace {
-
-using ConnectionPtr = std::unique_ptr<Connection>;
 
 constexpr int kFollower = 2;
 constexpr long long kMaxMessages = 30;
@@ -18,13 +15,6 @@ std::string answer(Connection& connection, const std::string& sql) {
     const Answer result = connection.execute(sql);
     expect(result.ok(), fmt::format("{}: {}", sql, result.summary()));
     return result.rows.empty() ? "" : result.rows[0][0].value_or("");
-}
-
-ConnectionPtr connect(Cluster& cluster, int node) {
-    std::string problem;
-    ConnectionPtr connection = Connection::open(cluster.conninfo(node), &problem);
-    expect(connection != nullptr, problem);
-    return connection;
 }
 
 void on_every_node(Cluster& cluster, const std::function<void(Connection&)>& work) {
@@ -214,21 +204,16 @@ void concurrent_upserts_lose_nothing(Cluster& cluster, std::string_view options)
 
 }  // namespace
 
-int main(int argc, char** argv) {
-    if (argc != 2) {
-        fmt::print(stderr, "usage: cluster_messages BINARY\n");
-        return 2;
-    }
-    return run_test([&] {
-        Cluster cluster(argv[1], 3, {kStableLeader});
-        writes_are_batched(cluster);
-        routines_are_batched(cluster);
-        row_locks_are_leased(cluster);
-        locks_order_the_reads_of_routines(cluster);
-        concurrent_upserts_lose_nothing(cluster, "");
-        concurrent_upserts_lose_nothing(cluster, kSpread);
-        scalar(cluster, 1, "DROP TABLE t");
-        remote_rows_are_batched(cluster);
-        cached_rows_are_not_stale(cluster);
-    });
+void test_messages(Cluster& cluster) {
+    writes_are_batched(cluster);
+    routines_are_batched(cluster);
+    row_locks_are_leased(cluster);
+    locks_order_the_reads_of_routines(cluster);
+    concurrent_upserts_lose_nothing(cluster, "");
+    concurrent_upserts_lose_nothing(cluster, kSpread);
+    scalar(cluster, 1, "DROP TABLE t");
+    remote_rows_are_batched(cluster);
+    cached_rows_are_not_stale(cluster);
 }
+
+}  // namespace aerolith::testing

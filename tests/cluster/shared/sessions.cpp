@@ -1,29 +1,12 @@
-// cluster_sessions <binary>: see README.md.
+// Sessions, notifications and statistics across nodes.
 #include <fmt/format.h>
 
 #include <chrono>
-#include <cstdio>
-#include <stdexcept>
 
-#include "harness/cluster.h"
-#include "harness/connection.h"
+#include "cluster/shared/shared_cluster.h"
 
-using namespace aerolith::testing;
-
+namespace aerolith::testing {
 namespace {
-
-using ConnectionPtr = std::unique_ptr<Connection>;
-
-void expect(bool holds, const std::string& what) {
-    if (!holds) throw std::runtime_error(what);
-}
-
-ConnectionPtr connect(const Cluster& cluster, int node, const std::string& more = {}) {
-    std::string problem;
-    ConnectionPtr connection = Connection::open(cluster.conninfo(node) + " " + more, &problem);
-    expect(connection != nullptr, problem);
-    return connection;
-}
 
 std::string run(Connection& connection, const std::string& sql) {
     Answer answer = connection.execute(sql);
@@ -163,22 +146,12 @@ void system_tables_show_what_was_done(Cluster& cluster) {
 
 }  // namespace
 
-int main(int argc, char** argv) {
-    if (argc != 2) {
-        fmt::print(stderr, "usage: cluster_sessions BINARY\n");
-        return 2;
-    }
-    try {
-        Cluster cluster(argv[1], 3, {kStableLeader});
-        activity_shows_every_node(cluster);
-        sessions_are_stopped_from_elsewhere(cluster);
-        listeners_at_every_node_hear_once(cluster);
-        told_is_visible(cluster);
-        system_tables_show_what_was_done(cluster);
-    } catch (const std::exception& problem) {
-        fmt::print(stderr, "FAILED {}\n", problem.what());
-        return 1;
-    }
-    fmt::print("ok\n");
-    return 0;
+void test_sessions(Cluster& cluster) {
+    activity_shows_every_node(cluster);
+    sessions_are_stopped_from_elsewhere(cluster);
+    listeners_at_every_node_hear_once(cluster);
+    told_is_visible(cluster);
+    system_tables_show_what_was_done(cluster);
 }
+
+}  // namespace aerolith::testing

@@ -1,0 +1,97 @@
+"""Tests the statements that need no snapshot from the oracle; see docs/internals/point-statements.md.
+
+They kill no node, and share the cluster of commit_groups_test.py.
+"""
+import psycopg2
+
+from servers import equal, wait_until
+
+READ = "SELECT n FROM item WHERE id = 1"
+
+
+class Session:
+    """A session at a node that does not lead the system group."""
+
+    def __init__(self, cluster, *setup):
+        leader = int(cluster.value("SELECT max(value) FROM aerolith.node_metrics WHERE name = 'leader'"))
+        self.node_id = leader % 3 + 1
+        self.other, node = cluster.nodes[leader - 1], cluster.nodes[leader % 3]
+        self.cursor, self.monitor = node.connect().cursor(), node.connect().cursor()
+        for statement in setup:
+            self.cursor.execute(statement)
+
+    def run(self, statement):
+        """Returns the rows, the number of changed rows, or the SQLSTATE."""
+        try:
+            self.cursor.execute(statement)
+        except psycopg2.Error as error:
+            return error.pgcode
+        return self.cursor.fetchall() if self.cursor.description else self.cursor.rowcount
+
+    def metric(self, name):
+        self.monitor.execute("SELECT sum(value) FROM aerolith.node_metrics WHERE name = %s", [name])
+        return self.monitor.fetchone()[0]
+
+    def is_point(self, statement):
+        before = self.metric("point_statements")
+        result = self.run(statement)
+        assert not isinstance(result, str), f"{statement} failed with {result}"
+        return self.metric("point_statements") > before
+
+    def await_lease(self, statement=READ):
+        # An election can make this node the leader, which has no lease.
+        wait_until(lambda: self.is_point(statement) or self.metric("leader") == self.node_id, statement)
+
+
+def test_which_statements_qualify(cluster):
+    for node in cluster.nodes:
+        node.wait_for("SELECT count(*) - count(leader), count(DISTINCT leader) FROM aerolith.raft_groups", [(0, 3)])
+    cluster.sql("CREATE TABLE item (id int PRIMARY KEY, n int CHECK (n >= 0), at timestamp, body text)",
+                "ALTER TABLE item SPLIT AT VALUES (2)", "INSERT INTO item SELECT generate_series(1, 100), 0",
+                "CREATE FUNCTION total() RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN sum(n) FROM item; END'")
+    session = Session(cluster, "PREPARE by_key AS SELECT * FROM item WHERE id = $1")
+    for statement in [READ, READ + " LIMIT 1", READ + " FOR UPDATE", "EXECUTE by_key(2)", "DELETE FROM item WHERE id = 9",
+                      "UPDATE item SET n = n * 1, at = current_timestamp WHERE id = 1 RETURNING n"]:
+        session.await_lease(statement)
+    for statement in [READ + " OR id = 2", READ + " AND n = (SELECT n FROM item WHERE id = 2)", READ + " AND n = total()",
+                      "SELECT query_to_xml('TABLE item', true, true, '') FROM item WHERE id = 1",
+                      f"BEGIN ISOLATION LEVEL REPEATABLE READ; {READ}; COMMIT"]:
+        session.await_lease()
+        assert not session.is_point(statement), statement
+
+
+def test_acknowledged_writes_are_visible(cluster):
+    session = Session(cluster)
+    writer = session.other.connect().cursor()
+    session.await_lease()
+    for n in range(1, 11):
+        writer.execute(f"UPDATE item SET n = {n}, body = repeat('x', {n} * 50000) WHERE id <= 2")
+        equal(session.run(f"SELECT n, length(body) FROM item WHERE id = {1 + n % 2}"), [(n, n * 50000)])
+        writer.execute(f"INSERT INTO item VALUES (9, {n})")
+        equal(session.run(f"UPDATE item SET n = n + 1 WHERE id = 9 AND n = {n}"), 1)
+        equal(session.run("DELETE FROM item WHERE id = 9 RETURNING n"), [(n + 1,)])
+    equal(session.run(f"BEGIN; SAVEPOINT s; UPDATE item SET n = 0 WHERE id = 1; {READ}"), [(0,)])
+    equal(session.run(f"ROLLBACK TO s; {READ}"), [(10,)])
+    writer.execute("UPDATE item SET n = 1, body = NULL")
+    equal(session.run(READ), [(1,)])
+    session.other.fails("55P03", "BEGIN; LOCK item NOWAIT")
+    session.run("COMMIT")
+
+
+def test_acknowledged_catalog_changes_apply(cluster):
+    cluster.sql("CREATE ROLE readers; CREATE ROLE ann IN ROLE readers; GRANT SELECT ON item TO readers")
+    session = Session(cluster, "SET ROLE ann")
+    owner = session.other.connect().cursor()
+    for changes, expected, undo in [
+            (["REVOKE readers FROM ann"], "42501", "GRANT readers TO ann"),
+            (["BEGIN; REVOKE SELECT ON item FROM readers", "PREPARE TRANSACTION 'r'", "COMMIT PREPARED 'r'"], "42501",
+             "GRANT SELECT ON item TO readers"),
+            (["ALTER TABLE item ENABLE ROW LEVEL SECURITY"], [], "CREATE POLICY low ON item USING (n < 5)"),
+            (["ALTER TABLE item ALTER id TYPE bigint USING id + 1"], [],
+             "INSERT INTO item VALUES (1, 1)")]:
+        for change in changes:
+            session.await_lease()
+            owner.execute(change)
+        equal(session.run(READ), expected)
+        owner.execute(undo)
+        equal(session.run(READ), [(1,)])
