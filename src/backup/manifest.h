@@ -16,8 +16,8 @@ namespace aerolith {
 struct LayerFile {
     /// "FILE", or "FILE@n" for the layer at byte offset n of a file that holds several layers.
     std::string name;
-    std::string checksum;     ///< SHA-256 of the stored bytes
-    std::uint64_t bytes = 0;  ///< stored size
+    std::string checksum;           ///< SHA-256 of the stored bytes
+    std::uint64_t bytes = 0;        ///< stored size
     std::uint64_t plain_bytes = 0;  ///< size before compression
 
     std::string file() const { return name.substr(0, name.find('@')); }

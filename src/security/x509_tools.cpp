@@ -91,7 +91,8 @@ Result<CertificatePair> pem_pair(X509* certificate, EVP_PKEY* key) {
 Status write_new_file(const std::string& path, const std::string& text, int mode) {
     int file = open(path.c_str(), O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, mode);
     if (file < 0 && errno == EEXIST) {
-        return error(SqlState::kDuplicateObject, "file \"{}\" already exists", path).hint("Remove the file first, or specify a different path.");
+        return error(SqlState::kDuplicateObject, "file \"{}\" already exists", path)
+            .hint("Remove the file first, or specify a different path.");
     }
     if (file < 0)
         return error(SqlState::kIoError, "could not create file \"{}\": {}", path,

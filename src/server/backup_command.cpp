@@ -11,7 +11,16 @@ namespace aerolith {
 namespace {
 
 constexpr const char* kBackupFooter =
-    "The server does the work: paths refer to its machine, and S3 credentials come from its environment.\n" "Backups are incremental unless --full is given. Restore into a node with a new data directory.\n" "\n" "Examples:\n" "  aerolith backup file:///srv/backups --keep 14\n" "  aerolith backup s3://bucket/db --passphrase-file /etc/aerolith/passphrase\n" "  aerolith backup file:///srv/backups --list\n" "  aerolith restore file:///srv/backups --port 6000";
+    "The server does the work: paths refer to its machine, and S3 credentials come from its "
+    "environment.\n"
+    "Backups are incremental unless --full is given. Restore into a node with a new data "
+    "directory.\n"
+    "\n"
+    "Examples:\n"
+    "  aerolith backup file:///srv/backups --keep 14\n"
+    "  aerolith backup s3://bucket/db --passphrase-file /etc/aerolith/passphrase\n"
+    "  aerolith backup file:///srv/backups --list\n"
+    "  aerolith restore file:///srv/backups --port 6000";
 
 struct BackupRequest {
     NodeClientOptions client;
@@ -75,11 +84,13 @@ Status run_backup_request(const BackupRequest& request) {
     const NodeClient::Rows backups = TRY(work.get());
     const auto megabytes = [](const std::string& bytes) { return std::stod(bytes) / (1 << 20); };
     for (const std::vector<std::string>& row : backups)
-        fmt::print("{}{}: {} entries in {:.1f} MB, {:.1f} MB of them new in this backup; covers commits until {}\n",
-                   request.restores   ? "restored "
-                   : request.verifies ? "verified "
-                                      : "",
-                   row[0], row[2], megabytes(row[3]), megabytes(row[4]), row[5]);
+        fmt::print(
+            "{}{}: {} entries in {:.1f} MB, {:.1f} MB of them new in this backup; covers commits "
+            "until {}\n",
+            request.restores   ? "restored "
+            : request.verifies ? "verified "
+                               : "",
+            row[0], row[2], megabytes(row[3]), megabytes(row[4]), row[5]);
     return {};
 }
 
@@ -87,21 +98,26 @@ CLI::App* add_repository_command(CLI::App& app, const char* name, const char* su
                                  const std::shared_ptr<BackupRequest>& request, int& exit_code) {
     CLI::App* command = app.add_subcommand(name, summary);
     command->footer(kBackupFooter);
-    command->add_option("repository", request->repository, "Backup location: file:///path or s3://bucket/prefix")
+    command
+        ->add_option("repository", request->repository,
+                     "Backup location: file:///path or s3://bucket/prefix")
         ->required();
     command->add_option("--passphrase-file", request->passphrase_file,
                         "File on the server whose first line is the encryption passphrase");
-    command->add_option(
-        "--key-file", request->key_file,
-        "File on the server with the Ed25519 key that signs the backups; the public key is enough to restore or verify");
+    command->add_option("--key-file", request->key_file,
+                        "File on the server with the Ed25519 key that signs the backups; the "
+                        "public key is enough to restore or verify");
     command
-        ->add_option("--only-database", request->databases,
-                     "Include only these databases (comma-separated) and the roles, not the whole cluster")
+        ->add_option(
+            "--only-database", request->databases,
+            "Include only these databases (comma-separated) and the roles, not the whole cluster")
         ->delimiter(',')
         ->allow_extra_args(false);
-    command->add_option("--backup", request->backup, "Name of the backup to restore or verify (default: the newest)");
+    command->add_option("--backup", request->backup,
+                        "Name of the backup to restore or verify (default: the newest)");
     command->add_option("--until", request->until,
-                        "Target time for point-in-time recovery or verification, such as '2026-12-27 03:15:00+01' (default: the end of the commit archive)");
+                        "Target time for point-in-time recovery or verification, such as "
+                        "'2026-12-27 03:15:00+01' (default: the end of the commit archive)");
     add_client_options(*command, request->client);
     command->callback([request, &exit_code] {
         Status done = run_backup_request(*request);
@@ -119,13 +135,19 @@ void add_backup_commands(CLI::App& app, int& exit_code) {
     CLI::App* backup = add_repository_command(
         app, "backup", "Back up a running cluster, or list or verify its backups", request,
         exit_code);
-    backup->add_flag("--full", request->is_full, "Take a full backup instead of an incremental one");
+    backup->add_flag("--full", request->is_full,
+                     "Take a full backup instead of an incremental one");
     backup->add_flag("--take-over", request->takes_over,
                      "Use a location that has backups of another cluster, and let them expire");
-    backup->add_option("--keep", request->kept, "Number of backups to keep; older ones are deleted after this backup")
+    backup
+        ->add_option("--keep", request->kept,
+                     "Number of backups to keep; older ones are deleted after this backup")
         ->check(CLI::PositiveNumber);
-    auto* list = backup->add_flag("--list", request->lists, "List the existing backups instead of taking one");
-    backup->add_flag("--verify", request->verifies, "Read and check an existing backup instead of taking one")
+    auto* list = backup->add_flag("--list", request->lists,
+                                  "List the existing backups instead of taking one");
+    backup
+        ->add_flag("--verify", request->verifies,
+                   "Read and check an existing backup instead of taking one")
         ->excludes(list)
         ->excludes("--only-database");
     list->excludes("--only-database");

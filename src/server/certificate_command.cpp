@@ -63,7 +63,8 @@ Status make_authority(const AuthorityOptions& options) {
     TRY(write_certificate(pair, certificate, key));
     fmt::print(
         "certificate  {}\nkey          {}\nSHA-256      {}\n\n"
-        "Anyone who has ca.key can add nodes to the cluster. Do not store it on the nodes.\n" "Next, create a certificate for each node:\n"
+        "Anyone who has ca.key can add nodes to the cluster. Do not store it on the nodes.\n"
+        "Next, create a certificate for each node:\n"
         "  aerolith cert node --ca {} --node 1 --out DATA/cluster\n",
         certificate, key, pair.fingerprint, options.directory);
     return {};
@@ -121,8 +122,8 @@ void add_authority_command(CLI::App& parent, int& exit_code) {
 
 void add_node_command(CLI::App& parent, int& exit_code) {
     auto options = std::make_shared<NodeCertificateOptions>();
-    CLI::App* command =
-        parent.add_subcommand("node", "Create the key and certificate with which a node authenticates to other nodes");
+    CLI::App* command = parent.add_subcommand(
+        "node", "Create the key and certificate with which a node authenticates to other nodes");
     command
         ->add_option("--ca", options->authority_directory,
                      "Directory that contains the cluster's ca.crt and ca.key")
@@ -132,7 +133,8 @@ void add_node_command(CLI::App& parent, int& exit_code) {
         ->required();
     command
         ->add_option("--out", options->directory,
-                     "Output directory for ca.crt, node.crt and node.key; the node reads them from DATA/cluster")
+                     "Output directory for ca.crt, node.crt and node.key; the node reads them from "
+                     "DATA/cluster")
         ->capture_default_str();
     add_days_option(*command, options->days);
     run_with(*command, options, exit_code, make_node);
@@ -144,7 +146,8 @@ void add_certificate_command(CLI::App& app, int& exit_code) {
     auto options = std::make_shared<CertificateOptions>();
     CLI::App* command = app.add_subcommand(
         "cert", "Create a self-signed TLS certificate, or the certificates of a cluster");
-    command->add_option("--out", options->directory, "Output directory for server.crt and server.key")
+    command
+        ->add_option("--out", options->directory, "Output directory for server.crt and server.key")
         ->capture_default_str();
     command
         ->add_option("--name", options->request.names,

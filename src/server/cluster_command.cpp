@@ -7,6 +7,7 @@
 #include "server/client_options.h"
 #include "server/cluster/cluster_report.h"
 #include "server/cluster/node_setup.h"
+#include "server/cluster/repair_report.h"
 #include "server/commands.h"
 #include "server/replication_option.h"
 #include "server/report.h"
@@ -53,6 +54,15 @@ constexpr const char* kDecommissionFooter =
     "\n"
     "Example:\n"
     "  aerolith cluster decommission --node 2 --host /srv/db --port 5433";
+
+constexpr const char* kRepairFooter =
+    "Use this when a commit group is down and its missing nodes are permanently lost. The command\n"
+    "removes these nodes, rebuilds each group from a surviving replica, checks the affected\n"
+    "indexes and foreign keys, and reports which commits may be missing. All other nodes must be\n"
+    "running. If the command is interrupted, repeat it. It exits with status 1 if a check fails.\n"
+    "\n"
+    "Example:\n"
+    "  aerolith cluster repair --lost-nodes 5,6 --host /srv/db --port 5433";
 
 constexpr const char* kCheckStopFooter =
     "Exits with status 0 if all rows stay available while the node is stopped. Otherwise prints\n"
@@ -278,6 +288,21 @@ void add_recover_command(CLI::App& parent, int& exit_code) {
     run_command(*command, exit_code, [options] { return run_recover(*options); });
 }
 
+void add_repair_command(CLI::App& parent, int& exit_code) {
+    auto options = std::make_shared<NodeClientOptions>();
+    auto lost = std::make_shared<std::vector<std::uint64_t>>();
+    CLI::App* command = parent.add_subcommand(
+        "repair", "Rebuild the commit groups that have lost a majority of their nodes");
+    command->footer(kRepairFooter);
+    command
+        ->add_option("--lost-nodes", *lost,
+                     "Numbers of the nodes that are permanently lost, separated by commas")
+        ->delimiter(',')
+        ->required();
+    add_client_options(*command, *options);
+    run_command(*command, exit_code, [options, lost] { return repair_cluster(*options, *lost); });
+}
+
 struct NodeCommand {
     const char *name, *summary, *footer;
     Status (*run)(const NodeClientOptions& options, std::uint64_t node);
@@ -322,6 +347,7 @@ void add_cluster_command(CLI::App& app, int& exit_code) {
     add_init_command(*command, exit_code);
     add_join_command(*command, exit_code);
     add_status_command(*command, exit_code);
+    add_repair_command(*command, exit_code);
     add_recover_command(*command, exit_code);
     for (const NodeCommand& words : kNodeCommands) add_node_command(*command, exit_code, words);
 }

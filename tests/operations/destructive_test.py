@@ -198,8 +198,7 @@ def test_init_join_and_recover(_):
     for command, directory in (init, member.data), (join, WORK / "joining"):
         rejected("is not empty", *command, unrelated)
         killed(0, *command, directory)
-        assert not (directory / "cluster/node.conf").exists()
-        shutil.rmtree(directory / "cluster", ignore_errors=True)
+        assert not (directory / "cluster").exists()
         run(BINARY, *command, directory)
         for repeated in init, join:
             rejected("already belongs to a cluster node", *repeated, directory, unchanged=directory)

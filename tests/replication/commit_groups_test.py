@@ -1,14 +1,16 @@
 """Tests a cluster with --commit-groups; see docs/internals/cross-group-commit.md."""
 import contextlib
+import signal
 import threading
 
 import psycopg2
 
-from servers import HANG_TIMEOUT, WORK, Cluster, equal, is_failover_error, run_tests, wait_until
+from point_statements import *  # its tests run first
+from servers import HANG_TIMEOUT, WORK, Cluster, Node, equal, is_failover_error, run_tests, wait_until
 
 
 def wait_for_balanced_leaders(cluster):
-    """Waits for the leadership transfers that follow a start. During a shard move, a transfer can cause 40001."""
+    """Waits for the leadership transfers that follow a start."""
     for node in cluster.nodes:
         node.wait_for("SELECT count(*) - count(leader), count(DISTINCT leader) FROM aerolith.raft_groups", [(0, 3)])
 
@@ -42,7 +44,7 @@ def test_colocated_tables_and_indexes_share_groups(cluster):
 
 def test_a_move_keeps_history_and_locks(cluster):
     one, two, three = cluster.nodes
-    one.sql("CREATE TABLE item (id int PRIMARY KEY, n int, filler text)",
+    one.sql("DROP TABLE IF EXISTS item", "CREATE TABLE item (id int PRIMARY KEY, n int, filler text)",
             "INSERT INTO item SELECT n, 1, repeat('x', 500) FROM generate_series(1, 2000) n")
     reader = two.connect().cursor()
     reader.execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
@@ -98,36 +100,35 @@ def test_an_update_locks_only_the_row_that_it_changes(cluster):
 
 
 def test_a_transaction_without_writes_notices_lost_locks(cluster):
-    last_leader = "SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1"
-    number = wait_until(lambda: cluster.value(last_leader), "a group leader")
-    leader, gateway = cluster.nodes[number - 1], cluster.nodes[number % 3]
+    leader = wait_until(lambda: cluster.value("SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1"))
+    gateway, other = cluster.nodes[leader % 3], cluster.nodes[leader - 1]
     holder = gateway.connect().cursor()
     holder.execute("BEGIN; SELECT FROM account FOR UPDATE")
-    leader.kill()
-    gateway.wait_for("""WITH changed AS (UPDATE account SET balance = 100
+    gateway.process.send_signal(signal.SIGSTOP)
+    other.wait_for("""WITH changed AS (UPDATE account SET balance = 100
         WHERE id IN (SELECT id FROM account FOR UPDATE SKIP LOCKED) RETURNING 1) SELECT count(*) > 0 FROM changed""")
+    gateway.process.send_signal(signal.SIGCONT)
     try:
         holder.execute("COMMIT")
         raise AssertionError("the transaction has committed")
     except psycopg2.Error as error:
         equal(error.pgcode, "40001")
-    leader.start()
     # The next test needs all nodes, and all rows unlocked.
-    leader.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
+    gateway.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
 
 
-def test_a_shutdown_keeps_row_locks(cluster):
-    wait_for_balanced_leaders(cluster)
-    number = wait_until(lambda: cluster.value("SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1"),
-                        "a group leader")
-    leader, gateway = cluster.nodes[number - 1], cluster.nodes[number % 3]
-    holder = gateway.connect().cursor()
-    holder.execute("BEGIN; SELECT FROM account FOR UPDATE")
-    leader.stop()
-    equal(gateway.sql("SELECT id FROM account FOR UPDATE SKIP LOCKED"), [])
-    holder.execute("COMMIT")
-    leader.start()
-    leader.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
+def test_a_shutdown_and_a_crash_keep_row_locks(cluster):
+    for end in Node.stop, Node.kill:
+        wait_for_balanced_leaders(cluster)
+        number = wait_until(lambda: cluster.value("SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1"))
+        leader, gateway, other = (cluster.nodes[(number + i) % 3] for i in (-1, 0, 1))
+        holder = gateway.connect().cursor()
+        holder.execute("BEGIN; SELECT FROM account FOR UPDATE")
+        end(leader)
+        equal(other.sql("SELECT id FROM account FOR UPDATE SKIP LOCKED"), [])
+        holder.execute("UPDATE account SET balance = 100; COMMIT")
+        leader.start()
+        leader.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
 
 
 def test_transaction_id_snapshots_agree_with_the_rows(cluster):

@@ -1,9 +1,6 @@
-"""Tests that a plain table on six nodes gets three copies, and is split and moved when it is busy."""
-import contextlib
+"""Tests that a plain table on six nodes gets three copies, and that tables spread by load and by size."""
 import random
 import time
-
-from psycopg2.errors import SerializationFailure
 
 from servers import Cluster, equal, run_tests, wait_until
 
@@ -23,9 +20,8 @@ def test_a_busy_table_spreads_over_the_groups(cluster):
 
     def has_spread():
         nonlocal updates
-        with contextlib.suppress(SerializationFailure):  # a leadership transfer during a move
-            cluster.sql(f"UPDATE item SET n = n + 1 WHERE id IN {tuple(random.sample(range(1, 1001), 50))}")
-            updates += 50
+        cluster.sql(f"UPDATE item SET n = n + 1 WHERE id IN {tuple(random.sample(range(1, 1001), 50))}")
+        updates += 50
         time.sleep(0.2)  # limits the load
         return cluster.sql(PLACES) == [(6, True)]
 
@@ -43,6 +39,16 @@ def test_follower_reads_obey_the_maximum_staleness(cluster):
         cluster.sql(f"UPDATE item SET n = {value}")
         reader.execute("SELECT DISTINCT n FROM item")
         equal(reader.fetchall(), [(value,)])
+
+
+def test_many_small_tables_spread_by_size(cluster):
+    cluster.sql("DROP TABLE item", """DO $$ BEGIN FOR i IN 1..40 LOOP
+        EXECUTE format('CREATE TABLE small%s AS SELECT n, md5(random()::text) FROM generate_series(1, 1500) n', i);
+        END LOOP; END $$""")
+    cluster.wait_for("""SELECT count(*) = 2 AND min(tables) >= 15 AND sum(tables) = 40 FROM (SELECT count(*) AS tables
+        FROM aerolith.relation_groups WHERE relation::text ~ '^small' GROUP BY consensus_group) AS each""")
+    everything = " UNION ALL ".join(f"TABLE small{i}" for i in range(1, 41))
+    equal(cluster.nodes[-1].value(f"SELECT count(*) FROM ({everything}) AS rows"), 60000)
 
 
 run_tests(Cluster(6, "--shard-writes=10"))

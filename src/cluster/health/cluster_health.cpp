@@ -123,8 +123,8 @@ Status ClusterHealth::check_decommission(RaftNode node) const {
                                     group_name(group),
                                     node_list(nodes_except(group.voters, group.live))))
                 .hint(
-                    "Start those nodes, and keep their data directories. If they are lost, see \"A "
-                    "commit group is down\" in the runbook.");
+                    "Start those nodes, and keep their data directories. If they are lost, see "
+                    "`aerolith cluster repair --help`.");
         const std::set<RaftNode> copies = nodes_except(group.voters, group.witnesses);
         if (group.id == kSystemGroup || !copies.contains(node)) continue;
         std::set<RaftNode> remaining = group.eligible;

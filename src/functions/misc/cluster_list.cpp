@@ -44,6 +44,17 @@ constexpr FunctionSpec kClusterFunctions[] = {
     volatile_(internal(15114, "aerolith.check_stop(bigint) -> void",
                        strict_catalog_kernel<"aerolith.check_stop">,
                        "Raises an error if stopping the node would make some rows unavailable.")),
+    volatile_(
+        internal(15115, "aerolith.repair_groups(bigint[]) -> void",
+                 strict_catalog_kernel<"aerolith.repair_groups">,
+                 "Gives up lost nodes, and rebuilds their commit groups from surviving replicas.")),
+    volatile_(internal(15116, "aerolith.check_relation(regclass) -> void",
+                       strict_catalog_kernel<"aerolith.check_relation">,
+                       "Raises an error if a table's rows are unreadable, or a B-tree index does "
+                       "not match them.")),
+    volatile_(internal(15117, "aerolith.check_foreign_key(regclass, name) -> void",
+                       strict_catalog_kernel<"aerolith.check_foreign_key">,
+                       "Raises an error if a row of the table violates the named foreign key.")),
     volatile_(internal(15103, "aerolith.last_commit() -> bigint",
                        catalog_kernel<"aerolith.last_commit">,
                        "Log position of this session's last write transaction.")),

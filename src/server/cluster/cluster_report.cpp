@@ -163,6 +163,17 @@ void print_advice(const NodeRow& node, const std::vector<GroupRow>& groups) {
     }
 }
 
+void print_repair_advice(const std::vector<NodeRow>& nodes) {
+    std::vector<std::string> missing;
+    for (const NodeRow& node : nodes)
+        if (!node.connected && node.role != "leaving") missing.push_back(node.node);
+    if (missing.empty()) return;
+    fmt::print(
+        "Only if their disks are permanently lost, give up these nodes and the last commits with\n"
+        "  aerolith cluster repair --lost-nodes {}\n",
+        fmt::join(missing, ","));
+}
+
 Status print_health(const NodeClientOptions& options, NodeClient& client) {
     const std::vector<NodeRow> nodes = TRY(ask_for_nodes(client));
     const std::vector<GroupRow> groups = TRY(ask_for_groups(client));
@@ -179,6 +190,7 @@ Status print_health(const NodeClientOptions& options, NodeClient& client) {
     if (std::ranges::none_of(nodes, &NodeRow::is_leader))
         fmt::print("The queried node currently knows of no leader.\n");
     for (const NodeRow& node : nodes) print_advice(node, groups);
+    if (!weakest.tolerance) print_repair_advice(nodes);
     return {};
 }
 

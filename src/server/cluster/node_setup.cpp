@@ -2,6 +2,8 @@
 
 #include <sys/stat.h>
 
+#include <filesystem>
+
 #include "security/cluster_certificate.h"
 #include "txn/node/data_directory.h"
 
@@ -10,6 +12,7 @@ namespace aerolith {
 namespace {
 
 constexpr int kIdentityDays = 3650;
+constexpr const char* kUnfinishedSetup = "setup.unfinished";
 
 /// Locks the directory, so that no server can start in it during the setup.
 Result<std::unique_ptr<DirectoryLock>> hold_directory(Disk& disk, const std::string& path) {
@@ -29,7 +32,7 @@ Result<std::unique_ptr<DirectoryLock>> hold_directory(Disk& disk, const std::str
 
 Status check_empty(Disk& disk, const std::string& path) {
     for (const std::string& name : TRY(disk.list(path))) {
-        if (name == "lock" || name == "lost+found") continue;
+        if (name == "lock" || name == "lost+found" || name == kUnfinishedSetup) continue;
         return error(SqlState::kObjectNotInPrerequisiteState, "directory \"{}\" is not empty", path)
             .hint("Choose a directory that is empty or does not exist yet.");
     }
@@ -60,21 +63,27 @@ Result<CertificatePair> make_or_read_authority(Disk& disk, const NodeSetup& setu
         .hint("Choose another directory with --ca.");
 }
 
-/// Writes the configuration last, because it marks the directory as a cluster node.
+/// Moves the identity into place in one step, so that an interrupted command can be repeated.
 Status write_identity(Disk& disk, const NodeSetup& setup, const CertificatePair& authority,
                       bool founder) {
-    const NodeIdentity identity(setup.data_directory);
+    const std::string unfinished = setup.data_directory + "/" + kUnfinishedSetup;
+    std::error_code ignored;  // the writes below fail if a file remains
+    std::filesystem::remove_all(unfinished, ignored);
+    const NodeIdentity identity(unfinished);
     CertificatePair pair = TRY(make_node_certificate(authority, setup.node, kIdentityDays));
     TRY(disk.create_directories(identity.directory()));
     TRY(write_certificate(pair, identity.certificate_file(), identity.key_file()));
     TRY(disk.replace_file(identity.authority_file(), authority.certificate_pem));
-    return identity.write(disk, {setup.cluster,
-                                 setup.node,
-                                 founder,
-                                 setup.listen,
-                                 setup.peers,
-                                 {setup.replication},
-                                 setup.labels});
+    TRY(identity.write(disk, {setup.cluster,
+                              setup.node,
+                              founder,
+                              setup.listen,
+                              setup.peers,
+                              {setup.replication},
+                              setup.labels}));
+    TRY(disk.rename(identity.directory(), NodeIdentity(setup.data_directory).directory()));
+    std::filesystem::remove(unfinished, ignored);
+    return disk.sync_directory(setup.data_directory);
 }
 
 }  // namespace

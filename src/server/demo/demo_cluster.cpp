@@ -102,7 +102,9 @@ Status check_demo_node(Disk& disk, const std::string& directory) {
 Status check_ports(const DemoCluster& cluster) {
     for (const DemoNode& node : cluster.nodes)
         if (free_port(node.port) == 0)
-            return error(SqlState::kSystemError, "could not listen on port {}: it is in use or not permitted", node.port).hint("Choose other ports with --port.");
+            return error(SqlState::kSystemError,
+                         "could not listen on port {}: it is in use or not permitted", node.port)
+                .hint("Choose other ports with --port.");
     return {};
 }
 
@@ -115,7 +117,12 @@ Result<Replication> choose_replication(Disk& disk, const DemoNode& node,
     const NodeConfiguration configuration = TRY(identity.read(disk));
     const Replication& now = configuration.replication;
     if (!options.replication || *options.replication == now.mode) return now;
-    return error(SqlState::kInvalidParameterValue, "cannot change the replication mode with --replication: node {} already uses \"{}\"", node.number, name_of(now.mode)).hint(fmt::format("Start the cluster without --replication, then run ALTER CLUSTER SET replication TO {}.",
+    return error(
+               SqlState::kInvalidParameterValue,
+               "cannot change the replication mode with --replication: node {} already uses \"{}\"",
+               node.number, name_of(now.mode))
+        .hint(fmt::format("Start the cluster without --replication, then run ALTER CLUSTER SET "
+                          "replication TO {}.",
                           name_of(*options.replication)));
 }
 

@@ -4,6 +4,8 @@
 #include "session/catalog_functions/list.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/cluster_node_receipts.h"
+#include "txn/node/repair_groups.h"
+#include "types/array/array.h"
 #include "types/type_info.h"
 
 namespace aerolith {
@@ -57,6 +59,23 @@ Result<Value> remove_node(CatalogView& session, const std::vector<Value>& argume
     const RaftNode node = TRY(node_number(arguments[0]));
     TRY(cluster->administration().remove_node(node, &session.cancel_token(),
                                               [](const std::string&) {}));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> repair_lost_groups(StatementContext& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    std::set<RaftNode> lost;
+    const ArrayView nodes(arguments[0].as<std::string_view>());
+    for (ArrayView::Cursor each = nodes.elements(); each.next();) {
+        if (each.is_null())
+            return Error(SqlState::kNullValueNotAllowed,
+                         "the list of lost nodes must not contain nulls");
+        lost.insert(TRY(node_number(
+            Value::of<std::int64_t>({type_oid::kInt8}, each.datum().as<std::int64_t>()))));
+    }
+    TRY(repair_groups(
+        *cluster, session.storage().store(), lost, session.cancel_token(),
+        [&](const std::string& progress) { session.notice(Severity::kNotice, progress); }));
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
@@ -173,6 +192,7 @@ constexpr CatalogFunction kClusterCalls[] = {
     {"aerolith.drain_node", drain_node},
     {"aerolith.remove_node", remove_node},
     {"aerolith.check_stop", change_node<&ClusterAdministration::check_stop>},
+    {"aerolith.repair_groups", repair_lost_groups},
     {"aerolith.resume_node", change_node<&ClusterAdministration::resume_node>},
     {"aerolith.quarantine_node", change_node<&ClusterAdministration::quarantine_node>},
     {"aerolith.end_quarantine", change_node<&ClusterAdministration::end_quarantine>},

@@ -1,8 +1,10 @@
-// Verifies a B-tree index for the amcheck extension. Compares order-independent checksums of the stored entries and of
-// the entries that the rows should have, so that it needs neither a sort nor memory.
+// Verifies indexes and foreign keys, for the amcheck extension and after a repair. For a B-tree index, it compares
+// order-independent checksums of the stored and the expected entries, and so needs neither a sort nor memory.
 #include "catalog/toast_tables.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
+#include "ddl/tables/referencing.h"
+#include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/index_writer.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
@@ -96,7 +98,41 @@ Result<Value> bt_index_check(Backend& session, const std::vector<Value>& argumen
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 
-constexpr CatalogFunction kIndexCheckCalls[] = {{"bt_index_check", bt_index_check}};
+/// Locks the table, and returns its newest descriptor.
+Result<RelationPtr> table_to_check(Oid oid, Backend& session) {
+    TRY(session.transaction().lock_relation(oid, RelationLockMode::kAccessShare));
+    RelationPtr table = TRY(session.catalog_state().newest_relation(oid));
+    if (table && table->storage != 0) return table;
+    return error(SqlState::kWrongObjectType, "\"{}\" does not store rows",
+                 session.eval().relation_name(oid));
+}
+
+Result<Value> check_relation(Backend& session, const std::vector<Value>& arguments) {
+    if (!session.catalog().relation(oid_at(arguments, 0)))
+        return bt_index_check(session, arguments);
+    const RelationPtr table = TRY(table_to_check(oid_at(arguments, 0), session));
+    const ScopedRoleSwitch owner(table->owner, session);
+    TRY(scan_rows(table, session, [](const Chunk&, const std::string_view*) { return Status(); }));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> check_foreign_key(Backend& session, const std::vector<Value>& arguments) {
+    const RelationPtr table = TRY(table_to_check(oid_at(arguments, 0), session));
+    const auto name = arguments[1].as<std::string_view>();
+    for (std::size_t i = 0; i < table->constraints.size(); ++i) {
+        if (table->constraints[i].kind != 'f' || table->constraints[i].name != name) continue;
+        const ScopedRoleSwitch owner(table->owner, session);
+        TRY(verify_foreign_key(foreign_key_use(table, i, session.catalog()),
+                               session.internal_queries(), session.eval().format()));
+        return Value::of<std::string_view>({type_oid::kVoid}, "");
+    }
+    return error(SqlState::kUndefinedObject, "foreign key \"{}\" for table \"{}\" does not exist",
+                 name, table->name);
+}
+
+constexpr CatalogFunction kIndexCheckCalls[] = {{"bt_index_check", bt_index_check},
+                                                {"aerolith.check_relation", check_relation},
+                                                {"aerolith.check_foreign_key", check_foreign_key}};
 
 }  // namespace
 

@@ -1,5 +1,6 @@
 #include <fmt/ranges.h>
 
+#include "cluster/commands/set_group_repairs.h"
 #include "cluster/health/cluster_health.h"
 #include "session/system_view_context.h"
 #include "sysviews/aerolith/shown_keys.h"
@@ -7,6 +8,7 @@
 #include "sysviews/sources.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/node/cluster_node.h"
+#include "types/datetime/epoch.h"
 
 namespace aerolith {
 
@@ -75,6 +77,31 @@ Status produce_relation_groups(SystemViewContext& context, const VirtualTable::E
             for (const RaftNode witness : group->witnesses) nodes.erase(witness);
             set_group_state(row, *group);
             TRY(row.set("relation", relation).set("nodes", node_array(nodes)).emit());
+        }
+    }
+    return {};
+}
+
+Status produce_repaired_relations(SystemViewContext& context, const VirtualTable::Emit& emit) {
+    RowBuilder row("aerolith", "repaired_relations", emit);
+    const std::map<std::string, Oid> relations = relations_by_prefix(context.session.catalog());
+    for (const GroupRepair& repair : TRY(read_group_repairs(context.session.storage().store()))) {
+        std::map<Oid, bool> has_lost_ranges;
+        for (const auto& [prefix, relation] : relations) {
+            const KeySpan keys = KeySpan::of_prefix(prefix);
+            if (repair.keys.first_within(keys))
+                has_lost_ranges[relation] |= repair.missing_keys.first_within(keys).has_value();
+        }
+        for (const auto& [relation, is_lost] : has_lost_ranges) {
+            if (repair.complete_through != Timestamp())
+                row.set("complete_through",
+                        repair.complete_through.wall_micros() - kUnixMicrosAt2000);
+            TRY(row.set("relation", relation)
+                    .set("consensus_group", repair.group)
+                    .set("lost_nodes", node_array(repair.lost))
+                    .set("survivor", repair.survivor)
+                    .set("has_lost_ranges", is_lost)
+                    .emit());
         }
     }
     return {};

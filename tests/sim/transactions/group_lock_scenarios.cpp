@@ -7,7 +7,8 @@ namespace {
 
 class LockScripts {
   public:
-    explicit LockScripts(std::uint64_t seed) : cluster_(seed, kNodes, 2) {
+    explicit LockScripts(std::uint64_t seed)
+        : cluster_(seed, kNodes, 2, GroupGuard::kNone, ReplicationMode::kCrash) {
         cluster_.move_leader(kSystemGroup, kOracle);
         cluster_.move_leader(kGroupA, kLeaderA);
         cluster_.move_leader(kGroupB, kLeaderB);

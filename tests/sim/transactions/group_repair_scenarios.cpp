@@ -8,7 +8,9 @@ namespace {
 
 class RepairScript {
   public:
-    explicit RepairScript(std::uint64_t seed) : cluster_(seed, kNodes, 2), lags_(seed % 2 == 0) {}
+    explicit RepairScript(std::uint64_t seed)
+        : cluster_(seed, kNodes, 2, GroupGuard::kNone, ReplicationMode::kCrash),
+          lags_(seed % 2 == 0) {}
     const std::string& failure() const { return cluster_.failure(); }
 
     void run() {

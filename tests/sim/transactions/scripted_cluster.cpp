@@ -5,12 +5,13 @@
 namespace aerolith::sim {
 
 ScriptedCluster::ScriptedCluster(std::uint64_t seed, RaftNode nodes, std::uint32_t groups,
-                                 GroupGuard disabled)
+                                 GroupGuard disabled, std::optional<ReplicationMode> mode)
     : ReplicaStory(seed),
       layout_{groups},
       disabled_(disabled),
       peers_(scheduler_, random_, network_, nodes) {
     set_count(nodes);
+    if (mode) set_replication({*mode});
     scheduler_.waiting_services = {"gateway", "leader", "rows", "groups"};
     // Otherwise the heartbeats of a large cluster would saturate the one simulated processor.
     if (nodes > 9) scheduler_.max_task_nanos = 20'000 / nodes;

@@ -19,8 +19,10 @@ class ScriptedCluster final : public ReplicaStory {
     using Task = std::shared_ptr<std::optional<Status>>;
 
     /// Starts the nodes, and gives each commit group a shard of kTable. Node 1 leads the system group.
+    /// Without a `mode`, the seed chooses one.
     ScriptedCluster(std::uint64_t seed, RaftNode nodes, std::uint32_t groups,
-                    GroupGuard disabled = GroupGuard::kNone);
+                    GroupGuard disabled = GroupGuard::kNone,
+                    std::optional<ReplicationMode> mode = {});
     ~ScriptedCluster() override;
 
     using ReplicaStory::fail, ReplicaStory::failure, ReplicaStory::leader, ReplicaStory::run_for;

@@ -5,6 +5,7 @@
 // transaction_sim --groups <first seed> <count>, --group-guards <count>: the same for commit groups.
 // transaction_sim --group-liar <first seed> <count>, --group-liar-guards <count>: commit groups in byzantine mode.
 // transaction_sim --group-scenarios <count>: scripted faults and message counts with commit groups.
+// transaction_sim --group-repair <count>: only the repair of a lost quorum, with so many seeds.
 // transaction_sim --group-scale: only the message counts and the loss of one quorum.
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
 // transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.

@@ -1,0 +1,102 @@
+"""Tests `aerolith cluster repair` on six nodes, after two of a commit group's three are lost."""
+import shutil
+
+from servers import BINARY, WORK, Cluster, Node, equal, run, run_tests, wait_until
+
+HEALTHY = "SELECT bool_and(state IN ('healthy', 'vacant')) FROM aerolith.group_health"
+
+
+def repair(node, *lost, status=0):
+    return run(BINARY, "cluster", "repair", "--lost-nodes", ",".join(map(str, lost)), "--host", WORK, "--port", node.port,
+               status=status)
+
+
+def voters_of(cluster, group):
+    return cluster.value(f"SELECT voters FROM aerolith.group_health WHERE consensus_group = {group}")
+
+
+class DamagedCluster(Cluster):
+    """The first commit group has `parent` and the indexes of `child`, and the second has the rows of `child`."""
+
+    def __init__(self):
+        super().__init__(6, timeout_scale=3)
+        self.wait_for("""SELECT count(*), count(DISTINCT node) FROM aerolith.group_health, unnest(voters) node
+            WHERE consensus_group > 1 AND state = 'healthy'""", [(6, 6)])
+        self.survivor, *self.lost = voters_of(self, 2)
+        self.observer = self.nodes[voters_of(self, 3)[0] - 1]
+        self.shop = self.observer.create_database("shop")
+        self.shop.sql("CREATE TABLE parent (id int PRIMARY KEY)",
+                      "CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent, tags int[])",
+                      "CREATE INDEX by_parent ON child (parent)", "CREATE INDEX by_tags ON child USING gin (tags)",
+                      "ALTER TABLE child SPLIT AT VALUES (1)", "CREATE ROLE plain")
+        self.shop.wait_for("""SELECT array_agg(consensus_group ORDER BY start_key) FROM aerolith.shards
+            WHERE relation = 'child'::regclass AND start_key > ''""", [3])
+        self.insert(1, 100)
+
+    def insert(self, first, last):
+        self.shop.sql(f"""INSERT INTO parent SELECT generate_series({first}, {last});
+            INSERT INTO child SELECT n, n, ARRAY[n] FROM generate_series({first}, {last}) n""")
+
+
+def test_a_healthy_cluster_is_not_repaired(cluster):
+    assert "is running" in repair(cluster.observer, *cluster.lost, status=1)
+    assert "node 9 is not in the cluster" in repair(cluster.observer, 9, status=1)
+    cluster.shop.fails("42501", "SET ROLE plain", "SELECT aerolith.repair_groups('{9}')")
+    cluster.shop.fails("42501", "SET ROLE plain", "SELECT aerolith.check_relation('parent')")
+    cluster.shop.fails("22023", "SELECT aerolith.repair_groups('{}')")
+
+
+def test_the_survivor_misses_commits_and_two_nodes_are_lost(cluster):
+    survivor = cluster.nodes[cluster.survivor - 1]
+    survivor.database("shop").wait_for("SET read_from = local; SELECT count(*) FROM parent", 100)
+    survivor.stop()
+    cluster.observer.wait_for(f"SELECT connected FROM aerolith.nodes WHERE node = {cluster.survivor}", False)
+    assert "loses no rows" in repair(cluster.observer, cluster.survivor, status=1)
+    cluster.insert(101, 110)
+    for number in cluster.lost:
+        cluster.nodes[number - 1].kill()
+    survivor.start(wait=False)
+    survivor.wait_for("SELECT state FROM aerolith.group_health WHERE consensus_group = 2", "down")
+    cluster.observer.wait_for("SELECT count(*) FROM aerolith.nodes WHERE connected", 4)
+    cluster.leader().wait_for("SELECT count(*) FROM aerolith.nodes WHERE connected", 4)
+    status = run(BINARY, "cluster", "status", "--host", WORK, "--port", cluster.observer.port)
+    assert f"repair --lost-nodes {cluster.lost[0]},{cluster.lost[1]}" in status, status
+    assert "or name it as lost too" in repair(cluster.observer, cluster.lost[0], status=1)
+
+
+def test_the_repair_reports_what_is_missing(cluster):
+    report = repair(cluster.observer, *cluster.lost, status=1)
+    print(report)
+    for line in ("Database shop", "table parent may lack", "index by_parent was rebuilt", "index by_tags was rebuilt",
+                 "PROBLEM with foreign key child_parent_fkey of public.child", "has left 1 problem"):
+        assert line.replace("table ", "table public.").replace("index ", "index public.") in report, line
+    equal(cluster.shop.sql("SELECT (SELECT count(*) FROM parent), count(*) FROM child"), [(100, 110)])
+    equal(cluster.shop.value("SET enable_seqscan = off", "SELECT count(*) FROM child WHERE parent > 100"), 10)
+    cluster.shop.sql("INSERT INTO parent SELECT generate_series(101, 110)")
+    assert "PROBLEM" not in repair(cluster.nodes[cluster.survivor - 1], *cluster.lost)
+
+
+def test_the_lost_nodes_cannot_return(cluster):
+    for number in cluster.lost:
+        cluster.nodes[number - 1].start(wait=False)
+    cluster.insert(111, 120)
+    for number in cluster.lost:
+        node = cluster.nodes[number - 1]
+        wait_until(lambda: "has been removed from the cluster" in node.log.read_text(), "the rejection")
+        node.kill()
+        shutil.rmtree(node.data)
+
+
+def test_the_repaired_cluster_tolerates_a_failure_and_is_backed_up(cluster):
+    cluster.observer.wait_for(HEALTHY)
+    cluster.observer.wait_for("SELECT count(*), min(fault_tolerance) FROM aerolith.nodes, aerolith.group_health WHERE consensus_group = 1", [(4, 1)])
+    cluster.nodes[cluster.survivor - 1].kill()
+    rows = "SELECT (SELECT count(*) FROM parent), count(*) FROM child"
+    cluster.shop.wait_for(rows, [(120, 120)])
+    cluster.observer.sql(f"BACKUP CLUSTER TO 'file://{WORK}/backup'")
+    restored = Node()
+    restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/backup'")
+    equal(restored.database("shop").sql(rows), [(120, 120)])
+
+
+run_tests(DamagedCluster())
