@@ -66,6 +66,7 @@ nav:
       - operations/monitoring.md
       - operations/slow-queries.md
       - operations/runbook.md
+      - operations/repair.md
       - operations/destructive-commands.md
       - operations/access.md
       - operations/security.md
