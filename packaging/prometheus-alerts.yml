@@ -32,6 +32,11 @@ groups:
         for: 30s
         labels: {severity: warning}
         annotations: {summary: "the clock of {{ $labels.instance }} is wrong by {{ $value }} s: check its time synchronization"}
+      - alert: AerolithNodeUnencrypted
+        expr: aerolith_encryption_enabled == 0 and on (job) aerolith_encryption_enabled == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations: {summary: "{{ $labels.instance }} stores plaintext, unlike other nodes: set its master key"}
       - alert: AerolithDiskLow
         expr: aerolith_disk_free_bytes / aerolith_disk_bytes < 0.1
         for: 5m

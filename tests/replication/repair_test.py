@@ -16,7 +16,7 @@ def voters_of(cluster, group):
 
 
 class DamagedCluster(Cluster):
-    """The first commit group has `parent` and the indexes of `child`, and the second has the rows of `child`."""
+    """The first commit group has the rows of `parent` and `note`. The second has `child` and the indexes of `note`."""
 
     def __init__(self):
         super().__init__(6, timeout_scale=3)
@@ -26,16 +26,20 @@ class DamagedCluster(Cluster):
         self.observer = self.nodes[voters_of(self, 3)[0] - 1]
         self.shop = self.observer.create_database("shop")
         self.shop.sql("CREATE TABLE parent (id int PRIMARY KEY)",
-                      "CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent, tags int[])",
-                      "CREATE INDEX by_parent ON child (parent)", "CREATE INDEX by_tags ON child USING gin (tags)",
-                      "ALTER TABLE child SPLIT AT VALUES (1)", "CREATE ROLE plain")
-        self.shop.wait_for("""SELECT array_agg(consensus_group ORDER BY start_key) FROM aerolith.shards
-            WHERE relation = 'child'::regclass AND start_key > ''""", [3])
+                      "CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent)",
+                      "ALTER TABLE child SPLIT AT VALUES (1000)",
+                      "CREATE TABLE note (id int PRIMARY KEY, topic int, tags int[])",
+                      "CREATE INDEX by_topic ON note (topic)", "CREATE INDEX by_tags ON note USING gin (tags)",
+                      "ALTER TABLE note SPLIT AT VALUES (1)", "CREATE ROLE plain")
+        self.shop.wait_for("""SELECT relation::text, array_agg(consensus_group ORDER BY start_key) FROM aerolith.shards
+            WHERE relation IN ('child'::regclass, 'note'::regclass) GROUP BY 1 ORDER BY 1""", [("child", [3, 2]), ("note", [3, 2])])
+        self.shop.wait_for("SELECT array_agg(consensus_group) FROM aerolith.relation_groups WHERE relation = 'by_topic'::regclass", [([3],)])
         self.insert(1, 100)
 
     def insert(self, first, last):
         self.shop.sql(f"""INSERT INTO parent SELECT generate_series({first}, {last});
-            INSERT INTO child SELECT n, n, ARRAY[n] FROM generate_series({first}, {last}) n""")
+            INSERT INTO child SELECT n, n FROM generate_series({first}, {last}) n;
+            INSERT INTO note SELECT n, n, ARRAY[n] FROM generate_series({first}, {last}) n""")
 
 
 def test_a_healthy_cluster_is_not_repaired(cluster):
@@ -67,11 +71,11 @@ def test_the_survivor_misses_commits_and_two_nodes_are_lost(cluster):
 def test_the_repair_reports_what_is_missing(cluster):
     report = repair(cluster.observer, *cluster.lost, status=1)
     print(report)
-    for line in ("Database shop", "table parent may lack", "index by_parent was rebuilt", "index by_tags was rebuilt",
+    for line in ("Database shop", "table parent may lack", "index by_topic was rebuilt", "index by_tags was rebuilt",
                  "PROBLEM with foreign key child_parent_fkey of public.child", "has left 1 problem"):
         assert line.replace("table ", "table public.").replace("index ", "index public.") in report, line
     equal(cluster.shop.sql("SELECT (SELECT count(*) FROM parent), count(*) FROM child"), [(100, 110)])
-    equal(cluster.shop.value("SET enable_seqscan = off", "SELECT count(*) FROM child WHERE parent > 100"), 10)
+    equal(cluster.shop.value("SET enable_seqscan = off", "SELECT count(*) FROM note WHERE topic > 90"), 10)
     cluster.shop.sql("INSERT INTO parent SELECT generate_series(101, 110)")
     assert "PROBLEM" not in repair(cluster.nodes[cluster.survivor - 1], *cluster.lost)
 

@@ -117,10 +117,14 @@ std::optional<std::size_t> GroupBalance::slice_to_split() const {
             if (loads_[i].bytes <= (largest ? loads_[*largest].bytes : min_split_bytes())) continue;
             const std::vector<std::uint64_t> pool = pool_of(unit);
             const std::uint64_t own = totals[assignment_.slices()[i].group].bytes;
+            // Halves that cannot move in the end would merge again.
+            std::uint64_t piece = loads_[i].bytes;
+            while (piece > min_split_bytes()) piece /= 2;
             const auto is_much_smaller = [&](std::uint64_t group) {
                 // A slice that could move as it is stays for its writes, and so would its halves.
                 const std::uint64_t gap = own - std::min(own, totals[group].bytes);
-                return gap > tolerated_gap(pool, totals) && gap <= load_of(unit).bytes * 3 / 2;
+                return gap > std::max(tolerated_gap(pool, totals), piece * 3 / 2) &&
+                       gap <= load_of(unit).bytes * 3 / 2;
             };
             if (std::ranges::any_of(pool, is_much_smaller)) largest = i;
         }

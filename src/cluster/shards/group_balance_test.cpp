@@ -98,6 +98,13 @@ TEST_CASE_FIXTURE(BalancedTables, "commit groups: a table that is too large to m
     CHECK(decide(&GroupBalance::mergeable_boundaries, key(1, "m")).empty());
 }
 
+TEST_CASE_FIXTURE(BalancedTables, "commit groups: no split yields halves that cannot move") {
+    load = {{key(1), {12}}, {key(2), {8}}};
+    rebalance();
+    CHECK(groups()[0] != groups()[1]);
+    CHECK_FALSE(decide(&GroupBalance::slice_to_split));
+}
+
 TEST_CASE_FIXTURE(BalancedTables, "commit groups: a move for size does not undo one for writes") {
     load = {{key(1), {900, 0}}, {key(2), {10, 80}}, {key(3), {10, 70}}};
     rebalance();

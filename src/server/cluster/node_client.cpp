@@ -25,17 +25,15 @@ Error failure_of(PGconn* connection, const PGresult* result) {
 
 Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
     const std::string port = std::to_string(options.port);
+    // A database's owner can set a search path with objects that would run as this user.
+    const std::string settings = std::string("-c search_path=pg_catalog,pg_temp") +
+                                 (options.reads_locally ? " -c read_from=local" : "");
     const char* const names[] = {
         "host",    "port", "user", "dbname", "application_name", "connect_timeout",
         "options", nullptr};
-    const char* const values[] = {options.host.c_str(),
-                                  port.c_str(),
-                                  options.user.c_str(),
-                                  options.database.c_str(),
-                                  "aerolith cluster",
-                                  "15",
-                                  options.reads_locally ? "-c read_from=local" : nullptr,
-                                  nullptr};
+    const char* const values[] = {
+        options.host.c_str(), port.c_str(), options.user.c_str(), options.database.c_str(),
+        "aerolith cluster",   "15",         settings.c_str(),     nullptr};
     NodeClient client(PQconnectdbParams(names, values, 0));
     PGconn* connection = client.connection_.get();
     if (PQstatus(connection) == CONNECTION_OK) return client;

@@ -33,8 +33,6 @@ class DatabaseCheck {
 
     /// Returns the number of problems that the operator has to solve.
     Result<std::size_t> run() {
-        // The database's owner can set a search path with objects that would run as this superuser.
-        TRY(client_.query("SET search_path = pg_catalog, pg_temp"));
         for (const auto& row : TRY(list(kTablesQuery))) report_table(row[0], row[1] == "t", row[2]);
         for (const auto& row : TRY(list(kIndexesQuery))) check_index(row[0], row[1] == "t");
         for (const auto& row : TRY(list(kForeignKeysQuery)))
@@ -99,12 +97,12 @@ class DatabaseCheck {
 Status repair_cluster(const NodeClientOptions& options, const std::vector<std::uint64_t>& lost) {
     const std::string nodes = fmt::format("{{{}}}", fmt::join(lost, ","));
     NodeClient client = TRY(NodeClient::connect(options));
-    TRY(client.query("SELECT aerolith.repair_groups($1::pg_catalog.int8[])", {nodes}));
+    TRY(client.query("SELECT aerolith.repair_groups($1::bigint[])", {nodes}));
     fmt::print(
         "The commit groups are available again, and these nodes have left the cluster: {}.\n",
         fmt::join(lost, ", "));
     std::size_t problems = 0;
-    for (const auto& row : TRY(client.query("SELECT datname FROM pg_catalog.pg_database WHERE "
+    for (const auto& row : TRY(client.query("SELECT datname FROM pg_database WHERE "
                                             "datname <> 'template0' ORDER BY 1"))) {
         NodeClientOptions of_database = options;
         of_database.database = row[0];

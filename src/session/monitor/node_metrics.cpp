@@ -136,6 +136,8 @@ void add_machine(Instance::Parts& parts, MetricList& list) {
              "Memory limit of the server process.");
     list.add("clock_offset", static_cast<std::uint64_t>(wall_clock().offset() / 1000), "us",
              "Time by which this machine's clock is ahead of the cluster's; negative if behind.");
+    list.add("encryption_enabled", parts.storage->encryption().status().keyring.newest_key != 0, "",
+             "1 if this node encrypts the files that it writes, otherwise 0.");
     std::error_code failure;
     const auto disk = std::filesystem::space(parts.options.data_directory, failure);
     if (failure) return;

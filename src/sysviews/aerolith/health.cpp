@@ -84,7 +84,7 @@ Status produce_relation_groups(SystemViewContext& context, const VirtualTable::E
 
 Status produce_repaired_relations(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "repaired_relations", emit);
-    const std::map<std::string, Oid> relations = relations_by_prefix(context.session.catalog());
+    const std::map<std::string, Oid> relations = relations_and_ledgers_by_prefix(context.session);
     for (const GroupRepair& repair : TRY(read_group_repairs(context.session.storage().store()))) {
         std::map<Oid, bool> has_lost_ranges;
         for (const auto& [prefix, relation] : relations) {

@@ -18,15 +18,19 @@ std::map<std::string, Oid> relations_by_prefix(const Catalog& catalog) {
     return relations;
 }
 
+std::map<std::string, Oid> relations_and_ledgers_by_prefix(CatalogView& session) {
+    std::map<std::string, Oid> relations = relations_by_prefix(session.catalog());
+    for (const auto& [oid, table] : session.catalog().relations())
+        if (const LedgerTableId id = ledger_table_id(*table))
+            relations[ledger_key(session.database(), LedgerRow::kBlock, id)] = oid;
+    return relations;
+}
+
 ShownKeys::ShownKeys(CatalogView& session)
     : catalog_(session.catalog()),
       authority_(catalog_, session.database()),
       role_(session.current_role()),
-      relations_(relations_by_prefix(catalog_)) {
-    for (const auto& [oid, table] : catalog_.relations())
-        if (const LedgerTableId id = ledger_table_id(*table))
-            relations_[ledger_key(session.database(), LedgerRow::kBlock, id)] = oid;
-}
+      relations_(relations_and_ledgers_by_prefix(session)) {}
 
 Oid ShownKeys::relation_of(const std::string& key) const {
     const auto found =

@@ -11,6 +11,8 @@ namespace aerolith {
 
 /// Returns a map from storage key prefix to the OID of the table or index, for all relations in `catalog`.
 std::map<std::string, Oid> relations_by_prefix(const Catalog& catalog);
+/// Like relations_by_prefix(), and also maps the prefix of each ledger's blocks to its table.
+std::map<std::string, Oid> relations_and_ledgers_by_prefix(CatalogView& session);
 
 /// Fills the system view columns that show storage keys. Keys contain row values, so they are subject to a privilege
 /// check.

@@ -216,7 +216,7 @@ Status CommitGroups::await_moves(std::span<const ShardStart> starts, CancelToken
         return routes_.group_of(start.key) == host_.map.shard_of(start.key).group;
     };
     const Deadline deadline = Deadline::after(4 * kGroupWaitSlice);
-    while (!std::ranges::all_of(starts, has_arrived))
+    while (!deadline.passed() && !std::ranges::all_of(starts, has_arrived))
         if (!routes_.reroute(deadline, cancel).ok()) break;
     return cancel.check();
 }

@@ -1,5 +1,6 @@
 #include "txn/groups/group_health.h"
 
+#include "cluster/commands/set_group_repairs.h"
 #include "cluster/raft/raft_configuration.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/groups/commit_groups.h"
@@ -86,6 +87,14 @@ Result<std::set<GroupId>> find_down_groups(const CommitGroupsHost& host) {
     return down;
 }
 
+Result<bool> has_keys_in_use(MvccStore& store, const GroupPlacement& placement, GroupId group) {
+    const SpanSet purged = TRY(read_purged_keys(store));
+    const ShardAssignment assignment(placement);
+    return std::ranges::any_of(assignment.slices(), [&](const ShardAssignment::Slice& slice) {
+        return slice.group == group && !purged.covers(slice.keys);
+    });
+}
+
 // The timestamp exceeds the number of every earlier handover of the lost group.
 static void adopt_purged_keys(CommitGroups& groups, GroupId lost, const KeySpan& keys,
                               CancelToken& cancel) {
@@ -128,7 +137,13 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
     }
     if (!any_is_down) return directory;
 
-    const ShardAssignment assignment(placement);
+    // The directory shows the old voters of these groups until their survivors are seen to lead.
+    std::set<GroupId> reviving;
+    for (const GroupRepair& repair : TRY(read_group_repairs(groups.host().store)))
+        if (nodes.contains(repair.survivor) &&
+            std::ranges::any_of(directory.find(repair.group)->voters,
+                                [&](RaftNode node) { return repair.lost.contains(node); }))
+            reviving.insert(repair.group);
     GroupId lost = 0;
     for (GroupId group = kFirstCommitGroup + 1; directory.find(group); ++group) {
         GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
@@ -136,10 +151,10 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
             lost = group;
             ++settled;
         } else if (spec.is_down) {
-            spec.is_vacant =
-                are_dropped(unclaimed) &&
-                std::ranges::count(assignment.slices(), group, &ShardAssignment::Slice::group) == 0;
-            if (spec.is_vacant && !has_majority_among(spec.voters, nodes))
+            spec.is_vacant = are_dropped(unclaimed) &&
+                             !TRY(has_keys_in_use(groups.host().store, placement, group));
+            if (spec.is_vacant && !has_majority_among(spec.voters, nodes) &&
+                !reviving.contains(group))
                 spec.state = State::kLost;
         }
     }

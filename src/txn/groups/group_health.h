@@ -17,6 +17,10 @@ std::set<std::uint64_t> groups_with_local_rows(const CommitGroupsHost& host);
 /// Returns the keys of the indexes whose rows have been purged.
 Result<SpanSet> read_purged_keys(MvccStore& store);
 
+/// Returns whether the shard map gives the group any keys other than those of dropped or purged indexes.
+Result<bool> has_keys_in_use(MvccStore& store, const GroupPlacement& placement,
+                             std::uint64_t group);
+
 /// Returns ascending spans that cover all changes of `keys` after `since`. If a group is down, they omit the indexes that
 /// were dropped by then, and each index that was dropped later is a span of its own.
 Result<std::vector<KeySpan>> spans_with_changes(MvccStore& store, const KeySpan& keys,

@@ -156,7 +156,11 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
         }
         const std::shared_ptr<Event> wakeup = holder.wakeup = std::make_shared<Event>();
         lock.unlock();
-        if (wait(*wakeup, deadline, &cancel) != WaitResult::kReady)
+        // Without `queues`, the wait also ends if another transaction gets the row, which sets no event.
+        const Deadline until =
+            request.queues ? deadline : earlier(deadline, Deadline::after(kGroupWaitSlice / 50));
+        if (wait(*wakeup, until, &cancel) != WaitResult::kReady &&
+            (deadline.passed() || cancel.is_cancelled()))
             return LockKeys::Answer{State::kWaiting};
         lock.lock();
     }

@@ -142,6 +142,8 @@ Status GroupLocks::relock(GroupId group) {
 Status GroupLocks::confirm() {
     std::map<GroupId, LockKeys> requests;
     for (const GroupId group : locked_groups()) requests[group] = new_request(group);
+    // A new leader rejects numbers below the one that report() has sent.
+    for (auto& [group, request] : requests) request.number = last_request_;
     const auto answers = TRY(groups_.client().ask_all(std::move(requests), cancel_));
     for (const auto& [group, answer] : answers)
         if (answer.state != LockKeys::Answer::State::kDone) TRY(relock(group));
@@ -197,7 +199,7 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
     const Deadline timeout = owner_.lock_deadline();
     Deadline check = Deadline::after(owner_.deadlock_timeout);
     // Without `queues`, only a holder that has ended is waited for, until its outcome is applied.
-    const Deadline in_doubt = Deadline::after(groups_.host().system.timeouts().release);
+    std::optional<Deadline> in_doubt;
     bool may_be_victim = true;
     std::optional<Deadline> unowned;  // until when the key may have no owner
     for (LockKeys request = new_request(group);;) {
@@ -217,6 +219,8 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
         TRY(cancel_.check());
         if (timeout.passed()) return lock_timeout_error();
         if (answer.state != State::kMoved) unowned.reset();
+        if (answer.state == State::kWaiting && !in_doubt)
+            in_doubt = Deadline::after(groups_.host().system.timeouts().release);
         if (answer.state == State::kMoved) {
             if (!unowned) unowned = groups_.host().system.next_leader_deadline();
             TRY(groups_.routes().reroute(*unowned, cancel_));
@@ -225,7 +229,7 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
         } else if (answer.state == State::kLocksMissing) {
             TRY(relock(group));
             request = new_request(group);
-        } else if (!queues && (in_doubt.passed() || is_any_running(answer.committers))) {
+        } else if (!queues && (in_doubt->passed() || is_any_running(answer.committers))) {
             release_unrecorded({group});
             return LockOutcome::kNotAvailable;
         } else if (check.passed()) {
@@ -261,6 +265,7 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
         if (!requests.contains(group)) requests[group] = new_request(group);
         requests[group].locks.push_back(lock);
     }
+    for (auto& [group, request] : requests) request.number = last_request_;
     const std::uint64_t reports = reports_;
     auto answers = groups_.client().call_all(requests, cancel_);
     for (auto& [group, answer] : answers)

@@ -21,8 +21,8 @@ Result<bool> is_being_repaired(MvccStore& store, GroupId group) {
 /// Returns the states that all running groups had at one instant. A group's state never returns to an earlier value, so
 /// two equal readings prove that (a double collect). Fails with 57P03 if they differ.
 static Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups& groups,
+                                                                   const GroupDirectory& directory,
                                                                    CancelToken& cancel) {
-    const GroupDirectory directory = TRY(GroupDirectory::read(groups.host().store));
     std::map<GroupId, ReadOwnership> requests;
     for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
         if (!directory.is_lost(group)) requests[group] = {};
@@ -44,15 +44,18 @@ Status advance_group_repairs(CommitGroups& groups,
                              const std::function<Status(const SetGroupRepairs&)>& log,
                              CancelToken& cancel) {
     std::map<GroupId, GroupRepair> repairs = TRY(read_unfinished_repairs(groups.host().store));
+    const GroupDirectory directory = TRY(GroupDirectory::read(groups.host().store));
     std::set<GroupId> repaired;
-    for (const auto& [group, repair] : repairs) {
+    for (auto& [group, repair] : repairs) {
+        if (directory.is_lost(group)) repair.survivor = 0;
         if (repair.survivor == 0) continue;
         repaired.insert(group);
         (void)groups.client().call_nodes(
             {{repair.survivor, encode_group_fields(GroupMessage::kTakeOver, group)}}, cancel);
     }
     while (!repairs.empty()) {
-        const std::map<GroupId, GroupOwnership> states = TRY(collect_ownership(groups, cancel));
+        const std::map<GroupId, GroupOwnership> states =
+            TRY(collect_ownership(groups, directory, cancel));
         const std::optional<OwnershipCorrection> step = next_ownership_correction(states, repaired);
         if (!step) {
             SetGroupRepairs finished;

@@ -20,8 +20,11 @@ class RepairPlanner {
         TRY(list_replicas(cancel));
         GroupDirectory& directory = placement_.directory;
         observe_groups(directory, host_, members_);
-        for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
-            if (directory.is_down(group) && !directory.is_lost(group)) TRY(plan_group(group));
+        for (GroupId group = kFirstCommitGroup; directory.find(group); ++group) {
+            if (directory.is_lost(group)) continue;
+            TRY(check_outdated_member(group));
+            if (directory.is_down(group)) TRY(plan_group(group));
+        }
         if (std::ranges::any_of(entry_.repairs,
                                 [](const GroupRepair& each) { return each.survivor != 0; }))
             return entry_;
@@ -85,6 +88,23 @@ class RepairPlanner {
         return {};
     }
 
+    // Such a member forms a majority with the witness, and waits for a snapshot that no node can provide.
+    Status check_outdated_member(GroupId group) {
+        const GroupSpec& spec = *placement_.directory.find(group);
+        const std::vector<ListReplicas::Line>& replicas = replicas_[group];
+        if (spec.witness == 0 || spec.is_down ||
+            std::ranges::any_of(replicas, &ListReplicas::Line::has_rows))
+            return {};
+        for (const ListReplicas::Line& line : replicas)
+            if (line.node != spec.witness && spec.voters.contains(line.node))
+                return refusal(fmt::format("Node {} has only an outdated copy of commit group {}.",
+                                           line.node, group))
+                    .hint(fmt::format("To continue from that copy, stop node {0}, restart node "
+                                      "{1}, and name node {0} as lost too.",
+                                      spec.witness, line.node));
+        return {};
+    }
+
     Status plan_group(GroupId group) {
         // Far above the terms that the lost nodes can have reached among themselves
         constexpr RaftTerm kTermGap = 1000;
@@ -109,13 +129,12 @@ class RepairPlanner {
     }
 
     Status plan_end_of_group(GroupId group) {
-        const ShardAssignment assignment(placement_);
         const std::string reason =
             fmt::format("No running node has the rows of commit group {}.", group);
         if (group == kFirstCommitGroup)
             return refusal(reason).hint(
                 "Start one of its nodes, or restore a backup into a new cluster.");
-        if (std::ranges::count(assignment.slices(), group, &ShardAssignment::Slice::group) > 0)
+        if (TRY(has_keys_in_use(host_.store, placement_, group)))
             return refusal(reason).hint(
                 "Start one of its nodes, or drop the tables that aerolith.relation_groups lists "
                 "for this group.");

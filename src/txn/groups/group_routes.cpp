@@ -66,11 +66,16 @@ bool GroupRoutes::refresh(CancelToken& cancel) {
 }
 
 bool GroupRoutes::are_all_groups_up(CancelToken& cancel) {
-    if (system_.is_byzantine() || system_.current().leader == 0) return false;
+    if (system_.is_byzantine()) return false;
     std::map<GroupId, ListOwnedKeys> requests;
     for (const GroupId group : layout_.groups()) requests[group] = {};
-    return std::ranges::all_of(client_.call_all(requests, cancel),
-                               [](const auto& each) { return each.second.ok(); });
+    // A leadership transfer in any group must not fail the statement.
+    for (const Deadline deadline = Deadline::after(system_.timeouts().release);; system_.pause()) {
+        for (const auto& [group, answer] : client_.call_all(requests, cancel))
+            if (answer.ok()) requests.erase(group);
+        if (requests.empty() && system_.current().leader != 0) return true;
+        if (deadline.passed() || cancel.is_cancelled()) return false;
+    }
 }
 
 Status GroupRoutes::reroute(Deadline deadline, CancelToken& cancel) {

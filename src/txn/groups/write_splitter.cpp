@@ -81,8 +81,9 @@ Status WriteSplitter::stage_full_parts() {
 Result<bool> WriteSplitter::stage(GroupId group, std::string_view writes) {
     const StageWrites request{id_, ++last_number_, writes};
     if (request.number > 4) TRY(failpoint("commit.partly_staged", cancel_));
+    // An honest leader that answers is only slow.
     for (const Deadline deadline = groups_.host().system.next_leader_deadline();
-         !deadline.passed();) {
+         !groups_.host().system.stopped() && !(groups_.host().byzantine && deadline.passed());) {
         TRY(cancel_.check());
         const auto answers =
             TRY(groups_.client().ask_all<StageWrites>({{group, request}}, cancel_));

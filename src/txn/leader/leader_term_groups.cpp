@@ -210,7 +210,8 @@ Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen) {
                                {parts_.shard_bytes, groups.host().shard_writes});
     if (const auto shards = balance.balanced_by_size()) {
         TRY(replace_map(seen, *shards));
-    } else if (const auto position = balance.slice_to_split()) {
+    } else if (const auto position = balance.slice_to_split();
+               position && seen.shards.size() < kMaxShards) {
         const ShardAssignment::Slice& slice = assignment.slices()[*position];
         TRY(halve_shard(seen.shards[slice.shard], slice.keys, ShardStart::Group::kSame));
     }
@@ -235,7 +236,7 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
         if (now >= measure_sizes_at_ && (balance.balanced_by_size() || balance.slice_to_split())) {
             const Result<bool> changed = balance_by_size(seen);
             if (changed.ok() && *changed) return {};
-            if (changed.ok()) measure_sizes_at_ = now + 6 * WriteLoad::kWindowNanos;
+            measure_sizes_at_ = now + (changed.ok() ? 6 : 1) * WriteLoad::kWindowNanos;
         }
     }
     rates_settle_at_ = settles_at;
