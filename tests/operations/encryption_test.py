@@ -141,7 +141,10 @@ def test_wrong_or_missing_key_changes_nothing():
     for source in (secret_file("short", "abcd"), "file:/etc/passwd", "command:exit 3", "command:openssl rand -hex 32"):
         node.fails("F0000", set_master_key(source))
     equal(node.value("SELECT state FROM aerolith.encryption"), "off")
+    metric = "SELECT value FROM aerolith.node_metrics WHERE name = 'encryption_enabled'"
+    equal(node.value(metric), 0)
     node.sql(set_master_key(secret_file("right")))
+    equal(node.value(metric), 1)
     check_encrypted(node)
     (WORK / "right").rename(WORK / "moved")
     secret_file("right")

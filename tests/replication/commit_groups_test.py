@@ -2,6 +2,7 @@
 import contextlib
 import signal
 import threading
+from concurrent.futures import ThreadPoolExecutor
 
 import psycopg2
 
@@ -129,6 +130,43 @@ def test_a_shutdown_and_a_crash_keep_row_locks(cluster):
         holder.execute("UPDATE account SET balance = 100; COMMIT")
         leader.start()
         leader.wait_for("SELECT count(*) FROM (SELECT FROM account FOR UPDATE) rows", 20)
+
+
+def test_a_queue_hands_out_each_task_once_while_a_leader_crashes(cluster):
+    cluster.sql("CREATE TABLE task (id int PRIMARY KEY) WITH (sharding = 'hash', shards = 2)",
+                "INSERT INTO task SELECT generate_series(1, 600)")
+    wait_for_balanced_leaders(cluster)
+    number = wait_until(lambda: cluster.value("SELECT leader FROM aerolith.shards ORDER BY consensus_group DESC LIMIT 1"))
+    taken = []
+
+    def work(node):
+        cursor = node.connect().cursor()
+        while True:
+            cursor.execute("BEGIN; SELECT id FROM task ORDER BY id LIMIT 2 FOR UPDATE SKIP LOCKED")
+            ids = [row[0] for row in cursor]
+            taken.extend(ids)
+            cursor.execute("DELETE FROM task WHERE id = ANY (%s::int[]); COMMIT", [ids])
+            if not ids:
+                return
+
+    with ThreadPoolExecutor(6) as pool:
+        workers = [pool.submit(work, cluster.nodes[(number + i % 2) % 3]) for i in range(6)]
+        wait_until(lambda: len(taken) >= 50, "the first tasks")
+        cluster.nodes[number - 1].kill()
+        for worker in workers:
+            worker.result(HANG_TIMEOUT)
+    equal(sorted(taken), list(range(1, 601)))
+    cluster.nodes[number - 1].start()
+    cluster.nodes[number - 1].wait_for("SELECT count(*) FROM task", 0)
+
+
+def test_a_split_does_not_wait_for_a_locked_row(cluster):
+    cluster.sql("CREATE TABLE held (id int PRIMARY KEY)", "INSERT INTO held VALUES (1), (2), (3)")
+    holder = cluster.connect().cursor()
+    holder.execute("BEGIN; SELECT FROM held FOR UPDATE")
+    cluster.sql("ALTER TABLE held SPLIT AT VALUES (1), (2), (3)")
+    holder.execute("COMMIT")
+    cluster.sql("DROP TABLE held, task")
 
 
 def test_transaction_id_snapshots_agree_with_the_rows(cluster):

@@ -77,7 +77,7 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_size() const {
                              [](const auto& each) { return each.first.bytes; });
 
     ShardAssignment changed = assignment_;
-    std::uint64_t moved = 0;
+    std::uint64_t moved = 0, shard_count = shards_.size();
     bool is_worthwhile = false;
     for (const auto& each : units) {
         const RangeLoad& load = each.first;
@@ -97,6 +97,15 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_size() const {
                    totals[group].writes + limits_.writes;
         };
         if (load.writes > 0 && std::ranges::any_of(pool, would_unbalance_writes)) continue;
+        // Half of the shards remain for splits and placements.
+        const auto boundaries =
+            2 * std::ranges::count_if(*each.second, [&](std::size_t i) {
+                const ShardAssignment::Slice& slice = assignment_.slices()[i];
+                const KeySpan whole = rows_of(shards_[slice.shard]);
+                return slice.keys.start != whole.start || slice.keys.end != whole.end;
+            });
+        if (boundaries > 0 && shard_count + boundaries > kMaxShards / 2) continue;
+        shard_count += boundaries;
         changed.move(*each.second, target);
         add_range_load(totals[target], load);
         totals[source].bytes -= std::min(totals[source].bytes, load.bytes);

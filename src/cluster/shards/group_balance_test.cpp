@@ -83,6 +83,14 @@ TEST_CASE_FIXTURE(BalancedTables, "commit groups: many small tables spread in on
     CHECK_FALSE(decide(&GroupBalance::slice_to_split));
 }
 
+TEST_CASE_FIXTURE(BalancedTables, "commit groups: small tables do not use up the shards") {
+    for (std::uint32_t table = 1; table <= 3 * kMaxShards; ++table) {
+        rule(table) = {{}, table, true};
+        load[key(table)].bytes = 1 + table % 2;
+    }
+    CHECK(decide(&GroupBalance::balanced_by_size).value().size() <= kMaxShards / 2);
+}
+
 TEST_CASE_FIXTURE(BalancedTables, "commit groups: a table that is too large to move is split") {
     load = {{key(1), {90}}, {key(2), {1}}, {key(3), {1}}};
     rebalance();

@@ -16,6 +16,7 @@
 #include "session/instance_parts.h"
 #include "session/ledger/checkpoint_scheduler.h"
 #include "session/subscriptions/subscription_job.h"
+#include "storage/encryption/key_manager.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/node/cluster_node.h"
 #include "txn/node/disk_space_guard.h"

@@ -1,0 +1,79 @@
+"""Tests `aerolith cluster repair` with an empty group, with two groups at once, and with a witness."""
+import signal
+import subprocess
+
+from servers import BINARY, WORK, Cluster, equal, run, run_tests, spawn
+
+HEALTHY = "SELECT bool_and(state IN ('healthy', 'vacant')) FROM aerolith.group_health"
+
+
+def command(node, lost):
+    return BINARY, "cluster", "repair", "--lost-nodes", ",".join(map(str, lost)), "--host", WORK, "--port", node.port
+
+
+def start(size):
+    """Returns a cluster whose commit groups have no node in common, and the voters of each group."""
+    cluster = Cluster(size, timeout_scale=3)
+    cluster.wait_for("""SELECT count(*), count(DISTINCT node) FROM aerolith.group_health, unnest(voters) node
+        WHERE consensus_group > 1 AND state = 'healthy'""", [(size, size)])
+    return cluster, dict(cluster.sql("SELECT consensus_group, voters FROM aerolith.group_health"))
+
+
+def lose(cluster, numbers):
+    for number in numbers:
+        cluster.nodes[number - 1].kill()
+    running = [node for node in cluster.nodes if node.process]
+    for node in running:
+        node.wait_for("SELECT count(*) FROM aerolith.nodes WHERE connected", len(running))
+
+
+def test_an_empty_group():
+    cluster, voters = start(6)
+    cluster.sql("CREATE TABLE t AS SELECT generate_series(1, 10) AS id")
+    lose(cluster, voters[3][1:])
+    run(*command(cluster.leader(), voters[3][1:]))
+    cluster.wait_for(HEALTHY)
+    equal(cluster.value("INSERT INTO t VALUES (11)", "SELECT count(*) FROM t"), 11)
+    cluster.kill()
+
+
+def test_two_groups_while_the_leader_restarts():
+    cluster, voters = start(9)
+    cluster.sql("CREATE TABLE t (id int PRIMARY KEY) WITH (sharding = 'hash', shards = 3)",
+                "INSERT INTO t SELECT generate_series(1, 300)")
+    cluster.wait_for("SELECT count(*) FROM aerolith.relation_groups WHERE relation = 't'::regclass", 3)
+    for node in cluster.nodes:
+        node.wait_for("SET read_from = local; SELECT count(*) FROM t", 300)
+    # The system group keeps its quorum.
+    lost = [node for group in (3, 4) for node in sorted(voters[group], key=lambda each: each in voters[1])[:2]]
+    lose(cluster, lost)
+    leader = cluster.leader()
+    gateway = next(node for node in cluster.nodes if node.process and node is not leader)
+    first = spawn(*command(gateway, lost), stderr=subprocess.PIPE)
+    assert "NOTICE" in first.stderr.readline()
+    first.send_signal(signal.SIGKILL)
+    first.wait()
+    leader.kill()
+    leader.start()
+    run(*command(gateway, lost))
+    cluster.wait_for(HEALTHY)
+    cluster.wait_for("SELECT count(*) FROM t", 300)
+    cluster.kill()
+
+
+def test_only_the_member_of_a_group_with_a_witness_survives():
+    cluster = Cluster(5, timeout_scale=3)
+    cluster.sql("CREATE TABLE t (id int PRIMARY KEY) WITH (replicas = 2)", "INSERT INTO t SELECT generate_series(1, 10)")
+    members = "FROM aerolith.replicas JOIN aerolith.relation_groups USING (consensus_group) WHERE relation = 't'::regclass"
+    cluster.wait_for(f"SELECT role, count(*) {members} GROUP BY 1 ORDER BY 1", [("voter", 2), ("witness", 1)])
+    cluster.wait_for(HEALTHY)
+    survivor, *lost = [row[0] for row in cluster.sql(f"SELECT node {members} ORDER BY role")]
+    cluster.nodes[survivor - 1].wait_for("SET read_from = local; SELECT count(*) FROM t", 10)
+    lose(cluster, lost)
+    assert "table public.t may lack" in run(*command(cluster.leader(), lost))
+    cluster.wait_for(HEALTHY)
+    equal(cluster.value("INSERT INTO t VALUES (11)", "SELECT count(*) FROM t"), 11)
+    cluster.kill()
+
+
+run_tests()
