@@ -7,7 +7,7 @@ namespace aerolith::sim {
 namespace {
 
 constexpr std::chrono::milliseconds kWatch{20};
-constexpr std::int64_t kSilenceNanos = 400'000'000;
+constexpr std::int64_t kSuspicionNanos = 300'000'000, kSilenceNanos = 400'000'000;
 
 Error gone(const char* why) {
     return Error(SqlState::kConnectionFailure, why);
@@ -42,6 +42,9 @@ class SimPeers::Side final : public PeerNetwork {
     void give_up(RaftNode peer, PeerService) override { peers_.give_up({self_, peer}); }
     bool connected(RaftNode peer) const override {
         return peer != self_ && peers_.connected({self_, peer});
+    }
+    bool is_responsive(RaftNode peer) const override {
+        return peer == self_ || peers_.is_responsive({self_, peer});
     }
 
   private:
@@ -85,7 +88,11 @@ void SimPeers::watch() {
         if (!both_run) continue;
         if (!links_.is_cut(pair.first, pair.second) && !connection.stalled) {
             connection.silent_since = 0;
-            if (!connection.up && random_.below(4) == 0) connection.up = true;
+            if (!connection.up && random_.below(4) == 0) {
+                connection.up = true;
+                for (const auto& [service, handler] : handlers_[pair.first])
+                    handler->link_opened(pair.second);
+            }
             if (connection.up) handlers_[pair.second].at(PeerService::kLeader)->heard(pair.first);
         } else if (connection.silent_since == 0) {
             connection.silent_since = now;
@@ -93,6 +100,13 @@ void SimPeers::watch() {
             disconnect(pair);
         }
     }
+}
+
+bool SimPeers::is_responsive(const Pair& pair) const {
+    const auto found = connections_.find(pair);
+    if (found == connections_.end() || !found->second.up) return false;
+    const std::int64_t since = found->second.silent_since;
+    return since == 0 || scheduler_.clock().monotonic_nanos() - since < kSuspicionNanos;
 }
 
 void SimPeers::disconnect(const Pair& pair) {

@@ -61,6 +61,7 @@ class SimPeers {
     void answer(const Pair& pair, PeerService service, const std::shared_ptr<Call>& call,
                 const std::string& request);
     bool connected(const Pair& pair) const { return connections_.at(pair).up; }
+    bool is_responsive(const Pair& pair) const;
 
     void send(const Pair& pair, PeerService service, std::string message);
     Result<std::string> call(const Pair& pair, PeerService service, std::string request,

@@ -11,7 +11,7 @@ namespace aerolith {
 // Multiplexes the frames of several Raft groups into one message between two nodes:
 //   message = { group(u64) frame(u32 size, bytes) }*
 // A frame is a RaftFrame (raft_frame.h), except for kLeaderAnnouncementGroup (leader_announcer.h) and kHeartbeatGroup.
-// The latter is empty, and keeps nodes in contact that share no group.
+// The latter is empty, and shows that a node is alive although it does not respond; see RaftReplica::keep_alive().
 
 inline constexpr std::uint64_t kHeartbeatGroup = 0;
 inline constexpr std::uint64_t kLeaderAnnouncementGroup = UINT64_MAX;

@@ -2,7 +2,8 @@
 
 namespace aerolith {
 
-void LeaderAnnouncer::run(const Replicas& replicas, std::int64_t now, const Send& send) {
+void LeaderAnnouncer::run(const Replicas& replicas, std::int64_t now,
+                          const StateSender::Send& send) {
     if (now < look_at_) return;
     look_at_ = now + kLookNanos;
     std::map<RaftNode, std::string> news;
@@ -19,21 +20,26 @@ void LeaderAnnouncer::run(const Replicas& replicas, std::int64_t now, const Send
             if (!member || member->role == RaftRole::kSpare) news[node.id].append(one.bytes());
         }
     }
-    const bool again = now >= again_at_;
-    if (again) again_at_ = now + kAgainNanos;
-    for (const auto& [node, text] : news) {
-        if (again || announced_[node] != text) send(node, text);
-    }
-    announced_ = std::move(news);
+    sender_.update(news, now, send);
 }
 
-Status LeaderAnnouncer::hear(RaftNode from, std::string_view news, const FindReplica& find) {
+void LeaderAnnouncer::receive(RaftNode from, std::string_view news) {
+    const std::lock_guard lock(mutex_);
+    if (deliver(from, news).ok()) received_[from] = news;
+}
+
+void LeaderAnnouncer::deliver_again() {
+    const std::lock_guard lock(mutex_);
+    for (const auto& [from, news] : received_) (void)deliver(from, news);
+}
+
+Status LeaderAnnouncer::deliver(RaftNode from, std::string_view news) {
     ByteReader reader(news);
     while (!reader.at_end()) {
         const auto group = TRY(reader.get<std::uint64_t>());
         const auto term = TRY(reader.get<RaftTerm>());
         RaftConfiguration members = TRY(decode_configuration(TRY(reader.get_string())));
-        if (const auto replica = find(group))
+        if (const auto replica = find_(group))
             replica->on_leader_announcement(from, term, std::move(members));
     }
     return {};

@@ -98,9 +98,9 @@ Status ReplicaGroups::follow(const std::vector<Shard>& map) {
         gone_.insert(log.first);
         return true;
     });
-    for (std::uint64_t group : groups) {
-        if (!find(group)) TRY(create(group));
-    }
+    std::erase_if(groups, [this](std::uint64_t group) { return find(group) != nullptr; });
+    for (std::uint64_t group : groups) TRY(create(group));
+    if (!groups.empty()) lead_news_.deliver_again();
     share_memory();
     return {};
 }
@@ -142,7 +142,7 @@ void ReplicaGroups::start(Report report) {
     stepper_ =
         std::make_unique<ReplicaStepper>("raft", log_, runtime_, options_.replica.log_poll, send_);
     keep_alive_ = runtime_.scheduler.start_service(
-        {"heartbeat", {}, std::chrono::milliseconds(options_.replica.raft.heartbeat)}, [this] {
+        {"heartbeat", {}, std::chrono::milliseconds(options_.replica.raft.heartbeat / 2)}, [this] {
             keep_alive();
             return false;
         });
@@ -154,23 +154,12 @@ void ReplicaGroups::start(Report report) {
     for (const auto& replica : all()) stepper_->add(*replica);
 }
 
-/// Sends no heartbeat while the stepper hangs, so that other nodes stop treating this one as a leader.
-void ReplicaGroups::beat() {
-    if (!stepper_->is_alive()) return;
-    std::string message;
-    append_group_frame(message, kHeartbeatGroup, {});
-    for (const RaftMember& member : system_->status().configuration) {
-        if (member.id != system_->self()) send_(member.id, message);
-    }
-}
-
 void ReplicaGroups::disconnected(RaftNode node) {
     for (const auto& replica : all()) replica->disconnected(node);
 }
 
 void ReplicaGroups::keep_alive() {
     liveness_.tick(runtime_.clock.monotonic_nanos());
-    if (list().size() > 1) beat();
     for (const auto& replica : all()) {
         // A former member of a commit group would take a heartbeat for its promotion, and fetch the rows again.
         const bool skips_spares = replica.get() != system_;
@@ -179,7 +168,7 @@ void ReplicaGroups::keep_alive() {
             const RaftMember* member = find_member(members, to);
             if (skips_spares && (!member || member->role == RaftRole::kSpare)) return;
             std::string message;
-            append_group_frame(message, replica->group(), frame);
+            append_group_frame(message, frame.empty() ? kHeartbeatGroup : replica->group(), frame);
             send_(to, std::move(message));
         });
     }
@@ -224,12 +213,10 @@ std::vector<std::shared_ptr<RaftReplica>> ReplicaGroups::all() const {
     return replicas;
 }
 
-void ReplicaGroups::receive(RaftNode from, std::string_view message) {
+void ReplicaGroups::receive(RaftNode from, std::string_view message, bool is_admitted) {
     (void)for_each_group_frame(message, [&](std::uint64_t group, std::string_view frame) {
-        if (auto replica = find(group)) return replica->receive(from, frame);
-        if (group == kLeaderAnnouncementGroup)
-            (void)LeaderAnnouncer::hear(from, frame,
-                                        [this](std::uint64_t told) { return find(told); });
+        if (group == kLeaderAnnouncementGroup) return lead_news_.receive(from, frame);
+        if (const auto replica = is_admitted ? find(group) : nullptr) replica->receive(from, frame);
     });
 }
 

@@ -55,12 +55,15 @@ class ReplicaGroups {
     /// Calls follow() with the shard map in the store.
     Status follow_stored_map();
 
-    /// Dispatches the frames of a message from another node to the replicas.
-    void receive(RaftNode from, std::string_view message);
+    /// Dispatches the frames of a message from another node to the replicas. A node that has not been admitted to the
+    /// cluster yet takes only the announcements of leaders.
+    void receive(RaftNode from, std::string_view message, bool is_admitted = true);
     /// Records that a fragment of a message has arrived from `from`, as a sign that the node is alive.
     void record_contact(RaftNode from) {
         liveness_.record_contact(from, runtime_.clock.monotonic_nanos());
     }
+    /// Reports that this node has connected to `node`.
+    void link_opened(RaftNode node) { lead_news_.invalidate(node); }
     /// Reports that the connection to the node has closed.
     void disconnected(RaftNode node);
     /// Serves another node's request for snapshot data. Callable from any thread.
@@ -76,7 +79,6 @@ class ReplicaGroups {
 
     std::shared_ptr<RaftReplica> make(std::uint64_t group);
     void keep_alive();
-    void beat();
     // REQUIRES: create_mutex_ held.
     Status begin(RaftReplica& replica);
     Status create(std::uint64_t group);
@@ -104,7 +106,7 @@ class ReplicaGroups {
     Report report_ = [](Severity, const std::string&) {};
     SnapshotExports exports_;
     NodeLiveness liveness_;
-    LeaderAnnouncer lead_news_;
+    LeaderAnnouncer lead_news_{[this](std::uint64_t group) { return find(group); }};
 
     std::mutex create_mutex_;  // serializes creation; lock before mutex_
     bool started_ = false;     // under create_mutex_

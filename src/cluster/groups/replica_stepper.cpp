@@ -6,10 +6,7 @@ namespace aerolith {
 
 ReplicaStepper::ReplicaStepper(std::string name, LogStore& log, Runtime& runtime,
                                std::chrono::microseconds poll, Send send)
-    : log_(log),
-      clock_(runtime.clock),
-      send_(std::move(send)),
-      stepped_at_(runtime.clock.monotonic_nanos()) {
+    : log_(log), clock_(runtime.clock), send_(std::move(send)) {
     service_ =
         runtime.scheduler.start_service({std::move(name), poll, kTick}, [this] { return step(); });
 }
@@ -52,7 +49,6 @@ void ReplicaStepper::wake(const EntryPtr& entry) {
 
 bool ReplicaStepper::step() {
     std::lock_guard lock(turn_mutex_);
-    stepped_at_.store(clock_.monotonic_nanos());
     if (!blocked_.empty() && !write(blocked_)) return false;
     const std::vector<EntryPtr> turn = take_ready();
     if (turn.empty()) return false;
@@ -69,7 +65,6 @@ bool ReplicaStepper::step() {
 }
 
 void ReplicaStepper::take_turn(const EntryPtr& entry) {
-    stepped_at_.store(clock_.monotonic_nanos());
     entry->replica->begin_turn();
     if (!write({entry})) return;  // the enclosing turn retries
     entry->replica->end_turn();

@@ -23,15 +23,12 @@ class ReplicaStepper {
     void remove(RaftReplica& replica);
     /// Queues a frame for the next message to node `to`. REQUIRES: called from a replica's event loop.
     void send(RaftNode to, std::uint64_t group, std::string_view frame);
-    /// Returns false if the stepper has been stuck in one event loop iteration for five seconds.
-    bool is_alive() const { return clock_.monotonic_nanos() - stepped_at_.load() < kHungNanos; }
     /// Stops the service. No replica's event loop runs afterwards.
     void stop() { service_.reset(); }
 
   private:
     /// Resolution of the replicas' timers.
     static constexpr std::chrono::milliseconds kTick{10};
-    static constexpr std::int64_t kHungNanos = 5'000'000'000;
     static constexpr std::size_t kMessageBytes = 1u << 20;
 
     struct Entry {
@@ -68,7 +65,6 @@ class ReplicaStepper {
     std::vector<EntryPtr> blocked_;  // replicas whose log write failed and must be retried
     std::map<RaftNode, std::string> outbox_;
 
-    std::atomic<std::int64_t> stepped_at_;
     std::mutex mutex_;
     std::vector<EntryPtr> ready_;  // under mutex_
     std::vector<EntryPtr> added_;  // under mutex_

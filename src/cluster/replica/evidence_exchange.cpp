@@ -44,7 +44,10 @@ std::optional<std::string> EvidenceExchange::poll_gossip(std::int64_t now, RaftM
     std::vector<SignedAttestation> heard = gate_.attestations().recent_attestations();
     const bool is_news = heard != gossip_ || gate_.convicted().size() != recorded_.size();
     if (!is_news && now < gossip_again_at_) return std::nullopt;
-    gossip_again_at_ = now + kGossipAgainNanos;
+    repeat_nanos_ = is_news || gate_.is_byzantine_mode()
+                        ? kMinRepeatNanos
+                        : std::min(2 * repeat_nanos_, kMaxRepeatNanos);
+    gossip_again_at_ = now + repeat_nanos_;
     gossip_ = std::move(heard);
     RaftFrame frame;
     frame.sent_at = now;

@@ -28,7 +28,9 @@ class EvidenceExchange {
     void recording_failed(RaftNode node) { recorded_.erase(node); }
 
   private:
-    static constexpr std::int64_t kGossipAgainNanos = 1'000'000'000;
+    /// Gossip can be lost, and is repeated at intervals that double from the first of these to the second. In byzantine
+    /// mode, it also carries the certificates, and the interval does not grow.
+    static constexpr std::int64_t kMinRepeatNanos = 1'000'000'000, kMaxRepeatNanos = 16'000'000'000;
 
     const std::uint64_t group_;
     SigningGate& gate_;
@@ -37,6 +39,7 @@ class EvidenceExchange {
     std::vector<SignedAttestation> gossip_;
     std::int64_t gossip_at_ = 0;
     std::int64_t gossip_again_at_ = 0;
+    std::int64_t repeat_nanos_ = kMinRepeatNanos;
 };
 
 }  // namespace aerolith

@@ -19,6 +19,8 @@ class HeartbeatRepeater {
     void set_lease_released(bool released) { released_ = released; }
     /// Records the last message of a batch that the replica sends to a member.
     void note_sent(const RaftMessage& message, std::int64_t now);
+    /// Records that the replica has chosen not to send a heartbeat, and so is not busy.
+    void note_withheld(std::int64_t now) { sent_at_ = now; }
     std::int64_t sent_at() const { return sent_at_; }
     /// Passes an encoded frame for each follower to `send`, if this replica leads.
     void repeat(std::int64_t now, const std::function<void(RaftNode, std::string)>& send) const;

@@ -16,6 +16,7 @@
 #include "cluster/replica/raft_proposals.h"
 #include "cluster/replica/raft_storage.h"
 #include "cluster/replica/snapshot_recovery.h"
+#include "cluster/replica/standby_heartbeats.h"
 #include "cluster/replica/stored_replica.h"
 #include "cluster/replica/thrifty_appends.h"
 #include "cluster/signing/signing_gate.h"
@@ -95,8 +96,9 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void end_turn();
     /// Returns when the replica's event loop must next run if no input arrives, in monotonic nanoseconds.
     std::int64_t next_turn() const;
-    /// Resends a leader's last heartbeats while its thread is busy with a large write or apply, so that followers do
-    /// not start an election. Thread-safe.
+    /// Shows that the replica is alive while its thread is busy with a large write or apply. A leader resends its last
+    /// heartbeats, so that followers do not start an election. A follower passes an empty frame for each voter to
+    /// `send`, so that the leader neither steps down nor truncates its log. Thread-safe.
     void keep_alive(const Send& send);
 
     /// Queues a frame from another replica, or drops it if it is malformed. Thread-safe.
@@ -120,7 +122,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     bool has_rows() const { return !is_suspended() && !is_witness(); }
     /// Returns GroupSpec::witness of this group, or 0.
     RaftNode planned_witness() const;
-    /// Returns whether a message from `node` has arrived within the election timeout.
+    /// Returns whether a message from `node` has arrived within the election timeout. In an idle cluster, only a leader
+    /// and its voters are in contact; use PeerNetwork::is_responsive() for other nodes.
     bool is_in_contact(RaftNode node) const;
     // --- Snapshot installation. Thread-safe.
     /// Stops applying entries, serving reads and voting until resume().
@@ -330,6 +333,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void end_handover();
     bool may_campaign() const;
     bool is_time_to_tick() const;
+    void tick();
     bool is_settled() const;
 
     void gossip();
@@ -390,6 +394,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftLease lease_;
     AppendPacing pacing_;
     ThriftyAppends thrifty_;
+    StandbyHeartbeats standbys_{options_.raft.heartbeat};
     RaftProposals proposals_;
     ProposalQueue waiting_{options_.raft.max_inflight_entries / 2, proposals_, announcer_};
     std::map<RaftNode, std::vector<RaftMessage>> outbox_;

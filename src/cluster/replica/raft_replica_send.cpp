@@ -10,7 +10,11 @@ void RaftReplica::keep_alive(const Send& send) {
     const std::int64_t silent = now - heartbeats_.sent_at();
     if (!is_stepped_ || silent < 3 * nanos(options_.raft.heartbeat) / 2 || silent > kBusyNanos)
         return;
-    heartbeats_.repeat(now, send);
+    if (status_.state == RaftState::kLeader) return heartbeats_.repeat(now, send);
+    // An idle standby has nothing to respond to.
+    if (is_dormant() || (!is_voter(status_.configuration, self()) && inbox_.frames.empty())) return;
+    for (const RaftMember& member : status_.configuration)
+        if (member.role == RaftRole::kVoter && member.id != self()) send(member.id, {});
 }
 
 /// Processes deferred acknowledgements, so that their senders receive the new commit index.

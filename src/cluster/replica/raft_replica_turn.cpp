@@ -1,5 +1,6 @@
 // The phases of a replica's turn, which is split wherever a log write must complete first.
 #include "cluster/replica/raft_replica.h"
+#include "cluster/shards/shard_map.h"
 
 namespace aerolith {
 
@@ -13,10 +14,7 @@ void RaftReplica::begin_turn() {
     take_inbox();
     record_evidence();
     propose_waiting();
-    if (is_time_to_tick()) {
-        if (core_->leads() && !is_deposed() && majority_is_alive()) core_->extend_leadership();
-        take(core_->tick());
-    }
+    if (is_time_to_tick()) tick();
     end_handover();
     if (lacks_state() && core_->leads() && !lease_.released()) take(begin_handover(0));
     // A leader's messages normally trigger the snapshot, but there are none if all voters lack the rows.
@@ -26,6 +24,22 @@ void RaftReplica::begin_turn() {
         ask_for_state();
     if (is_witness()) hand_over_as_witness();
     compact();
+}
+
+void RaftReplica::tick() {
+    if (core_->leads() && !is_deposed() && majority_is_alive()) core_->extend_leadership();
+    RaftUpdate update = core_->tick();
+    std::vector<RaftMessage> responses;
+    const std::int64_t now = runtime_.clock.monotonic_nanos();
+    // The standbys of a commit group are about to be promoted or removed.
+    if (group() == kSystemGroup && core_->leads())
+        responses =
+            standbys_.withhold(update.messages, core_->status(), machine_.applied().index, now);
+    take(std::move(update));
+    if (responses.empty()) return;
+    for (RaftMessage& response : responses) take(core_->receive(std::move(response)));
+    const std::lock_guard lock(mutex_);
+    heartbeats_.note_withheld(now);
 }
 
 bool RaftReplica::is_time_to_tick() const {

@@ -36,7 +36,7 @@ class PeerClusterForTest {
         options.certificate_file = fmt::format("{}/{}.crt", directory_, node);
         options.key_file = fmt::format("{}/{}.key", directory_, node);
         options.ping = std::chrono::milliseconds(50);
-        options.silence = 2 * testing::kHangTimeout;
+        options.suspicion = options.silence = 2 * testing::kHangTimeout;
         return options;
     }
     /// Returns options with which the node disconnects a silent peer after one second.

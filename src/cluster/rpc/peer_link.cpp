@@ -29,9 +29,8 @@ void PeerLink::stop() {
 
 void PeerLink::dial() {
     std::uint64_t attempt = ++attempt_;
-    attempt_began_ = shared_.io.clock().monotonic_nanos();
-    suspected_ = false;
-    arm_watch();
+    probe_ = {};
+    probe_.request();  // so that poll() limits the time of the attempt
     std::string port = std::to_string(address_.port);
     boost::system::error_code not_numeric;
     auto endpoints = resolver_.resolve(address_.host, port,
@@ -67,32 +66,35 @@ void PeerLink::dialled(const boost::system::error_code& failure, std::uint64_t a
     connection_->start();
 }
 
-void PeerLink::arm_watch() {
-    timer_ = shared_.io.schedule_after(shared_.options.ping, [self = shared_from_this()] {
-        self->timer_ = 0;
-        self->watch();
-    });
+bool PeerLink::poll() {
+    // One-way messages get no response that would show a broken connection.
+    constexpr std::size_t kMaxUnconfirmedFrames = 20;
+    const PeerNetworkOptions& options = shared_.options;
+    if (stopped_ || timer_) return false;
+    std::unique_lock lock(mutex_);
+    const bool is_open = open_ != nullptr;
+    const bool pings =
+        probe_.poll(is_open ? connection_->last_contact_nanos() : 0,
+                    !calls_.empty() || frames_since_contact_ >= kMaxUnconfirmedFrames);
+    if (probe_.silent_intervals() == 0) frames_since_contact_ = 0;
+    lock.unlock();
+    if (pings) send_control(shared_.ping_frame());
+    const auto unanswered = probe_.unanswered_intervals() * options.ping;
+    is_overdue_ = is_open && unanswered >= options.suspicion;
+    if (unanswered > options.silence) lose("the peer is not responding");
+    return is_overdue_ && !std::exchange(is_reported_, true);
 }
 
-void PeerLink::watch() {
-    bool up = connected();
-    std::int64_t since = up ? connection_->last_contact_nanos() : attempt_began_;
-    std::chrono::nanoseconds silent(shared_.io.clock().monotonic_nanos() - since);
-    // Require two consecutive checks, because this thread may have been too busy to read.
-    bool suspected = std::exchange(suspected_, silent > shared_.options.silence);
-    if (suspected && suspected_) return lose("the peer is not responding");
-    arm_watch();
-    if (up) ping();
-}
-
-void PeerLink::ping() {
+void PeerLink::report_suspect(RaftNode node) {
     proto::Envelope envelope;
-    envelope.mutable_ping()->set_sent_nanos(
-        static_cast<std::uint64_t>(shared_.io.clock().monotonic_nanos()));
-    std::string frame = encode_frame(envelope);
+    envelope.mutable_suspect()->set_node(node);
+    send_control(encode_frame(envelope));
+}
+
+void PeerLink::send_control(std::string frame) {
     {
         std::lock_guard lock(mutex_);
-        if (!push(std::move(frame))) return;
+        if (!open_ || !push(std::move(frame))) return;
     }
     post_flush();
 }
@@ -176,6 +178,9 @@ Status PeerLink::received(proto::Envelope& envelope) {
         case proto::Envelope::kResponse:
             answered(*envelope.mutable_response());
             return {};
+        case proto::Envelope::kPing:
+            send_control(shared_.pong_frame(envelope.ping()));
+            return {};
         case proto::Envelope::kPong:
             ponged(envelope.pong());
             return {};
@@ -209,7 +214,10 @@ Status PeerLink::greeted(const proto::Hello& hello) {
         std::lock_guard lock(mutex_);
         open_ = connection_.get();
     }
-    ping();  // so that the node has compared clocks before it can win an election
+    // So that the node has compared clocks before it can win an election
+    send_control(shared_.ping_frame());
+    for (PeerHandler* handler : shared_.handlers)
+        if (handler) handler->link_opened(peer_);
     shared_.report(Severity::kLog,
                    fmt::format("connected to node {} at {}", peer_, to_string(address_)));
     return {};
@@ -228,6 +236,8 @@ void PeerLink::answered(proto::Response& response) {
 
 void PeerLink::heard(std::size_t bytes) {
     PeerCounters::add(counters_->bytes_received, bytes);
+    is_reported_ = false;
+    is_overdue_.store(false, std::memory_order_relaxed);
 }
 
 void PeerLink::written(std::size_t bytes) {
@@ -251,6 +261,7 @@ void PeerLink::enqueue(std::string frame) {
     DEBUG_ASSERT(is_held(mutex_));
     DEBUG_ASSERT(open_);
     PeerCounters::add(counters_->frames_sent, 1);
+    ++frames_since_contact_;
     queued_bytes_ += frame.size();
     if (outbox_.empty()) {
         outbox_ = std::move(frame);
@@ -368,12 +379,7 @@ void PeerLink::send_cancel(std::uint64_t id, CancelReason reason) {
     proto::Envelope envelope;
     envelope.mutable_cancel()->set_id(id);
     envelope.mutable_cancel()->set_reason(static_cast<std::uint32_t>(reason));
-    std::string frame = encode_frame(envelope);
-    {
-        std::lock_guard lock(mutex_);
-        if (!open_ || !push(std::move(frame))) return;
-    }
-    post_flush();
+    send_control(encode_frame(envelope));
 }
 
 std::shared_ptr<PeerLink::Call> PeerLink::discard(std::uint64_t id) {

@@ -5,6 +5,7 @@
 #include <mutex>
 #include <unordered_map>
 
+#include "cluster/rpc/connection_probe.h"
 #include "cluster/rpc/peer_connection.h"
 #include "cluster/rpc/peer_shared.h"
 
@@ -24,9 +25,20 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     void start();
     void stop();
 
+    // --- Failure detection, on the I/O thread
+    /// Sends a ping if one is due, and closes a connection that has stopped answering. Returns whether this node must
+    /// report the peer as a suspect. Call it once per PeerNetworkOptions::ping.
+    bool poll();
+    void request_ping() { probe_.request(); }
+    /// Records that another node has reported the peer, so that this node need not.
+    void note_suspected() { is_reported_ = true; }
+    /// Tells the peer that `node` has not answered a ping.
+    void report_suspect(RaftNode node);
+
     /// Returns whether the peer is connected. Thread-safe, like send() and give_up(); see PeerNetwork for their
     /// contracts.
     bool connected() const;
+    bool is_responsive() const { return connected() && !is_overdue_.load(); }
     /// Returns the newest cluster version that the connected peer's binary supports.
     std::uint32_t version() const { return version_.load(); }
     void send(PeerService service, std::string message);
@@ -51,10 +63,8 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     void dial();
     void resolved(const Tcp::resolver::results_type& endpoints, std::uint64_t attempt);
     void dialled(const boost::system::error_code& failure, std::uint64_t attempt);
-    void arm_watch();
-    void watch();
-    /// REQUIRES: the peer is connected.
-    void ping();
+    /// Sends a frame of the network's own protocol, however full the queue is, if the peer is connected.
+    void send_control(std::string frame);
     void ponged(const proto::Pong& pong);
     /// Closes the connection or aborts the connection attempt, and schedules a reconnect.
     void lose(const std::string& why);
@@ -93,13 +103,14 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     std::shared_ptr<Tcp::socket> dialling_;
     std::shared_ptr<PeerConnection> connection_;
     std::uint64_t attempt_ = 0;  // results of earlier attempts are ignored
-    std::int64_t attempt_began_ = 0;
     std::chrono::nanoseconds delay_;
     TimerId timer_ = 0;
     bool stopped_ = false;
-    bool suspected_ = false;  // the peer was silent at the last check
-    std::string reported_;    // the last failure that was logged
+    ConnectionProbe probe_;
+    bool is_reported_ = false;  // as a suspect, since bytes last arrived
+    std::string reported_;      // the last failure that was logged
 
+    std::atomic<bool> is_overdue_{false};  // see PeerNetworkOptions::suspicion
     std::atomic<std::uint64_t> next_call_{1};
     mutable std::mutex mutex_;
     PeerConnection* open_ = nullptr;  // connection_, while the peer is connected
@@ -107,6 +118,7 @@ class PeerLink final : public PeerConnection::Owner, public std::enable_shared_f
     bool flush_posted_ = false;
     std::string outbox_;
     std::size_t queued_bytes_ = 0;  // in the outbox and in the connection
+    std::size_t frames_since_contact_ = 0;
     Calls calls_;
 };
 

@@ -49,6 +49,11 @@ class PeerNetwork {
     /// no longer needed.
     virtual void give_up(RaftNode peer, PeerService service) = 0;
     virtual bool connected(RaftNode peer) const = 0;
+    /// Returns false if the peer is not connected, or has left a ping unanswered for a fraction of a second. A connection
+    /// stays open for seconds after its node hangs or is cut off. Returns true for this node.
+    virtual bool is_responsive(RaftNode peer) const = 0;
+    /// Pings the peer soon. If it responds, PeerHandler::heard() is called.
+    virtual void probe(RaftNode /*peer*/) {}
     /// Returns the listen addresses announced by the nodes that have connected to this one.
     virtual AddressBook introduced() const { return {}; }
     /// Returns the newest cluster version that the peer's binary supports, or 0 if it is not connected.
@@ -88,6 +93,8 @@ class PeerHandler {
     /// Called periodically on a network thread while bytes arrive from the peer, so that a peer sending a long message
     /// is known to be alive.
     virtual void heard(RaftNode /*from*/) {}
+    /// Called on a network thread when this node has connected to the peer. Earlier messages to it may have been lost.
+    virtual void link_opened(RaftNode /*peer*/) {}
     /// Called when the peer's connection has closed. Nothing more arrives over it.
     virtual void disconnected(RaftNode peer) = 0;
 };

@@ -2,7 +2,6 @@
 
 #include "cluster/rpc/remote_error.h"
 #include "runtime/fiber.h"
-#include "runtime/wall_clock.h"
 
 namespace aerolith {
 
@@ -25,20 +24,23 @@ PeerSession::PeerSession(PeerShared& shared, Observer& observer, PeerConnection:
                                                    TlsSide::kServer, std::move(socket), *this)) {}
 
 void PeerSession::start() {
-    timer_ = shared_.io.schedule_after(shared_.options.silence,
-                                       [self = shared_from_this()] { self->watch(); });
+    timer_ = shared_.io.schedule_after(shared_.options.silence, [self = shared_from_this()] {
+        self->timer_ = 0;
+        if (!self->admitted_) self->end("timed out waiting for the peer");
+    });
     connection_->start();
 }
 
-void PeerSession::watch() {
-    timer_ = 0;
-    std::chrono::nanoseconds silent(shared_.io.clock().monotonic_nanos() -
-                                    connection_->last_contact_nanos());
-    // Require two consecutive checks, because this thread may have been too busy to read.
-    bool suspected = std::exchange(suspected_, silent > shared_.options.silence);
-    if (!admitted_ || (suspected && suspected_)) return end("timed out waiting for the peer");
-    timer_ = shared_.io.schedule_after(shared_.options.ping,
-                                       [self = shared_from_this()] { self->watch(); });
+void PeerSession::poll(std::int64_t max_silent) {
+    if (probe_.poll(connection_->last_contact_nanos(), probe_.silent_intervals() >= max_silent))
+        queue(shared_.ping_frame());
+    if (probe_.unanswered_intervals() * shared_.options.ping > shared_.options.silence)
+        end("timed out waiting for the peer");
+}
+
+void PeerSession::queue(const std::string& frame) {
+    PeerCounters::add(counters_->frames_sent, 1);
+    connection_->queue(frame);
 }
 
 void PeerSession::end(const std::string& why) {
@@ -100,15 +102,14 @@ Status PeerSession::received(proto::Envelope& envelope) {
             return take_request(*envelope.mutable_request());
         case proto::Envelope::kCancel:
             return take_cancel(envelope.cancel());
-        case proto::Envelope::kPing: {
-            proto::Envelope pong;
-            pong.mutable_pong()->set_ping_sent_nanos(envelope.ping().sent_nanos());
-            pong.mutable_pong()->set_wall_nanos(static_cast<std::uint64_t>(
-                wall_clock().own_time(shared_.io.clock().monotonic_nanos())));
-            PeerCounters::add(counters_->frames_sent, 1);
-            connection_->queue(encode_frame(pong));
+        case proto::Envelope::kPing:
+            queue(shared_.pong_frame(envelope.ping()));
             return {};
-        }
+        case proto::Envelope::kPong:
+            return {};
+        case proto::Envelope::kSuspect:
+            observer_.suspected(envelope.suspect().node());
+            return {};
         default:
             return Error(SqlState::kProtocolViolation, "the peer sent an unexpected message");
     }
@@ -214,8 +215,7 @@ void PeerSession::answer(std::uint64_t id, Result<std::string> outcome) {
         *response.mutable_failure() = encode_remote_error(outcome.error());
     }
     shared_.options.before_send();
-    PeerCounters::add(counters_->frames_sent, 1);
-    connection_->queue(encode_frame(envelope));
+    queue(encode_frame(envelope));
     if (connection_->unsent_bytes() > kMaxUnsentBytes) end("the peer is not reading its responses");
 }
 

@@ -4,6 +4,7 @@
 #include <optional>
 #include <unordered_map>
 
+#include "cluster/rpc/connection_probe.h"
 #include "cluster/rpc/peer_connection.h"
 #include "cluster/rpc/peer_shared.h"
 
@@ -21,6 +22,8 @@ class PeerSession final : public PeerConnection::Owner,
         /// Called when the peer has been authenticated. Replaces any earlier session of the same node.
         virtual void admitted(PeerSession& session) = 0;
         virtual void ended(PeerSession& session) = 0;
+        /// Called when the peer reports that `node` has not answered a ping.
+        virtual void suspected(RaftNode node) = 0;
     };
 
     PeerSession(PeerShared& shared, Observer& observer, PeerConnection::Socket socket);
@@ -28,6 +31,11 @@ class PeerSession final : public PeerConnection::Owner,
     void start();
     /// Closes the session as if the peer had disconnected.
     void end(const std::string& why);
+
+    /// Pings the peer if that was requested, or after `max_silent` calls in which nothing has arrived. Ends the session
+    /// if the peer has stopped answering. Call it once per PeerNetworkOptions::ping. REQUIRES: the peer is admitted.
+    void poll(std::int64_t max_silent);
+    void request_ping() { probe_.request(); }
 
     /// Returns the peer's node id, or 0 before its certificate has been checked.
     RaftNode node() const { return node_; }
@@ -61,7 +69,7 @@ class PeerSession final : public PeerConnection::Owner,
     void run(std::uint64_t id, PeerHandler& handler, std::string request,
              std::shared_ptr<Running> running);
     void answer(std::uint64_t id, Result<std::string> outcome);
-    void watch();
+    void queue(const std::string& frame);
     void disconnect_handlers();
 
     PeerShared& shared_;
@@ -72,7 +80,7 @@ class PeerSession final : public PeerConnection::Owner,
     std::shared_ptr<PeerCounters> counters_;  // set by secured()
     std::optional<NodeAddress> listens_;
     bool admitted_ = false;
-    bool suspected_ = false;  // the peer was silent at the last check
+    ConnectionProbe probe_;
     bool is_known_to_be_refused_ = false;
     std::int64_t contact_reported_at_ = 0;
     TimerId timer_ = 0;

@@ -1,11 +1,28 @@
 #include "cluster/rpc/peer_shared.h"
 
 #include <charconv>
+#include "cluster/rpc/frame.h"
+#include "runtime/wall_clock.h"
 
 #include "cluster/membership/cluster_version.h"
 #include "security/cluster_certificate.h"
 
 namespace aerolith {
+
+std::string PeerShared::ping_frame() {
+    proto::Envelope envelope;
+    envelope.mutable_ping()->set_sent_nanos(
+        static_cast<std::uint64_t>(io.clock().monotonic_nanos()));
+    return encode_frame(envelope);
+}
+
+std::string PeerShared::pong_frame(const proto::Ping& ping) {
+    proto::Envelope envelope;
+    envelope.mutable_pong()->set_ping_sent_nanos(ping.sent_nanos());
+    envelope.mutable_pong()->set_wall_nanos(
+        static_cast<std::uint64_t>(wall_clock().own_time(io.clock().monotonic_nanos())));
+    return encode_frame(envelope);
+}
 namespace {
 
 std::uint32_t min_peer_version(const PeerNetworkOptions& options) {

@@ -33,8 +33,11 @@ struct PeerNetworkOptions {
     std::chrono::microseconds poll{0};
     /// Limit on bytes queued for one peer. Beyond it, messages are dropped and calls fail.
     std::size_t outbox_bytes = 16 * 1024 * 1024;
-    /// Each link sends a ping every `ping`. A connection that is silent for `silence` is closed.
-    std::chrono::milliseconds ping{500};
+    /// The interval at which the connections are checked, and pings can be sent.
+    std::chrono::milliseconds ping{100};
+    /// After a ping has been unanswered for `suspicion`, the other nodes are told. After `silence`, the connection is
+    /// closed. `silence` also limits a handshake.
+    std::chrono::milliseconds suspicion{300};
     std::chrono::milliseconds silence{3000};
     std::chrono::milliseconds redial_min{10};
     std::chrono::milliseconds redial_max{500};
@@ -67,6 +70,10 @@ struct PeerShared {
     void report(Severity severity, const std::string& text) const {
         if (options.report) options.report(severity, text);
     }
+    /// Returns an encoded Ping.
+    std::string ping_frame();
+    /// Returns the encoded response to `ping`.
+    std::string pong_frame(const proto::Ping& ping);
     /// Returns the handler of a service, or nullptr if there is none.
     PeerHandler* handler(std::uint32_t service) const {
         return service < handlers.size() ? handlers[service] : nullptr;

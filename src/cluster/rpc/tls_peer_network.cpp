@@ -48,6 +48,7 @@ Status TlsPeerNetwork::start() {
     started_ = true;
     accept();
     for (auto& [node, link] : links_) shared_.io.post([link = link] { link->start(); });
+    shared_.io.post([this] { watch_connections(); });
     shared_.io.start();
     return {};
 }
@@ -136,12 +137,7 @@ void TlsPeerNetwork::shut_down(Event& done) {
     stopping_ = true;
     boost::system::error_code ignored;
     acceptor_.close(ignored);
-    Links links;
-    {
-        std::unique_lock lock(links_mutex_);
-        links = links_;
-    }
-    for (auto& [node, link] : links) link->stop();
+    for (const auto& [node, link] : all_links()) link->stop();
     std::vector<std::shared_ptr<PeerSession>> sessions(sessions_.begin(), sessions_.end());
     for (auto& session : sessions) session->end("this node is disconnecting");
     shared_.requests_done = [&done] { done.set(); };
@@ -152,6 +148,11 @@ std::shared_ptr<PeerLink> TlsPeerNetwork::link(RaftNode peer) const {
     std::shared_lock lock(links_mutex_);
     auto found = links_.find(peer);
     return found == links_.end() ? nullptr : found->second;
+}
+
+TlsPeerNetwork::Links TlsPeerNetwork::all_links() const {
+    std::shared_lock lock(links_mutex_);
+    return links_;
 }
 
 void TlsPeerNetwork::send(RaftNode to, PeerService service, std::string message) {

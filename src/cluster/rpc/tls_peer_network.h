@@ -51,6 +51,8 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
                                               Deadline deadline, CancelToken* cancel) override;
     void give_up(RaftNode peer, PeerService service) override;
     bool connected(RaftNode peer) const override;
+    bool is_responsive(RaftNode peer) const override;
+    void probe(RaftNode peer) override;
     AddressBook introduced() const override;
     std::uint32_t version_of(RaftNode peer) const override;
     void require_version(std::uint32_t version) override {
@@ -72,6 +74,12 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     void ended(PeerSession& session) override;
     void shut_down(Event& done);
     std::shared_ptr<PeerLink> link(RaftNode peer) const;
+    Links all_links() const;
+
+    // --- failure_detection.cpp, on the I/O thread
+    void watch_connections();
+    void probe_now(RaftNode peer);
+    void suspected(RaftNode peer) override;
 
     PeerShared shared_;
     boost::asio::ip::tcp::acceptor acceptor_;
@@ -86,6 +94,8 @@ class TlsPeerNetwork final : public PeerNetwork, private PeerSession::Observer {
     // Accessed only on the I/O thread.
     std::unordered_set<std::shared_ptr<PeerSession>> sessions_;
     std::map<RaftNode, PeerSession*> admitted_;
+    std::int64_t intervals_ = 0;
+    RaftNode last_pinged_ = shared_.options.self;
 };
 
 }  // namespace aerolith

@@ -299,10 +299,8 @@ void add_groups(ClusterNode& cluster, MetricList& list) {
 
 /// `groups` is nullptr until commit groups are active.
 void add_commit_groups(CommitGroups* groups, MetricList& list) {
-    const std::int64_t resolved = groups ? groups->rows().resolved().wall_micros() : 0;
-    const std::int64_t lag =
-        resolved == 0 ? 0 : groups->host().system.visible().wall_micros() - resolved;
-    list.add("resolved_lag", static_cast<std::uint64_t>(std::max<std::int64_t>(lag, 0)), "us",
+    list.add("resolved_lag",
+             groups ? static_cast<std::uint64_t>(groups->resolved_lag().count()) : 0, "us",
              "Age of the oldest resolved timestamp of the commit groups; 0 until each has reported "
              "one.");
     if (groups)

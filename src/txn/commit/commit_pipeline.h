@@ -66,6 +66,13 @@ class CommitPipeline final : public CommitManager {
     /// Stops waiting for the log, and fails, once `ended` is set.
     Result<Timestamp> issue_timestamps(std::uint32_t count, const std::atomic<bool>& ended,
                                        CancelToken& cancel);
+    struct NewestTimestamp {
+        Timestamp timestamp;
+        bool is_final = false;  ///< a later one is issued only after a new log entry
+    };
+    /// Returns the newest timestamp that was issued, with the guarantees of issue_timestamps(). Returns nullopt if those
+    /// would need a log entry.
+    std::optional<NewestTimestamp> newest_timestamp();
 
     Result<Timestamp> begin_serializable(LockOwner&, CancelToken&) override {
         return begin_serializable();
@@ -142,6 +149,7 @@ class CommitPipeline final : public CommitManager {
     // For issue_timestamps()
     Timestamp last_commit_, decided_through_;
     Timestamp reserved_, reserving_;  // the logged and the proposed high-water mark
+    std::int64_t issued_at_ = 0;      // monotonic nanoseconds
     UndecidedCommits undecided_;      // last, because its callbacks use the other members
 };
 

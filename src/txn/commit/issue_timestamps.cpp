@@ -19,6 +19,7 @@ Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count,
             .hint("Move the data to a new cluster with pg_dump.");
     const Timestamp last{oracle_.next().value + count - 1};
     oracle_.advance_to(last);
+    issued_at_ = clock_.monotonic_nanos();
     const Timestamp commit = last_commit_;
     const bool is_decided = commit <= std::max(visible(), decided_through_);
     // One caller renews the reservation early, so that the others need not wait for the log.
@@ -36,6 +37,19 @@ Result<Timestamp> CommitPipeline::issue_timestamps(std::uint32_t count,
     reserved_ = std::max(reserved_, mark);
     decided_through_ = std::max(decided_through_, commit);
     return last;
+}
+
+std::optional<CommitPipeline::NewestTimestamp> CommitPipeline::newest_timestamp() {
+    // Ending a reservation that is in use would make a client wait for the log.
+    constexpr std::int64_t kPauseNanos = 250'000'000;
+    const std::lock_guard lock(mutex_);
+    const Timestamp last = oracle_.last();
+    if (last_commit_ > std::max(visible(), decided_through_) ||
+        last > std::max(visible(), reserved_))
+        return std::nullopt;
+    const bool is_final = clock_.monotonic_nanos() - issued_at_ >= kPauseNanos;
+    if (is_final) reserving_ = {};
+    return NewestTimestamp{last, is_final};
 }
 
 }  // namespace aerolith

@@ -145,16 +145,35 @@ Status CommitGroups::follow_leadership(GroupId group) {
     return {};
 }
 
+bool CommitGroups::poll_activity() {
+    const std::uint64_t statements = point_statements_;
+    const std::lock_guard lock(mutex_);
+    return std::exchange(polled_statements_, statements) != statements || !running_.empty();
+}
+
+// After a pause, the oracle's time jumps, and the groups need a moment to follow.
+std::chrono::microseconds CommitGroups::resolved_lag() {
+    const std::int64_t resolved = rows_.resolved().wall_micros();
+    const std::int64_t lag =
+        host_.system.visible().wall_micros() - std::max(resolved, all_resolved_at_.load());
+    return std::chrono::microseconds(resolved == 0 ? 0 : std::max<std::int64_t>(lag, 0));
+}
+
 Status CommitGroups::publish_resolved() {
     if (host_.byzantine) {  // each member computes its own
         for (const GroupId group : host_.layout.groups())
             rows_.catch_up(group, host_.system.visible(), stopping_);
         return {};
     }
-    const OracleTime time = TRY(host_.now(stopping_));
+    if (const Timestamp newest = host_.system.visible(); rows_.resolved() >= newest)
+        all_resolved_at_ = host_.runtime.clock.wall_micros();
+    const OracleTime time = TRY(oracle_.poll(poll_activity(), stopping_));
     for (const auto& each : leaders()) {
         const Result<ResolvedTimestamp> resolved = each->advance(time);
         if (!resolved.ok()) continue;
+        // A node that misses the message gets the next one, and until then asks the leader.
+        Timestamp& published = published_[each->group()];
+        if (std::exchange(published, resolved->timestamp) == resolved->timestamp) continue;
         rows_.note_resolved(each->group(), *resolved);
         const std::string message =
             encode_group_fields(ResolvedTimestamp::kKind, each->group(), *resolved);

@@ -4,6 +4,7 @@
 #include "txn/groups/group_activation.h"
 #include "txn/groups/group_leader.h"
 #include "txn/groups/group_rows.h"
+#include "txn/groups/oracle_poller.h"
 #include "txn/groups/shard_mover.h"
 #include "txn/leader/catalog_lease.h"
 #include "txn/leader/gateway_commits.h"
@@ -63,6 +64,8 @@ class CommitGroups final : public PeerHandler {
     CatalogLease& catalog_lease() { return catalog_lease_; }
     /// Counts the statements of this node that got their snapshot from a commit group instead of the oracle.
     std::atomic<std::uint64_t>& point_statements() { return point_statements_; }
+    /// Returns for how long the slowest group has not resolved the newest timestamps; 0 until each group has reported one.
+    std::chrono::microseconds resolved_lag();
     /// Waits briefly until the shards that begin at `starts` are in their groups, so that a new table gets there before
     /// its rows. Longer moves continue in the background.
     Status await_moves(std::span<const ShardStart> starts, CancelToken& cancel);
@@ -94,6 +97,8 @@ class CommitGroups final : public PeerHandler {
     std::vector<std::shared_ptr<GroupLeader>> leaders();
     Status follow_leadership(GroupId group);
     Status publish_resolved();
+    /// Returns whether this node has had transactions or point statements since the last call.
+    bool poll_activity();
     /// Gets timestamps for the marked commits of all groups with one request. Returns whether there were any.
     bool stamp_commits();
     /// Returns whether to continue at once.
@@ -138,6 +143,11 @@ class CommitGroups final : public PeerHandler {
     GroupRows rows_;
     CatalogLease catalog_lease_;
     std::atomic<std::uint64_t> point_statements_{0};
+    std::atomic<std::int64_t> all_resolved_at_{0};  // wall microseconds
+    // Used by publish_resolved()
+    OraclePoller oracle_{host_};
+    std::uint64_t polled_statements_ = 0;
+    std::map<GroupId, Timestamp> published_;
     CancelToken stopping_;
     WriteLoad load_{host_.shard_writes};  // of the groups that this node leads
     std::atomic<std::uint64_t> flushes_wanted_{0}, flushes_done_{0};  // for MeasureKeys::flushes

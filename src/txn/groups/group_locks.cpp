@@ -188,7 +188,7 @@ Result<std::optional<std::string>> GroupLocks::acquire_and_read(const KeyLock& l
 
 bool GroupLocks::is_any_running(std::span<const GlobalTransactionId> transactions) {
     return std::ranges::any_of(transactions, [&](GlobalTransactionId id) {
-        if (!groups_.host().find(kSystemGroup)->is_in_contact(id.node)) return false;
+        if (!groups_.host().network.is_responsive(id.node)) return false;
         const auto running = groups_.running_at(id.node, cancel_);
         return running.ok() && running->contains(id.number);
     });

@@ -74,7 +74,7 @@ void CommitGroups::recover_transactions() {
     const LeaderTimeouts& timeouts = host_.system.timeouts();
     std::set<RaftNode> silent;
     for (const RaftNode node : host_.members()) {
-        if (host_.find(kSystemGroup)->is_in_contact(node)) continue;
+        if (host_.network.is_responsive(node)) continue;
         silent.insert(node);
         silent_gateways_.try_emplace(node, Deadline::after(timeouts.release));
     }
@@ -86,10 +86,10 @@ void CommitGroups::recover_transactions() {
             silent_gateways_.try_emplace(node, Deadline::after(timeouts.release)).first->second;
         // A call over a silent connection would block all recovery until it times out. Node 0 fails at once.
         const bool hangs = silent.contains(node) && host_.network.connected(node) &&
-                           !host_.find(kSystemGroup)->is_in_contact(node);
+                           !host_.network.is_responsive(node);
         if (hangs && !given_up.passed()) continue;
         const auto running = running_at(hangs ? 0 : node, stopping_);
-        // A gateway that sends heartbeats is probably just overloaded.
+        // A gateway that answers pings is probably just overloaded.
         const std::chrono::nanoseconds grace(silent.contains(node) ? std::chrono::milliseconds(0)
                                                                    : timeouts.next_leader);
         const bool is_given_up = Deadline{given_up.nanos + grace.count()}.passed();

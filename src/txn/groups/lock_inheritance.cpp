@@ -153,7 +153,7 @@ void CommitGroups::await_lock_inheritance() {
         host_.system.pause();
 }
 
-// A node that still sends heartbeats is only slow, and gets longer attempts.
+// A node that still answers pings is only slow, and gets longer attempts.
 std::map<RaftNode, std::string> CommitGroups::ask_live_nodes(std::vector<RaftNode> nodes,
                                                              const std::string& request) {
     std::map<RaftNode, std::string> answers;
@@ -171,7 +171,7 @@ std::map<RaftNode, std::string> CommitGroups::ask_live_nodes(std::vector<RaftNod
             if (replies[i].ok()) answers[nodes[i]] = std::move(*replies[i]);
         std::erase_if(nodes, [&](RaftNode node) {
             return answers.contains(node) || !deadline.passed() ||
-                   !host_.find(kSystemGroup)->is_in_contact(node);
+                   !host_.network.is_responsive(node);
         });
     }
     return answers;
@@ -192,7 +192,7 @@ Result<std::set<RaftNode>> CommitGroups::collect_locks(GroupLeader& next, RaftNo
     std::vector<RaftNode> gateways = host_.members();
     std::set<RaftNode> revoked(gateways.begin(), gateways.end());
     // A predecessor that hangs must not delay the failover twice.
-    if (!host_.find(kSystemGroup)->is_in_contact(predecessor)) std::erase(gateways, predecessor);
+    if (!host_.network.is_responsive(predecessor)) std::erase(gateways, predecessor);
     InheritLocks::Answer holders;
     for (const auto& [gateway, reply] : ask_live_nodes(
              std::move(gateways), encode_group_fields(ReportLocks::kKind, next.group()))) {

@@ -94,14 +94,19 @@ void LeaderService::drop_silent_blockers(const std::shared_ptr<LeaderTerm>& term
     const std::chrono::nanoseconds interval(now - std::exchange(silence_checked_at_, now));
     for (const RaftNode node : term->nodes_with_locks()) {
         if (node == parts_.source.self()) continue;
-        {
-            std::lock_guard lock(mutex_);
-            if ((silent_for_[node] += std::min(interval, kMaxInterval)) < times_.silence) continue;
-        }
-        if (!term->blocks_other_nodes(node)) continue;
-        LeaderTerm::propose_drop_locks(term, node);
-        std::lock_guard lock(mutex_);
-        silent_for_.erase(node);
+        std::unique_lock lock(mutex_);
+        const std::chrono::nanoseconds silent = silent_for_[node] +=
+            std::min(interval, kMaxInterval);
+        lock.unlock();
+        if (silent < times_.silence / 4) continue;
+        const bool blocks = term->blocks_other_nodes(node);
+        const bool drops = blocks && silent >= times_.silence;
+        // An idle node sends nothing, so its silence counts only while it is pinged.
+        const bool is_idle = !blocks && network_.is_responsive(node);
+        if (blocks) network_.probe(node);
+        if (drops) LeaderTerm::propose_drop_locks(term, node);
+        lock.lock();
+        if (drops || is_idle) silent_for_.erase(node);
     }
 }
 

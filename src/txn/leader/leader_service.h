@@ -20,7 +20,7 @@ struct LeaderServiceTimeouts {
     /// How long the leader keeps the locks of a disconnected node.
     std::chrono::milliseconds disconnection{1000};
     /// How long the leader keeps the locks of a node that is connected but sends nothing, if other nodes wait for them.
-    /// 0 means until the connection closes. The network must call LeaderService::heard() more often than this.
+    /// 0 means until the connection closes.
     std::chrono::milliseconds silence{0};
 };
 

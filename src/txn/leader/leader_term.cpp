@@ -150,6 +150,8 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<ChangePlacementRequest>(from, reader, cancel);
         case LeaderRequest::kActivateGroups:
             return run<ActivateGroupsRequest>(from, reader, cancel);
+        case LeaderRequest::kNewestTimestamp:
+            return run<NewestTimestampRequest>(from, reader, cancel);
         case LeaderRequest::kIssueTimestamps:
             return run<IssueTimestampsRequest>(from, reader, cancel);
         case LeaderRequest::kAllocateXid:

@@ -137,6 +137,7 @@ class LeaderTerm {
     std::string take(RaftNode from, const PlaceShardsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ChangePlacementRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const IssueTimestampsRequest& request, CancelToken& cancel);
+    std::string take(RaftNode from, const NewestTimestampRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const AllocateXidRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const XidSnapshotRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const XidStateRequest& request, CancelToken& cancel);

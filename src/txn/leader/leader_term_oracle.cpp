@@ -29,4 +29,19 @@ std::string LeaderTerm::take(RaftNode, const IssueTimestampsRequest& request, Ca
     return done(answer);
 }
 
+std::string LeaderTerm::take(RaftNode, const NewestTimestampRequest&, CancelToken& cancel) {
+    if (parts_.byzantine) return failure(FieldReader::corrupt());
+    if (const Status created = create_commit_groups(cancel); !created.ok())
+        return failure(created.error());
+    const auto newest = commits_.newest_timestamp();
+    if (!newest) {
+        const Result<OracleTime> issued = issue_timestamps(1, cancel);
+        return issued.ok() ? done(NewestTimestampAnswer{*issued}) : failure(issued.error());
+    }
+    xids_.note_issued(newest->timestamp);
+    const std::optional<Timestamp> system = latest(cancel);
+    if (!system) return stale();
+    return done(NewestTimestampAnswer{{newest->timestamp, *system}, newest->is_final});
+}
+
 }  // namespace aerolith

@@ -49,6 +49,7 @@ enum class LeaderRequest : std::uint8_t {
     kRecall = 26,  ///< one-way, from the leader to a gateway
     kIssueTimestamps = 27,
     kActivateGroups = 28,
+    kNewestTimestamp = 29,
     kBeginSsi = 40,
     kSsiStep = 41,
     kAllocateXid = 42,
@@ -357,6 +358,18 @@ struct IssueTimestampsAnswer {
     OracleTime first;
     std::vector<LockEpoch> epochs;  ///< of the nodes that may have locks
     void fields(auto& archive) { archive(first, epochs); }
+};
+
+/// Requests the newest timestamp that the oracle has issued. Unlike a new one, it usually needs no log entry.
+struct NewestTimestampRequest {
+    static constexpr LeaderRequest kKind = LeaderRequest::kNewestTimestamp;
+    RequestHead head;
+    void fields(auto& archive) { archive(head); }
+};
+struct NewestTimestampAnswer {
+    OracleTime newest;
+    bool is_final = false;  ///< a later one is issued only after a new log entry
+    void fields(auto& archive) { archive(newest, is_final); }
 };
 
 struct TimestampAnswer {

@@ -232,6 +232,7 @@ class FakeNetwork final : public PeerNetwork {
                              Deadline deadline, CancelToken* cancel) override;
     void give_up(RaftNode, PeerService) override {}
     bool connected(RaftNode peer) const override;
+    bool is_responsive(RaftNode peer) const override { return connected(peer); }
 
     mutable std::atomic<int> presence_checks{0};  ///< calls of connected()
 

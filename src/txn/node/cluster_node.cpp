@@ -25,7 +25,7 @@ static bool is_available_peer(RaftNode peer, PeerNetwork& network, CommitGroups*
 namespace {
 
 constexpr RaftMillis kElectionTimeout = 400;
-constexpr RaftMillis kHeartbeat = 50;
+constexpr RaftMillis kHeartbeat = 100;
 constexpr std::chrono::milliseconds kMaintenanceInterval{200};
 
 PeerNetworkOptions network_options(const ClusterNodeOptions& options,
@@ -40,6 +40,7 @@ PeerNetworkOptions network_options(const ClusterNodeOptions& options,
     network.key_file = identity.key_file();
     network.report = options.report;
     network.replication = configuration.replication;
+    network.suspicion *= failure_timeout_scale;
     network.silence *= failure_timeout_scale;
     return network;
 }
@@ -52,13 +53,14 @@ class ClusterNode::RaftFrames final : public PeerHandler {
     RaftFrames(ReplicaGroups& groups, const ClusterMembership& membership)
         : groups_(groups), membership_(membership) {}
     void received(RaftNode from, std::string_view message) override {
-        if (membership_.admitted()) groups_.receive(from, message);
+        groups_.receive(from, message, membership_.admitted());
     }
     void heard(RaftNode from) override { groups_.record_contact(from); }
     Result<std::string> called(RaftNode, std::string_view, CancelToken&) override {
         return Error(SqlState::kProtocolViolation,
                      "the Raft service accepts only one-way messages, not requests");
     }
+    void link_opened(RaftNode node) override { groups_.link_opened(node); }
     void disconnected(RaftNode node) override { groups_.disconnected(node); }
 
   private:
@@ -238,7 +240,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     frames_ = std::make_unique<RaftFrames>(*groups_, *membership_);
     fetches_->set_membership(*membership_);
     ClusterTransactionsOptions transactions;
-    transactions.times.silence = std::chrono::seconds(2);  // four missed pings
+    transactions.times.silence = std::chrono::seconds(2);
     for (auto* timeout : {&transactions.times.registration, &transactions.times.silence,
                           &transactions.times.disconnection, &transactions.timeouts.next_leader,
                           &transactions.timeouts.answer, &transactions.timeouts.release})

@@ -2,6 +2,23 @@
 
 namespace aerolith {
 
+void NodeRowStatusTable::publish(const NodeRowStatus& status, const RaftConfiguration& members,
+                                 PeerNetwork& network) {
+    put(self_, status);
+    const std::string message = encode_rows_message(status);
+    std::map<RaftNode, std::string> messages;
+    for (const RaftMember& member : members)
+        if (member.id != self_) messages[member.id] = message;
+    sender_.update(messages, clock_.monotonic_nanos(), [&](RaftNode to, const std::string& state) {
+        network.send(to, PeerService::kRows, state);
+    });
+}
+
+bool NodeRowStatusTable::is_within(const Received& received, std::chrono::nanoseconds age) const {
+    return clock_.monotonic_nanos() - received.at <
+           std::max(age, 3 * sender_.period(heard_.size())).count();
+}
+
 void NodeRowStatusTable::put(RaftNode node, const NodeRowStatus& news) {
     std::lock_guard lock(mutex_);
     Received& heard = heard_[node];
@@ -19,8 +36,7 @@ std::set<RaftNode> NodeRowStatusTable::behind(const std::set<RaftNode>& nodes) c
     std::set<RaftNode> behind = nodes;
     std::lock_guard lock(mutex_);
     for (const auto& [node, heard] : heard_) {
-        const bool lately = clock_.monotonic_nanos() - heard.at < kLately;
-        if (lately && heard.news.applied >= applied_before_) behind.erase(node);
+        if (is_within(heard, kLately) && heard.news.applied >= applied_before_) behind.erase(node);
     }
     return behind;
 }
@@ -29,8 +45,7 @@ Timestamp NodeRowStatusTable::oldest_snapshot() const {
     std::lock_guard lock(mutex_);
     Timestamp oldest{UINT64_MAX};
     for (const auto& [node, heard] : heard_) {
-        if (clock_.monotonic_nanos() - heard.at < kLately)
-            oldest = std::min(oldest, heard.news.oldest_snapshot);
+        if (is_within(heard, kLately)) oldest = std::min(oldest, heard.news.oldest_snapshot);
     }
     return oldest;
 }
@@ -43,7 +58,7 @@ void NodeRowStatusTable::received(RaftNode from, std::string_view message) {
 bool NodeRowStatusTable::is_missing(RaftNode node) const {
     std::lock_guard lock(mutex_);
     const auto heard = heard_.find(node);
-    return heard != heard_.end() && clock_.monotonic_nanos() - heard->second.at > kMissing;
+    return heard != heard_.end() && !is_within(heard->second, kMissing);
 }
 
 }  // namespace aerolith

@@ -5,6 +5,7 @@
 #include <set>
 
 #include "cluster/rpc/peer_network.h"
+#include "cluster/rpc/state_sender.h"
 #include "runtime/clock.h"
 #include "txn/rows/row_messages.h"
 
@@ -20,12 +21,17 @@ class NodeRowStatusTable final : public PeerHandler {
     Result<std::string> called(RaftNode, std::string_view, CancelToken&) override {
         return FieldReader::corrupt();
     }
+    void link_opened(RaftNode peer) override { sender_.invalidate(peer); }
     void disconnected(RaftNode) override {}
 
+    /// Records this node's status, and sends it to those of `members` that may not have it.
+    void publish(const NodeRowStatus& status, const RaftConfiguration& members,
+                 PeerNetwork& network);
     void put(RaftNode node, const NodeRowStatus& news);
     /// Returns the last status of the node, which is empty if it has not sent one.
     NodeRowStatus last_of(RaftNode node) const;
-    /// Returns the oldest snapshot of all nodes that reported in the last ten seconds.
+    /// Returns the oldest snapshot of all nodes that reported recently: in the last ten seconds, or more in a large
+    /// cluster.
     Timestamp oldest_snapshot() const;
     /// Returns those of `nodes` that lag: they have not recently reported an applied index as high as the one in this
     /// node's own previous status report.
@@ -34,16 +40,19 @@ class NodeRowStatusTable final : public PeerHandler {
     bool is_missing(RaftNode node) const;
 
   private:
-    static constexpr std::int64_t kLately = 10'000'000'000;
-    static constexpr std::int64_t kMissing = 300'000'000'000;
+    static constexpr std::chrono::seconds kLately{10}, kMissing{300};
 
     struct Received {
         NodeRowStatus news;
         std::int64_t at = 0;
     };
 
+    /// Returns whether the status is younger than `age`, or than three repetitions. REQUIRES: mutex_ is held.
+    bool is_within(const Received& received, std::chrono::nanoseconds age) const;
+
     const RaftNode self_;
     Clock& clock_;
+    StateSender sender_{std::chrono::milliseconds(500)};
     mutable std::mutex mutex_;
     std::map<RaftNode, Received> heard_;
     // This node's applied index at its previous report; under mutex_

@@ -16,10 +16,7 @@ void NodeRows::start(Scheduler& scheduler, PeerNetwork& network, ReplicaGroups& 
                 status.suspended_groups.insert(replica->group());
             if (replica->is_witness()) status.witnessed_groups.insert(replica->group());
         }
-        board_.put(system.self(), status);
-        for (const RaftMember& member : system.status().configuration)
-            if (member.id != system.self() && network.connected(member.id))
-                network.send(member.id, PeerService::kRows, encode_rows_message(status));
+        board_.publish(status, system.status().configuration, network);
         return false;
     };
     broadcast_ = scheduler.start_service({"rows", {}, kInterval}, std::move(broadcast));

@@ -58,6 +58,7 @@ class DigestStory::Peers final : public PeerNetwork {
     }
     void give_up(RaftNode, PeerService) override {}
     bool connected(RaftNode) const override { return true; }
+    bool is_responsive(RaftNode) const override { return true; }
 
   private:
     DigestStory& story_;

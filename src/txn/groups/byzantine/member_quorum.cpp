@@ -101,8 +101,8 @@ Result<bool> MemberQuorum::do_members_confirm(GroupId group, const ConfirmResolv
 Result<Timestamp> MemberQuorum::common_horizon(GroupId group, CancelToken& cancel) {
     std::set<RaftNode> members = TRY(planned_members(group));
     // A silent node would delay every handover beyond its timeout.
-    const auto system = groups_.host().find(kSystemGroup);
-    std::erase_if(members, [&](RaftNode node) { return !system->is_in_contact(node); });
+    const PeerNetwork& network = groups_.host().network;
+    std::erase_if(members, [&](RaftNode node) { return !network.is_responsive(node); });
     Timestamp highest;
     for (const auto& [node, reply] :
          call(members, encode_group_fields(ReadHorizon::kKind, group), cancel))

@@ -1,0 +1,72 @@
+"""Tests that six idle nodes send little, and still notice commits, restarts and nodes that hang."""
+import os
+import signal
+import time
+
+from servers import Cluster, equal, run_tests, wait_until
+
+SENT = "SELECT sum(value) FROM aerolith.node_metrics WHERE name = 'peer_frames_sent'"
+
+
+def standby_of(cluster):
+    """Returns the number of the node that has no vote in the system group, and that node."""
+    number = wait_until(lambda: cluster.value("SELECT node FROM aerolith.nodes WHERE role = 'standby'"))
+    return number, cluster.nodes[number - 1]
+
+
+def test_an_idle_cluster_sends_at_most_300_frames_a_second(cluster):
+    cluster.wait_for("SELECT count(*) FROM aerolith.group_health WHERE state = 'healthy'", 3)
+    cluster.sql("CREATE TABLE t (id int PRIMARY KEY, n int) WITH (sharding = hash, shards = 8)",
+                "INSERT INTO t SELECT generate_series(1, 100), 0")
+    rates = []
+
+    def is_quiet():  # Shards and leaders may still be moving in the first intervals.
+        began, before = time.monotonic(), cluster.value(SENT)
+        time.sleep(7)
+        rates.append(round(float(cluster.value(SENT) - before) / (time.monotonic() - began)))
+        return rates[-1] <= 300
+
+    wait_until(is_quiet, lambda: f"fewer frames than {rates}")
+
+
+def test_the_resolved_timestamps_do_not_lag_after_a_pause(cluster):
+    for node in cluster.nodes:
+        node.wait_for("SELECT max(value) < 1e6 FROM aerolith.node_metrics WHERE name = 'resolved_lag'")
+
+
+def test_a_commit_wakes_the_nodes_that_only_follow(cluster):
+    _, standby = standby_of(cluster)
+    reader = standby.connect().cursor()
+    reader.execute("SET read_from = follower")
+    writer = next(node for node in cluster.nodes if node is not standby)
+    writer.sql("UPDATE t SET n = 1 WHERE id = 7")
+
+    def sees_commit():
+        reader.execute("SELECT sum(n) FROM t")
+        return reader.fetchone() == (1,)
+
+    wait_until(sees_commit)
+
+
+def test_a_restarted_standby_learns_the_leaders(cluster):
+    _, standby = standby_of(cluster)
+    standby.kill()
+    standby.start()
+    standby.wait_for("SELECT count(*), sum(n) FROM t", [(100, 1)])
+    standby.wait_for("SELECT count(*) FROM aerolith.group_health WHERE state = 'healthy'", 3)
+
+
+def test_every_node_notices_one_that_hangs(cluster):
+    number, standby = standby_of(cluster)
+    others = [node for node in cluster.nodes if node is not standby]
+    known = [len(node.log.read_text()) for node in others]
+    os.kill(standby.process.pid, signal.SIGSTOP)
+    # A query would itself make its node ping the others.
+    for node, start in zip(others, known):
+        wait_until(lambda: f"lost the connection to node {number} " in node.log.read_text()[start:])
+    os.kill(standby.process.pid, signal.SIGCONT)
+    standby.wait_for("SELECT count(*) FROM aerolith.group_health WHERE state = 'healthy'", 3)
+    equal(standby.value("SELECT sum(n) FROM t"), 1)
+
+
+run_tests(Cluster(6, timeout_scale=2))
