@@ -86,7 +86,7 @@ static void lose_majority(const std::string& binary, bool has_placement) {
     // From here on node 3 is part of every majority, and so has all that is acknowledged.
     cluster.signal(2, SIGKILL);
     await_status(binary, cluster.conninfo(3),
-                 has_placement ? "database postgres: elsewhere"
+                 has_placement ? "database postgres: public.elsewhere"
                                : "while one is unreachable, the cluster cannot tolerate");
     Writers writers({cluster.conninfo(1)});
     for (int i = 0; i < 5; ++i) writers.await_steps();

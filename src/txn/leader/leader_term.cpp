@@ -258,8 +258,8 @@ void LeaderTerm::maintain_shards() {
     drop_dead_parts();
     if (!activate_if_needed().ok()) return;
     merge_dropped_shards();
-    split_large_shards();
     if (has_commit_groups_) return maintain_commit_groups(now);
+    split_large_shards();
     if (!load_.advance(now)) return;
     split_busy_shard();
     merge_small_shards(now);

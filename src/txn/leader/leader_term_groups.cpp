@@ -218,6 +218,15 @@ Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen) {
     return *parts_.map.shards() != seen.shards;
 }
 
+/// `loads` has an element for each slice.
+static bool has_shard_of_size(std::uint64_t bytes, const ShardAssignment& assignment,
+                              const std::vector<RangeLoad>& loads) {
+    std::map<std::size_t, std::uint64_t> sizes;
+    for (std::size_t i = 0; i < loads.size(); ++i)
+        if ((sizes[assignment.slices()[i].shard] += loads[i].bytes) >= bytes) return true;
+    return false;
+}
+
 Status LeaderTerm::balance_commit_groups(std::int64_t now) {
     const std::uint64_t shard_writes = parts_.rows->groups.load()->host().shard_writes;
     if (parts_.shard_bytes == 0 && shard_writes == 0) return {};
@@ -227,8 +236,12 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
     const std::int64_t settles_at =
         std::exchange(rates_settle_at_, now + 2 * WriteLoad::kWindowNanos);
     CancelToken never;
-    const std::vector<RangeLoad> loads =
-        TRY(measure_slices(*parts_.rows->groups, assignment, false, never));
+    auto measured = measure_slices(*parts_.rows->groups, assignment, false, never);
+    // This costs a call for each shard, so it needs a reason. A long move must not hold it up.
+    if (!measured.ok() || has_shard_of_size(parts_.shard_bytes, assignment, *measured))
+        split_large_shards();
+    const std::vector<RangeLoad> loads = TRY(std::move(measured));
+    if (*parts_.map.shards() != seen.shards) return {};
     const GroupBalance balance(seen.shards, assignment, loads, {parts_.shard_bytes, shard_writes});
     if (shard_writes == 0 || now >= settles_at) {
         if (const auto shards = balance.balanced_by_writes()) return replace_map(seen, *shards);
