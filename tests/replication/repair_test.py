@@ -4,6 +4,7 @@ import shutil
 from servers import BINARY, WORK, Cluster, Node, equal, run, run_tests, wait_until
 
 HEALTHY = "SELECT bool_and(state IN ('healthy', 'vacant')) FROM aerolith.group_health"
+NEW_ROWS = "SELECT sum(jsonb_array_length(body)), (SELECT count(*) FROM hashed), (SELECT count(*) FROM derived) FROM fresh"
 
 
 def repair(node, *lost, status=0):
@@ -68,6 +69,19 @@ def test_the_survivor_misses_commits_and_two_nodes_are_lost(cluster):
     assert "or name it as lost too" in repair(cluster.observer, cluster.lost[0], status=1)
 
 
+def test_new_tables_go_to_the_other_group(cluster):
+    survivor = cluster.nodes[cluster.survivor - 1].database("shop")  # It has restarted, and knows no routes.
+    survivor.sql("GRANT CREATE ON SCHEMA public TO plain", "SET ROLE plain",
+                 "CREATE TABLE fresh (id serial PRIMARY KEY, body jsonb, n int UNIQUE)", "INSERT INTO fresh DEFAULT VALUES",
+                 "TRUNCATE fresh",
+                 """INSERT INTO fresh (body, n) SELECT jsonb_agg(md5(g::text)), g % 3 FROM generate_series(1, 9000) g
+                    GROUP BY 2""", "CREATE INDEX ON fresh (n, id)", "ALTER TABLE fresh ALTER n TYPE bigint")
+    cluster.shop.sql("CREATE TABLE hashed (id int PRIMARY KEY) WITH (sharding = hash, shards = 4)",
+                     "INSERT INTO hashed SELECT generate_series(1, 50)", "CREATE TABLE derived AS TABLE hashed",
+                     "CREATE TEMPORARY TABLE scratch AS TABLE hashed")
+    equal(cluster.shop.sql(NEW_ROWS), [(9000, 50, 50)])
+
+
 def test_the_repair_reports_what_is_missing(cluster):
     report = repair(cluster.observer, *cluster.lost, status=1)
     print(report)
@@ -101,6 +115,7 @@ def test_the_repaired_cluster_tolerates_a_failure_and_is_backed_up(cluster):
     restored = Node()
     restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/backup'")
     equal(restored.database("shop").sql(rows), [(120, 120)])
+    equal(restored.database("shop").sql(NEW_ROWS), [(9000, 50, 50)])
 
 
 run_tests(DamagedCluster())

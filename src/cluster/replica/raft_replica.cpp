@@ -161,9 +161,10 @@ void RaftReplica::force_sole_voter(RaftTerm term) {
     enqueue([this, term] {
         const RaftStatus status = core_->status();
         if (status.last_term >= term || !has_rows() || lacks_state()) return;
-        const auto silent = std::ranges::find_if(
-            status.configuration,
-            [this](const RaftMember& member) { return !is_in_contact(member.id); });
+        const auto silent =
+            std::ranges::find_if(status.configuration, [this](const RaftMember& member) {
+                return member.role == RaftRole::kVoter && !is_in_contact(member.id);
+            });
         if (silent == status.configuration.end()) return;
         const RaftTerm next = std::max(term, status.term);
         const auto members =

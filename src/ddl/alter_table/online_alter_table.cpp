@@ -10,6 +10,7 @@
 #include "ddl/alter_table/table_alteration.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/names.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/stored_type.h"
 #include "planner/physical/division.h"
 
@@ -113,7 +114,8 @@ Status OnlineAlterTable::resume(DurableJob& job) {
 }
 
 Status OnlineAlterTable::begin_copy() {
-    progress_ = {rewritten_->storage, TRY(context_.new_oid()), encode_descriptor(*rewritten_)};
+    progress_ = {rewritten_->storage, TRY(new_storage_id(context_)),
+                 encode_descriptor(*rewritten_)};
     TRY(job_->save(progress_));
     record_storages();
     return copy();
@@ -171,7 +173,7 @@ void OnlineAlterTable::record_storages() {
 /// After an error it is unknown whether the previous journal was closed, so the copy keeps reading it too.
 Status OnlineAlterTable::begin_journal(TableCopy& copy) {
     if (!journals_.empty()) storages_.storages.push_back(journals_.back());
-    storages_.journal = TRY(context_.new_oid());
+    storages_.journal = TRY(new_storage_id(context_));
     journals_.push_back(storages_.journal);
     copy.follow(storages_.journal);
     TRY(context_.commit_separately(

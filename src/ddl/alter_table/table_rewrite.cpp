@@ -6,6 +6,7 @@
 #include "ddl/indexes/index_build.h"
 #include "ddl/maintenance/table_job.h"
 #include "ddl/sharding/sharding.h"
+#include "ddl/sharding/storage_id.h"
 #include "executor/overflow/overflow_reader.h"
 #include "executor/rows/table_writer.h"
 
@@ -134,22 +135,22 @@ Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext
     if (table.overflow != 0 || !table.has_rows() || table.partition_key ||
         std::ranges::none_of(table.columns, is_large))
         return false;
-    table.overflow = TRY(context.new_oid());
+    table.overflow = TRY(new_storage_id(context));
     return true;
 }
 
 Status allocate_new_storage(RelationDescriptor& table, StatementContext& context) {
     IndexId old = table.storage;
-    table.storage = TRY(context.new_oid());
+    table.storage = TRY(new_storage_id(context));
     for (IndexDescriptor& index : table.indexes) {
-        index.storage = index.storage == old ? table.storage : TRY(context.new_oid());
+        index.storage = index.storage == old ? table.storage : TRY(new_storage_id(context));
         refresh_collation_versions(index);
     }
     for (ColumnDescriptor& column : table.columns)
         if (column.dropped) column.storage = 'p';  // the new rows have NULL there
     table.overflow = 0;
     TRY(ensure_overflow_storage(table, context));
-    if (view_state_storage(table) != 0) set_view_state_storage(table, TRY(context.new_oid()));
+    if (view_state_storage(table) != 0) set_view_state_storage(table, TRY(new_storage_id(context)));
     table.copy.reset();
     table.was_copied = false;
     return shard_rewritten_table(table, old, context);

@@ -9,6 +9,7 @@
 #include "ddl/indexes/generated_names.h"
 #include "ddl/indexes/user_classes.h"
 #include "ddl/objects/operator_family.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/stored_expressions.h"
 #include "ddl/tables/table_builder.h"
 #include "ddl/tables/virtual_column_rules.h"
@@ -189,7 +190,7 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
         TRY(choose_forms(index, exclusion_operators(index)));
         if (keyed_rows == can_key_rows(index)) continue;
         if (keyed_rows) {
-            if (index.storage == table_.storage) index.storage = TRY(context_.new_oid());
+            if (index.storage == table_.storage) index.storage = TRY(new_storage_id(context_));
             table_.key_columns.clear();
         } else {
             context_.transaction().drop_index_on_commit(index.storage);

@@ -11,6 +11,7 @@
 #include "ddl/names.h"
 #include "ddl/objects/tablespace.h"
 #include "ddl/sharding/replica_placement.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/storage_clauses.h"
 #include "parser/ast/maintenance.h"
 
@@ -271,7 +272,7 @@ class Reindexing {
 
     Result<IndexDescriptor> add_duplicate_index(RelationDescriptor table, IndexDescriptor twin) {
         twin.oid = TRY(context_.new_oid());
-        twin.storage = TRY(context_.new_oid());
+        twin.storage = TRY(new_storage_id(context_));
         refresh_collation_versions(twin);
         twin.name = choose_name(twin.name, "", "ccnew", table.schema, context_);
         twin.constraint = twin.parent = kInvalidOid;
@@ -301,7 +302,7 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     TRY(require_unused(changed, "REINDEX INDEX", context));
     IndexDescriptor& built = index_of(changed, index);
     context.transaction().drop_index_on_commit(built.storage);
-    built.storage = TRY(context.new_oid());
+    built.storage = TRY(new_storage_id(context));
     built.valid = true;
     refresh_collation_versions(built);
     TRY(context.store().put(changed));

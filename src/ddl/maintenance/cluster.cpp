@@ -10,6 +10,7 @@
 #include "ddl/command_progress.h"
 #include "ddl/handlers.h"
 #include "ddl/names.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/storage_clauses.h"
 #include "ddl/tables/table_builder.h"
 #include "parser/ast/maintenance.h"
@@ -57,7 +58,7 @@ Status choose_row_key(RelationDescriptor& table, const IndexDescriptor& order,
                       StatementContext& context) {
     table.key_columns.clear();
     for (IndexDescriptor& index : table.indexes)
-        if (index.storage == table.storage) index.storage = TRY(context.new_oid());
+        if (index.storage == table.storage) index.storage = TRY(new_storage_id(context));
     if (can_key_rows(order)) TableBuilder(table, context).place_rows();
     return allocate_new_storage(table, context);
 }

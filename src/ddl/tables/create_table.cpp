@@ -10,6 +10,7 @@
 #include "ddl/objects/tablespace.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/sharding/sharding.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/expiry_options.h"
 #include "ddl/tables/filled_table.h"
 #include "ddl/tables/incremental_options.h"
@@ -63,7 +64,7 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
     table.owner = context.current_role();
     table.acl = initial_acl(AclKind::kTable, table.owner, table.schema, context);
     TRY(allocate_relation_oids(table, context));
-    table.storage = TRY(context.new_oid());
+    table.storage = TRY(new_storage_id(context));
     return table;
 }
 

@@ -3,6 +3,7 @@
 #include "catalog/incremental_view.h"
 #include "ddl/access/check_access.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/sharding/storage_id.h"
 #include "planner/bind/stored/stored_trees.h"
 #include "planner/incremental/incremental_query.h"
 #include "types/boolean/boolean.h"
@@ -44,7 +45,7 @@ Status change_incremental_options(ast::List<ast::Option> changed, RelationDescri
     TRY(context.transaction().lock_relation(relation.oid, RelationLockMode::kAccessExclusive));
     if (const IndexId old = view_state_storage(relation))
         context.transaction().drop_index_on_commit(old);
-    set_view_state_storage(relation, is_incremental ? TRY(context.new_oid()) : 0);
+    set_view_state_storage(relation, is_incremental ? TRY(new_storage_id(context)) : 0);
     return {};
 }
 

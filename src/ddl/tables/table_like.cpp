@@ -7,6 +7,7 @@
 #include "ddl/alter_table/alter_identity.h"
 #include "ddl/indexes/generated_names.h"
 #include "ddl/objects/statistics_object.h"
+#include "ddl/sharding/storage_id.h"
 #include "ddl/tables/stored_expressions.h"
 #include "planner/bind/binder.h"
 #include "types/type_info.h"
@@ -142,7 +143,7 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
         return error(SqlState::kInvalidTableDefinition,
                      "multiple primary keys for table \"{}\" are not allowed", table_.name);
     index.oid = TRY(context_.new_oid());
-    index.storage = TRY(context_.new_oid());
+    index.storage = TRY(new_storage_id(context_));
     index.valid = true;
     index.clustered = false;
     refresh_collation_versions(index);

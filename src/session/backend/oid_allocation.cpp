@@ -1,5 +1,6 @@
 #include "session/backend/oid_allocation.h"
 
+#include "cluster/shards/spare_indexes.h"
 #include "ddl/catalog/system_sequences.h"
 #include "runtime/statement_cancel.h"
 #include "storage/encoding/fields.h"
@@ -105,7 +106,8 @@ Result<std::int64_t> OidAllocator::next(NodeStorage& storage, std::int64_t state
         statement_time_ = statement_time;
     }
     --unused_.count;
-    return unused_.first++;
+    const std::int64_t oid = unused_.first++;
+    return is_spare_index(oid) ? next(storage, statement_time) : oid;
 }
 
 Result<SequenceValues> allocate_oids(NodeStorage& storage, std::int64_t count) {

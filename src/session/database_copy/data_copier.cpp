@@ -5,6 +5,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/catalog/large_object_store.h"
+#include "ddl/sharding/storage_id.h"
 #include "executor/rows/table_writer.h"
 #include "session/backend/backend.h"
 #include "storage/mvcc/ledger_keys.h"
@@ -58,10 +59,10 @@ Status DataCopier::stage(const RelationDescriptor& old, const RelationPtr& table
     }
     auto staged = std::make_shared<RelationDescriptor>(*table);
     staged->indexes.clear();
-    staged->storage = TRY(session_.new_oid());
+    staged->storage = TRY(new_storage_id(session_));
     destinations_[old.storage] = {staged->storage, staging_.get(), true};
     if (old.overflow != 0) {
-        staged->overflow = TRY(session_.new_oid());
+        staged->overflow = TRY(new_storage_id(session_));
         destinations_[old.overflow] = {staged->overflow, staging_.get()};
     }
     // Decoding fills these into the rows, which are translated afterwards.

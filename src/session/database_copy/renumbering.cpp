@@ -1,5 +1,6 @@
 #include "session/database_copy/renumbering.h"
 
+#include "cluster/shards/spare_indexes.h"
 #include "common/bytes.h"
 #include "session/backend/oid_allocation.h"
 #include "txn/sequences/sequence_manager.h"
@@ -59,8 +60,8 @@ Result<Renumbering> Renumbering::allocate(const std::set<Oid>& oids, RoleMap rol
     while (fresh.size() < oids.size()) {
         const SequenceValues block =
             TRY(allocate_oids(storage, std::ssize(oids) - std::ssize(fresh)));
-        for (std::int64_t i = 0; i < block.count; ++i)
-            fresh.push_back(static_cast<Oid>(block.first + i));
+        for (std::int64_t oid = block.first; oid < block.first + block.count; ++oid)
+            if (!is_spare_index(oid)) fresh.push_back(static_cast<Oid>(oid));
     }
     std::ranges::sort(fresh);
     Renumbering result;

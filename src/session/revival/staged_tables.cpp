@@ -2,6 +2,7 @@
 
 #include "backup/point_catalog.h"
 #include "ddl/names.h"
+#include "ddl/sharding/storage_id.h"
 #include "session/backend/backend.h"
 #include "types/text/encoding.h"
 
@@ -55,7 +56,7 @@ Status StagedTables::read(ast::List<ast::TableAs> names, BackupRun& run,
     }
     for (const RelationPtr& table : past_.tables)
         for (const IndexId storage : {table->storage, table->overflow})
-            if (storage != 0) storages_[storage] = TRY(session_.new_oid());
+            if (storage != 0) storages_[storage] = TRY(new_storage_id(session_));
     TRY(transaction_->begin_statement());
     return stage_rows(run, point, storages_, *transaction_);
 }

@@ -60,11 +60,13 @@ class CommitCoordinator {
     }
 
     Status attempt_until_routed() {
+        // The visible timestamp of an idle cluster is old, and the commit's timeouts count from it.
+        const Timestamp now = Timestamp::start_of_millisecond(host_.runtime.clock.wall_micros());
+        if (!host_.byzantine &&
+            timestamp_after(host_.system.visible(), host_.system.timeouts().release) < now)
+            TRY(host_.now(cancel_));
         id_ = {host_.system.visible(), locks_.id()};
-        // Without the oracle, the visible timestamp of an idle cluster is old.
-        if (host_.byzantine)
-            id_.began = std::max(
-                id_.began, Timestamp::start_of_millisecond(host_.runtime.clock.wall_micros()));
+        if (host_.byzantine) id_.began = std::max(id_.began, now);  // there is no oracle
         for (Deadline deadline = host_.system.next_leader_deadline();; ++id_.attempt) {
             Status outcome = attempt();
             if (!std::exchange(has_moved_, false)) {

@@ -2,6 +2,7 @@
 #include "cluster/commands/set_group_placement.h"
 #include "cluster/placement/group_plan.h"
 #include "cluster/placement/move_replica.h"
+#include "cluster/shards/spare_indexes.h"
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/groups/commit_groups.h"
@@ -174,6 +175,8 @@ Status LeaderTerm::resize_commit_groups() {
     return change_groups([&](GroupPlacement& placement) {
         if (placement.directory == seen.directory && placement.shards == seen.shards)
             placement.directory = surveyed;
+        placement.shards =
+            with_spare_indexes_placed(std::move(placement.shards), placement.directory);
         return replan_groups(placement, parts_);
     });
 }

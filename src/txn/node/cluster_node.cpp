@@ -60,7 +60,12 @@ class ClusterNode::RaftFrames final : public PeerHandler {
         return Error(SqlState::kProtocolViolation,
                      "the Raft service accepts only one-way messages, not requests");
     }
-    void link_opened(RaftNode node) override { groups_.link_opened(node); }
+    void link_opened(RaftNode node) override {
+        groups_.link_opened(node);
+        // A standby has dropped its leader when the earlier connection closed, and needs a heartbeat.
+        if (RaftReplica& system = groups_.system(); system.status().leader == system.self())
+            system.disconnected(node);
+    }
     void disconnected(RaftNode node) override { groups_.disconnected(node); }
 
   private:

@@ -1,0 +1,11 @@
+#pragma once
+
+#include "ddl/statement_context.h"
+
+namespace aerolith {
+
+/// Returns an unused id for the rows of a table, an index or large values. If the commit group of the next OIDs is down,
+/// the id is one whose keys another group owns, if there is one. Fails like StatementContext::new_oid().
+Result<IndexId> new_storage_id(StatementContext& context);
+
+}  // namespace aerolith
