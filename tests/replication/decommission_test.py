@@ -77,7 +77,7 @@ def test_a_group_that_is_down_keeps_its_nodes_and_gets_no_shards(cluster):
     observer.wait_for("SELECT min(value) FROM aerolith.node_metrics WHERE name = 'commit_groups_down'", 1)
     observer.wait_for("SELECT count(*) FROM aerolith.nodes WHERE is_leader AND connected", 1)
     status = run(*command(observer, "status"))
-    assert "database postgres: item\n" in status and f"Start node {one}" in status, status
+    assert "database postgres: public.item\n" in status and f"Start node {one}" in status, status
     assert "decommission" not in status and "stays available" not in status, status
     for number in one, two, survivor:
         assert "commit group 3, which is down" in run(*command(observer, "decommission", "--node", number), status=1)
