@@ -1,6 +1,5 @@
 aerolith_library(catalog DEPENDS aerolith_functions aerolith_runtime
   PCH functions
-  COLD references shared_references
   SEPARATE descriptor_codec.cpp)
 
 aerolith_protobuf(aerolith_catalog_proto ${CMAKE_CURRENT_SOURCE_DIR}/descriptors.proto)

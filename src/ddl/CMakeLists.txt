@@ -1,7 +1,7 @@
 aerolith_library(ddl DEPENDS aerolith_executor aerolith_extensions
   PCH executor
   SPLIT_AT indexes/ tables/
-  COLD access/ alter_table/ drop/ extensions/ indexes/alter_index indexes/create_index indexes/drop_index
+  COLD access/ alter_table/ extensions/ indexes/alter_index indexes/create_index indexes/drop_index
     indexes/exclusion_operators indexes/generated_names indexes/reindex indexes/user_classes objects/ publications/
     sharding/ subscriptions/ tables/
   HOT access/authorize access/check_access alter_table/altered_rows alter_table/change_journal alter_table/row_copy
