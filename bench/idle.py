@@ -23,9 +23,13 @@ SENT = """SELECT sum(value) FILTER (WHERE name = 'peer_frames_sent'), sum(value)
     FROM aerolith.node_metrics GROUP BY node ORDER BY node"""
 
 
+class ZonedCluster(Cluster):
+    def settings_of(self, number):
+        return [f"label zone=z{number % 3}"]
+
+
 def create_table(cluster):
     first = cluster.nodes[0]
-    first.sql(*(f"ALTER NODE {node} SET (zone = 'z{node % 3}')" for node in cluster.addresses))
     first.wait_for("""SELECT 1 FROM aerolith.group_health WHERE state <> 'healthy'
         OR (SELECT count(DISTINCT voter % 3) FROM unnest(voters) voter) < 3""", [])
     first.sql(f"CREATE TABLE t (id int PRIMARY KEY, n int) WITH (sharding = hash, shards = {SHARDS})",
@@ -67,7 +71,7 @@ def time_failovers(cluster, rounds=5):
 
 
 def measure(size):
-    cluster = Cluster(size, "--cache-size=16MB", timeout_scale=1 if size < 12 else 5)
+    cluster = ZonedCluster(size, "--cache-size=16MB", timeout_scale=1 if size < 12 else 10)
     create_table(cluster)
     before = sample(cluster)
     time.sleep(SECONDS)

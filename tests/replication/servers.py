@@ -248,6 +248,10 @@ class Cluster(Database):
                 node.wait_for("""SELECT 1 FROM aerolith.replicas WHERE consensus_group > 1 GROUP BY consensus_group
                     HAVING count(*) < 3 OR bool_or(role <> 'voter')""", [])
 
+    def settings_of(self, number):
+        """Returns further lines for the node.conf of a node."""
+        return []
+
     def _start_member(self, number, node):
         folder = node.data / "cluster"
         folder.mkdir(parents=True)
@@ -255,6 +259,7 @@ class Cluster(Database):
         lines = [f"cluster {self.authority.name}", f"node {number}", f"listen {self.addresses[number]}"]
         lines += [f"peer {peer} {address}" for peer, address in self.addresses.items() if peer != number]
         lines += ["founder yes"] if number == 1 else []
+        lines += self.settings_of(number)
         (folder / "node.conf").write_text("\n".join(lines) + "\n")
         node.start(wait=False)
 

@@ -90,6 +90,11 @@ void ClusterMembership::run() {
     if (self == known->end() || !(self->second == configuration_.listen))
         report_entering(enter(*known));
     follow_joining(*known);
+    // The plan takes time in proportion to the number of nodes, and only leaders need it.
+    const auto is_led_here = [](const auto& replica) {
+        return replica->status().state == RaftState::kLeader;
+    };
+    if (std::ranges::none_of(groups_.all(), is_led_here)) return;
     MemberPlan plan = host_.member_plan();
     plan.leaving = leaving_nodes();
     for (const auto& [node, address] : *known) {
@@ -127,6 +132,7 @@ void ClusterMembership::dial(const AddressBook& members) {
         book.insert(configuration_.peers.begin(), configuration_.peers.end());
     book.insert(announced_.begin(), announced_.end());
     for (const auto& [node, address] : network_.introduced()) {
+        if (book.contains(node)) continue;
         const Result<bool> removed = was_removed(node);
         if (removed.ok() && !*removed) book.emplace(node, address);
     }

@@ -185,7 +185,9 @@ Result<bool> GroupCopy::change_witness_role() {
     constexpr std::int64_t kIntervalNanos = 200'000'000;
     const std::int64_t now = host_.clock.monotonic_nanos();
     if (now < check_role_at_ && !replica_->needs_state()) return false;
-    check_role_at_ = now + kIntervalNanos;
+    // Most groups of a large cluster are of no concern to this node until their leaders contact it.
+    const bool is_outside = replica_->is_dormant() && replica_->is_suspended();
+    check_role_at_ = now + (is_outside ? 10 : 1) * kIntervalNanos;
     const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
     const GroupSpec* spec = directory.find(group_);
     if (!spec) return false;
