@@ -52,7 +52,7 @@ def discard(node):
 def test_status_reports_the_weakest_group(cluster):
     first = cluster.nodes[0]
     first.wait_for("""SELECT count(*), count(DISTINCT node) FROM aerolith.group_health, unnest(voters) node
-        WHERE consensus_group > 1 AND state = 'healthy'""", [(6, 6)])
+        WHERE consensus_group > 1 AND state = 'healthy' AND cardinality(voters) = 3""", [(6, 6)])
     first.sql("CREATE TABLE item (id int PRIMARY KEY, v text) WITH (sharding = hash, shards = 4)",
               "INSERT INTO item SELECT i, repeat(md5(i::text), 8) FROM generate_series(1, 2000) i", "CREATE ROLE plain")
     await_output("available if no more than 1 of them is lost", first, "status")

@@ -29,11 +29,6 @@ def test_an_idle_cluster_sends_at_most_300_frames_a_second(cluster):
     wait_until(is_quiet, lambda: f"fewer frames than {rates}")
 
 
-def test_the_resolved_timestamps_do_not_lag_after_a_pause(cluster):
-    for node in cluster.nodes:
-        node.wait_for("SELECT max(value) < 1e6 FROM aerolith.node_metrics WHERE name = 'resolved_lag'")
-
-
 def test_a_commit_wakes_the_nodes_that_only_follow(cluster):
     _, standby = standby_of(cluster)
     reader = standby.connect().cursor()

@@ -22,7 +22,8 @@ class DamagedCluster(Cluster):
     def __init__(self):
         super().__init__(6, timeout_scale=3)
         self.wait_for("""SELECT count(*), count(DISTINCT node) FROM aerolith.group_health, unnest(voters) node
-            WHERE consensus_group > 1 AND state = 'healthy'""", [(6, 6)])
+            WHERE consensus_group > 1 AND state = 'healthy' AND cardinality(voters) = 3""", [(6, 6)])
+        self.wait_for("SELECT count(*) FROM aerolith.shards WHERE consensus_group = 3", 1)  # the spare indexes
         self.survivor, *self.lost = voters_of(self, 2)
         self.observer = self.nodes[voters_of(self, 3)[0] - 1]
         self.shop = self.observer.create_database("shop")
@@ -35,6 +36,7 @@ class DamagedCluster(Cluster):
         self.shop.wait_for("""SELECT relation::text, array_agg(consensus_group ORDER BY start_key) FROM aerolith.shards
             WHERE relation IN ('child'::regclass, 'note'::regclass) GROUP BY 1 ORDER BY 1""", [("child", [3, 2]), ("note", [3, 2])])
         self.shop.wait_for("SELECT array_agg(consensus_group) FROM aerolith.relation_groups WHERE relation = 'by_topic'::regclass", [([3],)])
+        self.wait_for("SELECT count(*) FROM aerolith.jobs WHERE kind = 'shard move' AND state = 'running'", 0)
         self.insert(1, 100)
 
     def insert(self, first, last):

@@ -15,7 +15,7 @@ def start(size):
     """Returns a cluster whose commit groups have no node in common, and the voters of each group."""
     cluster = Cluster(size, timeout_scale=3)
     cluster.wait_for("""SELECT count(*), count(DISTINCT node) FROM aerolith.group_health, unnest(voters) node
-        WHERE consensus_group > 1 AND state = 'healthy'""", [(size, size)])
+        WHERE consensus_group > 1 AND state = 'healthy' AND cardinality(voters) = 3""", [(size, size)])
     return cluster, dict(cluster.sql("SELECT consensus_group, voters FROM aerolith.group_health"))
 
 

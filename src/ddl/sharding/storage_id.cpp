@@ -1,6 +1,6 @@
 #include "ddl/sharding/storage_id.h"
 
-#include "cluster/shards/spare_indexes.h"
+#include "storage/mvcc/spare_index_ids.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/groups/group_health.h"
 

@@ -1,10 +1,10 @@
 #include "session/backend/oid_allocation.h"
 
-#include "cluster/shards/spare_indexes.h"
 #include "ddl/catalog/system_sequences.h"
 #include "runtime/statement_cancel.h"
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/mvcc_store.h"
+#include "storage/mvcc/spare_index_ids.h"
 #include "txn/node/cluster_node.h"
 #include "txn/sequences/logged_sequence.h"
 #include "txn/sequences/sequence_manager.h"

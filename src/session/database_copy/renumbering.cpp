@@ -1,8 +1,8 @@
 #include "session/database_copy/renumbering.h"
 
-#include "cluster/shards/spare_indexes.h"
 #include "common/bytes.h"
 #include "session/backend/oid_allocation.h"
+#include "storage/mvcc/spare_index_ids.h"
 #include "txn/sequences/sequence_manager.h"
 #include "types/array/array.h"
 #include "types/full_text/languages.h"
