@@ -48,7 +48,7 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
     using namespace state_names;
     ApplyBatch batch(store, false);
     for (const std::string_view names :
-         {kAppliedPrefix, kShardMap, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
+         {kAppliedPrefix, kShardPrefix, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
           kLabelsPrefix, kVersion, kReplication, kPartPrefix, kDigestsPrefix, kUnloggedLoad,
           kSnapshotInstalled, kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix,
           kRepairPrefix})

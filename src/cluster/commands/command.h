@@ -5,6 +5,7 @@
 #include <deque>
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -30,7 +31,6 @@ enum class CommandKind : std::uint16_t {
     kSequenceAdvance = 3,
     kSequenceDrop = 4,
     kDropIndex = 5,
-    kSetShardMap = 6,
     kOriginated = 7,
     kSetMember = 8,
     kNotify = 9,
@@ -116,11 +116,9 @@ class ApplyContext {
         is_large_ = true;
         on_progress_ = std::move(on_progress);
     }
-    /// Records a new encoded shard map. `map` must point into the entry.
-    void set_shard_map(std::string_view map) { shard_map_ = map; }
-    std::optional<std::string_view> take_shard_map() {
-        return std::exchange(shard_map_, std::nullopt);
-    }
+    /// Records that the entry stores a shard of `group`.
+    void note_shard_group(std::uint64_t group) { shard_groups_.insert(group); }
+    std::set<std::uint64_t> take_shard_groups() { return std::exchange(shard_groups_, {}); }
     void drop_prefix(std::string_view prefix) { batch_.drop_prefix(prefix); }
     /// Returns the newest commit timestamp of all entries up to this one.
     Timestamp newest_commit() const { return std::max(last_commit_, commit_before_); }
@@ -165,7 +163,7 @@ class ApplyContext {
     PartIngester* ingester_ = nullptr;
     Timestamp commit_before_;
     std::deque<std::string> states_;
-    std::optional<std::string_view> shard_map_;
+    std::set<std::uint64_t> shard_groups_;
     std::function<void()> on_progress_;
     bool is_large_ = false;
     std::vector<std::string> catalog_keys_;

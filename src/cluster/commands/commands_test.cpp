@@ -65,10 +65,6 @@ TEST_CASE("entry bytes are what they were") {
           "0500"
           "0300000000000000"
           "04000000");
-    CHECK(command_hex(encode_entry(SetShardMap{"m"})) ==
-          "0600"
-          "01000000"
-          "6d");
     CHECK(
         command_hex(encode_entry(OriginatedCommand{{2, 3}, encode_entry(TimestampAdvance{{5}})})) ==
         "0700"
@@ -158,19 +154,11 @@ TEST_CASE("damaged and unknown entries are refused") {
     CHECK(apply_entry(entry, context).error().message() == "log entry has a write of an unknown type");
 }
 
-TEST_CASE("the shard map says which shards a span touches") {
-    ShardMap map(ShardMap::decode(ShardMap::encode(ShardMap::initial())).value());
-    CHECK(*map.shards() == ShardMap::initial());
+TEST_CASE("the shard map finds the shard of a key") {
+    const ShardMap map(ShardMap::initial());
     const std::string catalog("\x00\x00\x00\x05", 4), table("\x00\x01\x00\x00", 4);
     CHECK(map.shard_of(catalog).id == kSystemShard);
     CHECK(map.shard_of(table).id == ShardId{2});
-    CHECK(map.shards_of(KeySpan::of_prefix(catalog)).size() == 1);
-    CHECK(map.shards_of(KeySpan::of_prefix(table)).front().id == ShardId{2});
-    CHECK(map.shards_of({catalog, table}).size() == 2);
-    CHECK_FALSE(ShardMap::decode("abc").ok());
-    std::vector<Shard> gap = ShardMap::initial();
-    gap[1].start = "x";
-    CHECK_FALSE(ShardMap::decode(ShardMap::encode(gap)).ok());
 }
 
 }  // namespace

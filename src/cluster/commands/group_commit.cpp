@@ -2,7 +2,6 @@
 
 #include "cluster/commands/field_codec.h"
 #include "cluster/commands/parts.h"
-#include "cluster/commands/set_shard_map.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/group_ownership.h"

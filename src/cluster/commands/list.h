@@ -17,7 +17,6 @@
 #include "cluster/commands/set_labels.h"
 #include "cluster/commands/set_member.h"
 #include "cluster/commands/set_replication.h"
-#include "cluster/commands/set_shard_map.h"
 #include "cluster/commands/set_version.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
@@ -31,7 +30,7 @@ struct CommandList {};
 /// command.h, and list it here.
 using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
-                SetShardMap, SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
+                SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
                 StagePart, CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests,
                 SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts, GroupCommit,
                 ChangeOwnership, SetGroupPlacement, SetGroupRepairs>;

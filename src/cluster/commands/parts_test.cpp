@@ -149,11 +149,9 @@ TEST_CASE("a commit finds the parts that are applied together with it") {
     CHECK(store.get("key", {50}, row).value());
 }
 
-std::string map_with_groups(std::uint64_t last) {
-    std::vector<Shard> shards = ShardMap::initial();
-    for (std::uint64_t group = 2; group <= last; ++group)
-        shards.insert(shards.end() - 1, Shard{{group + 1}, group, shards[0].end, shards[0].end});
-    return ShardMap::encode(shards);
+std::string entry_for_new_group(std::uint64_t group) {
+    const std::string boundary = ShardMap::initial().front().end;
+    return encode_entry(SetGroupPlacement{{}, {}, {{{{group + 1}, group, boundary, boundary}}, {}}});
 }
 
 TEST_CASE("a group that a shard map names first begins with the members of the map's group") {
@@ -161,10 +159,9 @@ TEST_CASE("a group that a shard map names first begins with the members of the m
     StateMachine system(1, store);
     int told = 0;
     system.set_on_shard_map([&] { ++told; });
-    const std::string map = map_with_groups(2);
     const std::string members =
         encode_configuration({{1, RaftRole::kVoter}, {2, RaftRole::kSpare}});
-    const std::string set_map = encode_entry(SetShardMap{map});
+    const std::string set_map = entry_for_new_group(2);
     const LogRecord entries[] = {{LogRecordKind::kConfiguration, 1, 1, 1, members},
                                  {LogRecordKind::kEntry, 1, 2, 1, set_map}};
     REQUIRE(system.apply(entries).ok());
@@ -176,8 +173,8 @@ TEST_CASE("a group that a shard map names first begins with the members of the m
 }
 
 TEST_CASE("groups begin alike however many entries are applied at once") {
-    const std::string first = encode_entry(SetShardMap{map_with_groups(2)});
-    const std::string second = encode_entry(SetShardMap{map_with_groups(3)});
+    const std::string first = entry_for_new_group(2);
+    const std::string second = entry_for_new_group(3);
     const std::string members = encode_configuration({{1, RaftRole::kVoter}});
     const LogRecord entries[] = {{LogRecordKind::kConfiguration, 1, 1, 1, members},
                                  {LogRecordKind::kEntry, 1, 2, 1, first},

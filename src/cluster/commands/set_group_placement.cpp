@@ -1,7 +1,6 @@
 #include "cluster/commands/set_group_placement.h"
 
 #include "cluster/commands/field_codec.h"
-#include "cluster/commands/set_shard_map.h"
 #include "cluster/state/group_decisions.h"
 #include "storage/encoding/fields.h"
 
@@ -39,7 +38,7 @@ Status SetGroupPlacement::apply(ApplyContext& context) const {
         value(rule);
         context.put_state(state_names::index_rule(index), value.take());
     }
-    return map ? SetShardMap{context.keep(*map)}.apply(context) : Status();
+    return shards.empty() ? Status() : shards.apply(context);
 }
 
 Result<RaftConfiguration> first_configuration(std::string_view entry, std::uint64_t group,

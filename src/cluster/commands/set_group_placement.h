@@ -2,6 +2,7 @@
 
 #include "cluster/commands/command.h"
 #include "cluster/shards/group_directory.h"
+#include "cluster/shards/stored_shard_map.h"
 
 namespace aerolith {
 
@@ -16,9 +17,9 @@ struct SetGroupPlacement {
     };
     std::optional<GroupDirectory> directory;
     std::vector<Rule> rules;
-    std::optional<std::string> map;  ///< the output of ShardMap::encode()
+    ShardMapChange shards{};
 
-    void fields(auto& archive) { archive(directory, rules, map); }
+    void fields(auto& archive) { archive(directory, rules, shards); }
     void encode(ByteWriter& writer) const;
     static Result<SetGroupPlacement> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;

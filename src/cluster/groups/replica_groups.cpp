@@ -76,28 +76,20 @@ Status ReplicaGroups::begin(RaftReplica& replica) {
     return {};
 }
 
-Status ReplicaGroups::follow_stored_map() {
-    std::string value;
-    if (!TRY(store_.get_state(state_names::kShardMap, value))) return {};
-    return follow(TRY(ShardMap::decode(value)));
+Status ReplicaGroups::refresh_map() {
+    DEBUG_ASSERT(is_held(create_mutex_));
+    TRY(map_.refresh(store_));
+    if (options_.on_map) options_.on_map(map_.shards());
+    return {};
 }
 
-Status ReplicaGroups::follow(const std::vector<Shard>& map) {
-    std::set<std::uint64_t> groups{kSystemGroup};
-    for (const Shard& shard : map) groups.insert(shard.group);
+Status ReplicaGroups::follow_stored_map() {
     std::lock_guard creating(create_mutex_);
     if (stopping_) return {};
-    if (options_.on_map) options_.on_map(map);
-    for (std::uint64_t group : list()) {
-        if (!groups.contains(group)) close(group);
-    }
-    // Group ids only increase, so log records of an unknown group below the highest id belong to a closed group.
-    std::erase_if(logs_, [&](const auto& log) {
-        if (groups.contains(log.first) || log.first > *groups.rbegin()) return false;
-        std::lock_guard lock(mutex_);
-        gone_.insert(log.first);
-        return true;
-    });
+    TRY(refresh_map());
+    std::set<std::uint64_t> groups;
+    for (std::size_t i = 0; i < map_.shards().size(); i = end_of_run(map_.shards(), i))
+        groups.insert(map_.shards()[i].group);
     std::erase_if(groups, [this](std::uint64_t group) { return find(group) != nullptr; });
     for (std::uint64_t group : groups) TRY(create(group));
     if (!groups.empty()) lead_news_.deliver_again();
@@ -113,19 +105,6 @@ Status ReplicaGroups::create(std::uint64_t group) {
     std::lock_guard lock(mutex_);
     replicas_.emplace(group, std::move(replica));
     return {};
-}
-
-void ReplicaGroups::close(std::uint64_t group) {
-    DEBUG_ASSERT(is_held(create_mutex_));
-    std::shared_ptr<RaftReplica> replica = find(group);
-    {
-        std::lock_guard lock(mutex_);
-        replicas_.erase(group);
-        gone_.insert(group);
-    }
-    replica->detach();
-    stepper_->remove(*replica);
-    replica->stop();
 }
 
 /// Divides the log retention budget among the groups.

@@ -5,7 +5,7 @@
 #include "cluster/groups/replica_stepper.h"
 #include "cluster/groups/snapshot_installer.h"
 #include "cluster/replica/raft_replica.h"
-#include "cluster/shards/shard_map.h"
+#include "cluster/shards/stored_shard_map.h"
 
 namespace aerolith {
 
@@ -49,10 +49,7 @@ class ReplicaGroups {
     std::vector<std::uint64_t> list() const;
     std::vector<std::shared_ptr<RaftReplica>> all() const;
 
-    /// Makes the set of replicas match `map`: closes those of other groups, and creates new ones from their applied
-    /// state in the store. Must not be called on the thread of a group that gets closed.
-    Status follow(const std::vector<Shard>& map);
-    /// Calls follow() with the shard map in the store.
+    /// Reads the changes of the shard map, and creates the replicas of new groups from their applied state in the store.
     Status follow_stored_map();
 
     /// Dispatches the frames of a message from another node to the replicas. A node that has not been admitted to the
@@ -82,7 +79,7 @@ class ReplicaGroups {
     // REQUIRES: create_mutex_ held.
     Status begin(RaftReplica& replica);
     Status create(std::uint64_t group);
-    void close(std::uint64_t group);
+    Status refresh_map();
 
     Result<std::unique_ptr<SnapshotExport>> export_state(const MinAppliedIndexes& least);
     void serve_group(std::string_view request, const SnapshotExports::Respond& respond);
@@ -114,6 +111,7 @@ class ReplicaGroups {
     /// The system replica has not been recovered, because the node started with an incomplete snapshot. Under
     /// create_mutex_.
     bool without_state_ = false;
+    StoredShardMap map_;  // under create_mutex_
     std::map<std::uint64_t, RecoveredLog> logs_;  // of groups not yet created; under create_mutex_
 
     mutable std::mutex mutex_;

@@ -140,8 +140,7 @@ Status ReplicaGroups::go_on() {
         std::lock_guard creating(create_mutex_);
         if (stopping_) return {};
         // The snapshot can include the activation of commit groups, which must take effect before its commits do.
-        if (std::string map; options_.on_map && TRY(store_.get_state(state_names::kShardMap, map)))
-            options_.on_map(TRY(ShardMap::decode(map)));
+        TRY(refresh_map());
         if (std::exchange(without_state_, false)) TRY(begin(*system_));
     }
     TRY(follow_stored_map());

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 34;
+constexpr std::uint32_t kNewestClusterVersion = 35;
 bool simulates_next_release = false;
 
 }  // namespace

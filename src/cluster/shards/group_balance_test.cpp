@@ -34,7 +34,7 @@ struct BalancedTables : GroupPlacement {
     }
     /// Returns one digit for each index from 1 to 5: the group of the given row.
     std::string groups(const char* row = "") const {
-        CHECK(ShardMap::decode(ShardMap::encode(shards)).ok());
+        CHECK(partitions_keys(shards));
         std::string digits;
         for (std::uint32_t index = 1; index <= 5; ++index)
             digits += std::to_string(shards[shard_at(shards, key(index, row))].group);

@@ -51,7 +51,7 @@ TEST_CASE("shards of two tables share groups") {
     CHECK(group_at(shards, kSecond) == 3);
     CHECK(group_at(shards, kSecondInner) == 4);
     CHECK(group_at(shards, kBehindSecond) == kHome);
-    CHECK(ShardMap::decode(ShardMap::encode(shards)).value() == shards);
+    CHECK(partitions_keys(shards));
 
     const ShardStart there{Group::kNew, kSecondInner, {}};
     CHECK(place_shards(shards, {&there, 1}).value() == shards);

@@ -17,6 +17,7 @@ namespace aerolith {
 struct ShardId {
     std::uint64_t value = 0;
     auto operator<=>(const ShardId&) const = default;
+    void fields(auto& archive) { archive(value); }
 };
 
 /// Indexes of system tables have ids below this value and are stored in the system shard.
@@ -39,6 +40,7 @@ struct Shard {
     /// True if the shard was split off automatically because of size or load. It may be merged automatically too.
     bool is_automatic = false;
     bool operator==(const Shard&) const = default;
+    void fields(auto& archive) { archive(id, group, start, end, is_automatic); }
 };
 
 /// Returns whether the shard is an empty placeholder. Each commit group has one, which keeps its
@@ -48,8 +50,7 @@ inline bool has_no_keys(const Shard& shard) {
 }
 
 /// Partitions the key space into shards, without gaps or overlaps. Thread-safe: readers get an immutable list, which
-/// replace() swaps. Stored as:
-/// count(u32) { id(u64, highest bit: is_automatic) group(u64) start(u32 size, bytes) end(u32 size, bytes) }*
+/// replace() swaps. See also StoredShardMap.
 class ShardMap {
   public:
     /// Returns the map of a new database: the system shard and one shard for all other keys.
@@ -57,14 +58,9 @@ class ShardMap {
 
     explicit ShardMap(std::vector<Shard> shards);
 
-    static std::string encode(const std::vector<Shard>& shards);
-    static Result<std::vector<Shard>> decode(std::string_view bytes);
-
     std::shared_ptr<const std::vector<Shard>> shards() const;
     void replace(std::vector<Shard> shards);
     Shard shard_of(std::string_view key) const;
-    /// Returns the shards that overlap `span`, in key order.
-    std::vector<Shard> shards_of(const KeySpan& span) const;
 
   private:
     mutable std::mutex mutex_;
@@ -76,8 +72,13 @@ inline KeySpan rows_of(const Shard& shard) {
     return {shard.start, shard.end.empty() ? std::string(8, '\xff') : shard.end};
 }
 
-/// The maximum number of shards.
-inline constexpr std::size_t kMaxShards = 4096;
+/// The maximum number of shards. Each takes about 100 bytes of memory in every copy of the map.
+inline constexpr std::size_t kMaxShards = 1'000'000;
+
+/// Returns whether `shards` cover all keys in order, without gaps or overlaps.
+bool partitions_keys(const std::vector<Shard>& shards);
+/// Returns the position after the last of the adjacent shards that have the group of shard `first`.
+std::size_t end_of_run(const std::vector<Shard>& shards, std::size_t first);
 
 /// Returns the position in `shards` of the shard that contains `key`.
 std::size_t shard_at(const std::vector<Shard>& shards, std::string_view key);

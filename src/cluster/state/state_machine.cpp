@@ -153,7 +153,6 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     if (is_large(entries[0])) context.set_large(on_progress_);
     AppliedState next = applied_;
     std::size_t originated = 0, dropped = 0;
-    std::set<std::uint64_t> begun{group_};
     bool map_changed = false;
     std::optional<CommitChecker> checker;
     std::vector<CommitDecision> decisions;
@@ -172,9 +171,8 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
         } else if (entry.kind == LogRecordKind::kEntry && !entry.data.empty()) {
             TRY(apply_entry(entry.data, context));
         }
-        if (const auto map = context.take_shard_map()) {
-            TRY(begin_groups(*map, entry, with_standbys_as_voters(next.configuration), batch,
-                             begun));
+        if (const std::set<std::uint64_t> groups = context.take_shard_groups(); !groups.empty()) {
+            TRY(begin_groups(groups, entry, with_standbys_as_voters(next.configuration), batch));
             map_changed = true;
         }
         for (; dropped < context.dropped_locks().size(); ++dropped) {
@@ -218,15 +216,14 @@ void StateMachine::report_digests(const ApplyContext& context) {
 
 /// Initializes each group that appears in the shard map for the first time. It starts with the current members of the
 /// system group, and with the same initial state on all of them.
-Status StateMachine::begin_groups(std::string_view map, const LogRecord& entry,
-                                  const RaftConfiguration& members, ApplyBatch& batch,
-                                  std::set<std::uint64_t>& begun) {
-    for (const Shard& shard : TRY(ShardMap::decode(map))) {
+Status StateMachine::begin_groups(const std::set<std::uint64_t>& groups, const LogRecord& entry,
+                                  const RaftConfiguration& members, ApplyBatch& batch) {
+    for (const std::uint64_t group : groups) {
         std::string known;
-        const std::string name = state_names::applied(shard.group);
-        if (!begun.insert(shard.group).second || TRY(store_.get_state(name, known))) continue;
-        const RaftConfiguration roles = TRY(first_configuration(entry.data, shard.group, members));
-        batch.put_state(name, encode_applied(first_state(shard.group, roles, entry.index)));
+        const std::string name = state_names::applied(group);
+        if (group == group_ || TRY(store_.get_state(name, known))) continue;
+        const RaftConfiguration roles = TRY(first_configuration(entry.data, group, members));
+        batch.put_state(name, encode_applied(first_state(group, roles, entry.index)));
     }
     return {};
 }

@@ -112,9 +112,8 @@ class StateMachine {
     Result<AppliedState> read(bool durable) const;
     bool is_large(const LogRecord& entry) const;
     Status apply_batch(std::span<const LogRecord> entries, const Digest& head);
-    Status begin_groups(std::string_view map, const LogRecord& entry,
-                        const RaftConfiguration& members, ApplyBatch& batch,
-                        std::set<std::uint64_t>& begun);
+    Status begin_groups(const std::set<std::uint64_t>& groups, const LogRecord& entry,
+                        const RaftConfiguration& members, ApplyBatch& batch);
     void report_decisions(const std::vector<CommitDecision>& decisions);
     void call_waiters();
     void report_digests(const ApplyContext& context);

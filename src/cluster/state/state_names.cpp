@@ -10,6 +10,12 @@ std::string applied(std::uint64_t group) {
     return name;
 }
 
+std::string shard(std::uint64_t id) {
+    std::string name(kShardPrefix);
+    append_big(name, id);
+    return name;
+}
+
 std::string part(std::uint64_t index) {
     std::string name(kPartPrefix);
     append_big(name, index);

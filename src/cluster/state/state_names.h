@@ -15,7 +15,7 @@ namespace aerolith::state_names {
 //   timestamp                           -> high-water mark(u64), see TimestampAdvance
 //   sequence oid(u32) generation(u64)   -> see SequenceAdvance
 //   dropped commit(u64) index id(u32)   -> empty; the index is deleted once the GC horizon passes the commit
-//   shards                              -> see ShardMap
+//   shard id(u64)                       -> see StoredShardMap
 //   member node(u64)                    -> the node's peer address; empty if the node was removed
 //   evidence node(u64)                  -> see signing/evidence.h
 //   standing node(u64)                  -> see node_admin_state.h
@@ -41,7 +41,7 @@ namespace aerolith::state_names {
 //   snapshot horizon                    -> GcHorizon::recorded() of the node that exports a snapshot
 
 inline constexpr std::string_view kTimestampHighWater = "timestamp";
-inline constexpr std::string_view kShardMap = "shards";
+inline constexpr std::string_view kShardPrefix = "shard ";
 inline constexpr std::string_view kAppliedPrefix = "applied ";
 inline constexpr std::string_view kSequencePrefix = "sequence ";
 inline constexpr std::string_view kCommitGroups = "active commit groups";
@@ -69,6 +69,7 @@ inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 
 std::string applied(std::uint64_t group);
 std::string part(std::uint64_t index);
+std::string shard(std::uint64_t id);
 std::string group_record(std::uint64_t group, std::string_view record);
 std::string incomplete_group(std::uint64_t group);
 std::string group_snapshot_horizon(std::uint64_t group);

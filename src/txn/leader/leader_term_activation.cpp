@@ -19,6 +19,7 @@ static bool policy_needs_groups(const ReplicaPolicy& policy, std::size_t nodes) 
 static SetGroupPlacement activation_entry(GroupPlacement placement, std::uint32_t count) {
     placement.directory = {count, std::vector<GroupSpec>(count)};
     std::vector<Shard>& shards = placement.shards;
+    const std::vector<Shard> before = shards;
     for (Shard& shard : shards)
         if (shard.id != kSystemShard) shard.group = kFirstCommitGroup;
     // A shard without keys makes each node open a replica of the group. It stays when the group gets keys.
@@ -29,7 +30,7 @@ static SetGroupPlacement activation_entry(GroupPlacement placement, std::uint32_
                       Shard{{last_id + i}, kSystemGroup + i, boundary, boundary});
     // Commits wait for this entry, so the limit on shards must not prevent it.
     const Result<std::vector<Shard>> spread = assign_shards(placement, {});
-    return {placement.directory, {}, ShardMap::encode(spread.ok() ? *spread : shards)};
+    return {placement.directory, {}, ShardMapChange::between(before, spread.ok() ? *spread : shards)};
 }
 
 Status LeaderTerm::recover_activation() {

@@ -55,14 +55,14 @@ Status LeaderTerm::change_groups(const std::function<Status(GroupPlacement&)>& c
         after.directory.groups.empty() ? after.shards : TRY(assign_shards(after, before.directory));
     SetGroupPlacement entry;
     if (after.directory != before.directory) entry.directory = after.directory;
-    if (shards != before.shards) entry.map = ShardMap::encode(shards);
+    entry.shards = ShardMapChange::between(before.shards, shards);
     for (const auto& [index, rule] : after.rules)
         if (const auto old = before.rules.find(index);
             old == before.rules.end() || old->second != rule)
             entry.rules.push_back({index, rule});
     for (const auto& [index, rule] : before.rules)
         if (!after.rules.contains(index)) entry.rules.push_back({index, {}});
-    if (!entry.directory && !entry.map && entry.rules.empty()) return {};
+    if (!entry.directory && entry.shards.empty() && entry.rules.empty()) return {};
     return propose_change(encode_entry(entry));
 }
 

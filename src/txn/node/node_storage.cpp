@@ -5,7 +5,7 @@
 
 #include "cluster/digests/scrub.h"
 #include "cluster/membership/cluster_version.h"
-#include "cluster/shards/shard_map.h"
+#include "cluster/shards/stored_shard_map.h"
 #include "cluster/state/corrupt_store.h"
 #include "cluster/state/state_names.h"
 #include "storage/cache/row_cache.h"
@@ -237,12 +237,10 @@ Status NodeStorage::Parts::start_segments(const NodeStorageOptions& options) {
     return {};
 }
 
-/// The shard map is not stored until it differs from the initial one.
 Status NodeStorage::Parts::load_shard_map() {
-    std::string value;
-    const bool written = TRY(store->get_state(state_names::kShardMap, value));
-    shard_map =
-        std::make_unique<ShardMap>(written ? TRY(ShardMap::decode(value)) : ShardMap::initial());
+    StoredShardMap stored;
+    TRY(stored.refresh(*store));
+    shard_map = std::make_unique<ShardMap>(stored.shards());
     return {};
 }
 

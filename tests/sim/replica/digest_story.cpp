@@ -18,9 +18,9 @@ std::string row_key(std::uint64_t number) {
 }
 
 std::vector<Shard> stored_shards(MvccStore& store) {
-    std::string value;
-    const bool found = store.get_state(state_names::kShardMap, value).value();
-    return found ? ShardMap::decode(value).value() : ShardMap::initial();
+    StoredShardMap stored;
+    ASSERT(stored.refresh(store).ok());
+    return stored.shards();
 }
 
 }  // namespace
@@ -149,7 +149,12 @@ void DigestStory::write_rows(ReplicaNode& node) {
 }
 
 void DigestStory::split(ReplicaNode& node) {
-    std::vector<Shard> shards = stored_shards(node.store());
+    // A change applies to the map that the leader has read, so no other may be under way.
+    if (node.replica().applied_index() != node.replica().status().last_index ||
+        *is_splitting_)
+        return;
+    const std::vector<Shard> before = stored_shards(node.store());
+    std::vector<Shard> shards = before;
     if (shards.size() >= kMaxShards) return;
     const std::string key = row_key(random_.below(kDigestKeys));
     const std::size_t at = shard_at(shards, key);
@@ -157,8 +162,11 @@ void DigestStory::split(ReplicaNode& node) {
     Shard upper{{++last_shard_}, kSystemGroup, key, shards[at].end};
     shards[at].end = key;
     shards.insert(shards.begin() + static_cast<std::ptrdiff_t>(at) + 1, std::move(upper));
-    node.replica().propose(encode_entry(SetShardMap{ShardMap::encode(shards)}), {},
-                           [](const Status&) {});
+    *is_splitting_ = true;
+    node.replica().propose(
+        encode_entry(SetGroupPlacement{{}, {}, ShardMapChange::between(before, shards)}),
+        {.term = node.replica().leadership().term},
+        [is_splitting = is_splitting_](const Status&) { *is_splitting = false; });
 }
 
 void DigestStory::collect(ReplicaNode& node) {

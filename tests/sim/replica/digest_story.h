@@ -39,6 +39,7 @@ class DigestStory final : public ReplicaStory {
     std::uint64_t last_commit_ = 1u << 20;
     std::size_t acknowledged_ = 0;
     std::uint64_t last_shard_ = 2;
+    std::shared_ptr<bool> is_splitting_ = std::make_shared<bool>(false);
     RaftNode victim_ = 0;  // the corrupted node; 0 if there is none yet
     std::set<RaftNode> found_out_;
 };
