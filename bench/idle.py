@@ -3,7 +3,8 @@
     bench/idle.sh BINARY [NODES ...]
 
 Each cluster has a hash-sharded table over all of its commit groups, and its nodes are in three zones. At the end, one
-zone is killed, and the table must still be complete and accept writes.
+zone is killed, and the table must still be complete and accept writes. AEROLITH_IDLE_SHARDS adds empty tables with that
+many shards in total.
 """
 import os
 import signal
@@ -34,6 +35,8 @@ def create_table(cluster):
         OR (SELECT count(DISTINCT voter % 3) FROM unnest(voters) voter) < 3""", [])
     first.sql(f"CREATE TABLE t (id int PRIMARY KEY, n int) WITH (sharding = hash, shards = {SHARDS})",
               f"INSERT INTO t SELECT generate_series(1, {ROWS}), 0")
+    for table in range(int(os.environ.get("AEROLITH_IDLE_SHARDS", 0)) // 10_000):
+        first.sql(f"CREATE TABLE empty{table} (id int PRIMARY KEY) WITH (sharding = hash, shards = 10000)")
     first.wait_for("SELECT count(*) FROM aerolith.row_places WHERE state <> 'complete'", 0)
     time.sleep(15)  # for the leader balancer
 

@@ -44,10 +44,12 @@ void IoExecutor::add_runner() {
 bool IoExecutor::look() {
     Runner& runner = runners_.back();
     const std::uint64_t turn = runner.turn.load(std::memory_order_relaxed);
-    const bool has_turned = std::exchange(last_turn_, turn) != turn;
+    // The heartbeats of an idle cluster take a few turns.
+    constexpr std::uint64_t kBusyTurns = 32;
+    const std::uint64_t turns = turn - std::exchange(last_turn_, turn);
     const bool is_away = runner.seat.is_away();
-    const bool computes = std::exchange(was_away_, is_away) && is_away && !has_turned;
-    if (!computes || !runner.seat.take()) return has_turned || is_away;
+    const bool computes = std::exchange(was_away_, is_away) && is_away && turns == 0;
+    if (!computes || !runner.seat.take()) return turns >= kBusyTurns || is_away;
     was_away_ = false;
     runners_.remove_if([](Runner& old) {
         if (!old.ended.load(std::memory_order_acquire)) return false;

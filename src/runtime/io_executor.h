@@ -39,7 +39,7 @@ class IoExecutor : public FiberExecutor {
     bool poll_for(const std::function<bool()>& has_come);
 
     /// Hands the loop to a new thread if the same fiber has been computing since the previous call. Returns whether the
-    /// loop has been active. Called periodically by EventLoopWatchdog.
+    /// loop has been busy. Called periodically by EventLoopWatchdog.
     bool look();
 
   private:

@@ -38,7 +38,7 @@ class ThreadService final : public Service {
 
   private:
     void run() {
-        const std::int64_t every_nanos = std::chrono::nanoseconds(options_.every).count();
+        std::int64_t every_nanos = std::chrono::nanoseconds(options_.every).count();
         std::int64_t last_step = system_clock().monotonic_nanos();
         SpinPolicy spin(options_.poll);
         while (!stopping_.load(std::memory_order_relaxed)) {
@@ -47,6 +47,10 @@ class ThreadService final : public Service {
             if (due || has_work_.exchange(false)) {
                 last_step = now;
                 while (step_()) spin.note_work();
+                if (options_.next_interval) {
+                    last_step = system_clock().monotonic_nanos();
+                    every_nanos = std::max<std::int64_t>(options_.next_interval().count(), 1);
+                }
                 continue;
             }
             if (spin.spin()) continue;

@@ -46,6 +46,9 @@ struct ServiceOptions {
     std::chrono::microseconds poll{0};
     /// If nonzero, `step` is also called at this interval without a wake().
     std::chrono::milliseconds every{0};
+    /// If set, runs on the service's thread after its steps, and returns the interval that replaces `every`. A service
+    /// without work uses it to sleep longer.
+    std::function<std::chrono::nanoseconds()> next_interval{};
 };
 
 /// Starts services. The server gives each its own thread; the simulator runs all of them on its single thread.

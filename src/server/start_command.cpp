@@ -153,7 +153,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
             "activates them for the whole cluster, permanently (default: 0, which activates them "
             "at six nodes, or when a table's replicas or placement needs them)")
         ->envname("AEROLITH_COMMIT_GROUPS")
-        ->check(CLI::Range(0, 64));
+        ->check(CLI::Range(0, 16384));
     // Test-only options, hidden from the help.
     command.add_flag("--failpoints")->group("");
     command.add_option("--timeout-scale", failure_timeout_scale)

@@ -25,7 +25,7 @@
 #include "storage/encryption/key_manager.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/leader/leader_errors.h"
-#include "txn/node/cluster_node.h"
+#include "txn/node/read_cluster_health.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/node/removal_marker.h"
 #include "types/datetime/epoch.h"
@@ -207,7 +207,12 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->vectors = std::make_unique<VectorCache>(parts->storage->transactions(),
                                                    parts->options.data_directory + "/vectors",
                                                    encryption.runtime());
-    parts->watch = thread_scheduler().start_service({"watch", {}, std::chrono::milliseconds(20)},
+    constexpr std::chrono::milliseconds kWatchInterval{20};
+    const auto watch_interval = [parts = parts.get(), kWatchInterval] {
+        const std::lock_guard lock(parts->sessions_mutex);
+        return parts->sessions.empty() ? 5 * kWatchInterval : kWatchInterval;
+    };
+    parts->watch = thread_scheduler().start_service({"watch", {}, kWatchInterval, watch_interval},
                                                     [parts = parts.get()] {
                                                         parts->watch_memory();
                                                         parts->workers->grow_if_stalled();
@@ -424,7 +429,7 @@ Result<std::unique_ptr<Session>> Instance::open_session(SessionOptions options,
 }
 
 std::int32_t Instance::Parts::new_process_id() {
-    return storage->transactions().process_id(next_process_id++);
+    return storage->transactions().new_process_id(next_process_id);
 }
 
 void Instance::Parts::enter(BackendProcess& process, std::int32_t cancel_key) {
@@ -507,16 +512,18 @@ Status Instance::reload_settings() {
     return parts_->setting_files->reload();
 }
 
-Status Instance::check_ready() {
+Result<std::string> Instance::check_ready() {
     if (parts_->terminating)
         return Error(SqlState::kCannotConnectNow, "the database system is shutting down");
     TRY(parts_->check_member());
     const ClusterNode* cluster = parts_->storage->cluster();
-    if (cluster && (!parts_->has_joined.load() || cluster->replica().leadership().leader == 0))
+    if (cluster && !parts_->has_joined.load())
         return Error(SqlState::kCannotConnectNow, "this node has no known leader");
+    const std::string outages = cluster ? TRY(TRY(read_cluster_health(*cluster)).check_ready()) : "";
     if (parts_->storage->disk_space().is_full())
         return Error(SqlState::kDiskFull, "the disk of the data directory is full");
-    return parts_->check_accepts_connections(RoleDescriptor());
+    TRY(parts_->check_accepts_connections(RoleDescriptor()));
+    return outages;
 }
 
 const InstanceOptions& Instance::options() const {

@@ -94,8 +94,8 @@ class Instance {
     /// Reloads the configuration files. See SettingFiles::reload().
     Status reload_settings();
     /// Checks whether this node can serve clients, using only local state. Fails with 57P03 and the reason, or with
-    /// 53100 if the disk is full.
-    Status check_ready();
+    /// 53100 if the disk is full. Otherwise returns a line for each commit group that is down.
+    Result<std::string> check_ready();
     const InstanceOptions& options() const;
     NodeStorage& storage();
 

@@ -19,8 +19,8 @@ namespace aerolith {
 namespace {
 
 // The high bits of a process id identify its node.
-constexpr std::uint32_t kProcessBits = 22;
-constexpr std::uint32_t kProcessNodes = 512;
+constexpr std::uint32_t kProcessBits = 17;
+constexpr std::uint32_t kProcessNodes = 16384;
 
 }  // namespace
 
@@ -41,6 +41,17 @@ std::int32_t TransactionManager::process_id(std::uint32_t n) const {
     if (options_.node == 0) return static_cast<std::int32_t>(n);
     return static_cast<std::int32_t>((options_.node % kProcessNodes) << kProcessBits |
                                      n % (1u << kProcessBits));
+}
+
+// Only after the numbers have wrapped around can one still be in use.
+std::int32_t TransactionManager::new_process_id(std::atomic<std::uint32_t>& counter) {
+    for (;;) {
+        const std::uint32_t number = counter++;
+        const std::int32_t id = process_id(number);
+        if (options_.node == 0 || number >> kProcessBits == 0) return id;
+        const std::lock_guard lock(sessions_mutex_);
+        if (id != 0 && std::ranges::count(sessions_, id, &SessionSlot::process_id) == 0) return id;
+    }
 }
 
 bool TransactionManager::may_belong_to(std::int32_t process_id, std::uint64_t node) {

@@ -77,6 +77,8 @@ class TransactionManager {
 
     /// Returns the process id of this node's n-th session. In a cluster, the high bits identify the node.
     std::int32_t process_id(std::uint32_t n) const;
+    /// Returns the process_id() of the next number from `counter` that no session of this node has.
+    std::int32_t new_process_id(std::atomic<std::uint32_t>& counter);
     /// Returns whether `process_id` can belong to a session on `node`.
     static bool may_belong_to(std::int32_t process_id, std::uint64_t node);
 

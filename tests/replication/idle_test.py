@@ -18,6 +18,10 @@ def test_an_idle_cluster_sends_at_most_300_frames_a_second(cluster):
     cluster.wait_for("SELECT count(*) FROM aerolith.group_health WHERE state = 'healthy'", 3)
     cluster.sql("CREATE TABLE t (id int PRIMARY KEY, n int) WITH (sharding = hash, shards = 8)",
                 "INSERT INTO t SELECT generate_series(1, 100), 0")
+    await_quiet(cluster)
+
+
+def await_quiet(cluster):
     rates = []
 
     def is_quiet():  # Shards and leaders may still be moving in the first intervals.
@@ -62,6 +66,22 @@ def test_every_node_notices_one_that_hangs(cluster):
     os.kill(standby.process.pid, signal.SIGCONT)
     standby.wait_for("SELECT count(*) FROM aerolith.group_health WHERE state = 'healthy'", 3)
     equal(standby.value("SELECT sum(n) FROM t"), 1)
+
+
+def test_many_shards_add_no_traffic_and_survive_a_restart(cluster):
+    cluster.sql("CREATE TABLE hashed (id int PRIMARY KEY) WITH (sharding = hash, shards = 5000)",
+                "CREATE TABLE ranged (id int PRIMARY KEY)",
+                "ALTER TABLE ranged SPLIT AT VALUES " + ",".join(f"({key})" for key in range(1, 5000)),
+                *(f"INSERT INTO {table} SELECT generate_series(1, 1000)" for table in ("hashed", "ranged")))
+    await_quiet(cluster)
+    _, standby = standby_of(cluster)
+    standby.kill()
+    standby.start()
+    standby.wait_for("SELECT count(*) FROM hashed JOIN ranged USING (id)", 1000)
+    equal(standby.sql("""SELECT count(*) FROM aerolith.shards WHERE relation IN ('hashed'::regclass, 'ranged'::regclass)
+        GROUP BY consensus_group"""), [(5000,), (5000,)])
+    cluster.sql("DROP TABLE hashed, ranged")
+    standby.wait_for("SELECT count(*) < 20 FROM aerolith.shards")
 
 
 run_tests(Cluster(6, timeout_scale=2))

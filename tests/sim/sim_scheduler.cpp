@@ -8,8 +8,16 @@ namespace aerolith::sim {
 class SimScheduler::SimService final : public Service {
   public:
     SimService(SimScheduler& scheduler, ServiceOptions options, std::function<bool()> step)
-        : scheduler_(scheduler), every_(options.every), state_(std::make_shared<State>()) {
-        state_->step = std::move(step);
+        : scheduler_(scheduler), first_every_(options.every), state_(std::make_shared<State>()) {
+        state_->step = [this, step = std::move(step), next = std::move(options.next_interval),
+                        &ended = state_->ended] {
+            const bool has_worked = step();
+            if (!next || ended) return;
+            // The server repeats a step that has found work.
+            every_ = has_worked ? std::min<std::chrono::nanoseconds>(first_every_, next()) : next();
+            scheduler_.cancel_timer(timer_);
+            arm();
+        };
         state_->waits = scheduler.waiting_services.contains(options.name);
         arm();
     }
@@ -36,7 +44,7 @@ class SimScheduler::SimService final : public Service {
 
   private:
     struct State {
-        std::function<bool()> step;
+        std::function<void()> step;
         bool waits = false;
         bool queued = false;
         bool running = false;
@@ -63,7 +71,8 @@ class SimScheduler::SimService final : public Service {
     }
 
     SimScheduler& scheduler_;
-    std::chrono::milliseconds every_;
+    const std::chrono::nanoseconds first_every_;
+    std::chrono::nanoseconds every_ = first_every_;
     std::shared_ptr<State> state_;
     TimerId timer_ = 0;
 };

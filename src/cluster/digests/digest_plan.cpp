@@ -11,6 +11,8 @@ namespace {
 
 constexpr std::uint64_t kMaxBuckets = 16;  // per shard
 constexpr std::size_t kManyShards = 256;
+/// Beyond this, neighbouring shards of a group share a bucket, which has the id of the first.
+constexpr std::size_t kMaxSeparateShards = 4096;
 
 void put_all(ByteWriter& writer, const std::vector<Digest>& digests) {
     writer.put(static_cast<std::uint32_t>(digests.size()));
@@ -43,8 +45,12 @@ void put_unsigned(ByteWriter& writer, const NodeDigests& digests) {
 Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, MvccStore& store,
                                 std::uint64_t bucket_bytes) {
     DigestPlan plan;
-    for (const Shard& shard : shards) {
+    const std::size_t per_bucket = (shards.size() - 1) / kMaxSeparateShards + 1;
+    for (std::size_t i = 0; i < shards.size(); ++i) {
+        const Shard& shard = shards[i];
         if (has_no_keys(shard)) continue;
+        if (i % per_bucket != 0 && shards[i - 1].group == shard.group && !has_no_keys(shards[i - 1]))
+            continue;
         const KeySpan span = rows_of(shard);
         const std::uint64_t bytes =
             store.engine().approximate_bytes(Family::kRows, span.start, span.end);

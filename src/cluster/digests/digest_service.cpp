@@ -16,14 +16,21 @@ DigestService::~DigestService() {
 }
 
 DigestHooks DigestService::hooks() {
-    return {[this](RaftIndex index, Timestamp commit) { taken(index, commit); },
+    return {[this](RaftIndex index, Timestamp commit) {
+                const bool was_computing = is_computing_.load();
+                taken(index, commit);
+                const std::lock_guard lock(service_mutex_);
+                if (service_ && !was_computing) service_->wake();
+            },
             [this] { changed_.store(true); }};
 }
 
 void DigestService::start(Replica& replica) {
     replica_ = &replica;
     std::lock_guard lock(service_mutex_);
-    service_ = runtime_.scheduler.start_service({"digests", {}, kEvery}, [this] { return step(); });
+    const auto interval = [this] { return is_computing_.load() ? kEvery : 5 * kEvery; };
+    service_ = runtime_.scheduler.start_service({"digests", {}, kEvery, interval},
+                                                [this] { return step(); });
 }
 
 void DigestService::stop() {

@@ -18,13 +18,19 @@ Scrub::~Scrub() {
 }
 
 void Scrub::start() {
-    service_ = runtime_.scheduler.start_service({"scrub", {}, kEvery}, [this] { return step(); });
+    const auto interval = [this] { return progress().runs() ? kEvery : 20 * kEvery; };
+    const std::lock_guard lock(mutex_);
+    service_ =
+        runtime_.scheduler.start_service({"scrub", {}, kEvery, interval}, [this] { return step(); });
 }
 
 void Scrub::stop() {
     stopped_.store(true);
     asking_.cancel(CancelReason::kShutdown);
-    service_.reset();
+    std::unique_lock lock(mutex_);
+    std::unique_ptr<Service> service = std::move(service_);
+    lock.unlock();
+    service.reset();
     walk_.reset();
     pinned_.reset();
 }
@@ -37,6 +43,7 @@ bool Scrub::begin() {
     progress_.started_micros = runtime_.clock.wall_micros();
     begins_ = true;
     cancelled_.store(false);
+    if (service_) service_->wake();
     return true;
 }
 

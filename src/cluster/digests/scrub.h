@@ -118,7 +118,8 @@ class Scrub {
     DigestRound round_;
     std::unique_ptr<DigestScan> walk_;
     CancelToken asking_;
-    std::unique_ptr<Service> service_;
+
+    std::unique_ptr<Service> service_;  // under mutex_
 };
 
 }  // namespace aerolith

@@ -1,7 +1,8 @@
 #include "cluster/groups/leader_balancer.h"
 
+#include "cluster/placement/leader_plan.h"
 #include "cluster/raft/raft_configuration.h"
-#include "cluster/shards/shard_map.h"
+#include "cluster/shards/group_directory.h"
 #include "runtime/wait.h"
 
 namespace aerolith {
@@ -38,20 +39,34 @@ RaftNode LeaderBalancer::heir(const RaftReplica& replica, Counts& led) const {
 
 void LeaderBalancer::even_out(std::int64_t now) {
     next_ = now + kEveryNanos;
-    Counts led;
-    std::shared_ptr<RaftReplica> given;
     const RaftNode self = groups_.system().self();
-    for (const auto& replica : groups_.all()) {
+    const auto replicas = groups_.all();
+    if (std::ranges::none_of(replicas, [&](const auto& each) {
+            return each->group() != kSystemGroup && each->leadership().leader == self;
+        }))
+        return;
+    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
+    if (!directory.ok()) return;
+    std::map<RaftNode, bool> is_eligible;
+    std::vector<LedGroup> groups;
+    for (const auto& replica : replicas) {
         const RaftStatus status = replica->status();
         if (replica->is_dormant() ? status.leader == 0 : count_voters(status.configuration) == 1)
             continue;
         if (status.leader == 0) return;  // an election may change everything
-        ++led[status.leader];
-        if (!given && status.leader == self && replica->group() != kSystemGroup) given = replica;
+        const GroupSpec* spec = directory->find(replica->group());
+        if (!spec || spec->is_vacant) continue;
+        LedGroup& group = groups.emplace_back(LedGroup{replica->group(), status.leader, {}});
+        for (const RaftNode voter : voters_of(status.configuration)) {
+            if (voter == status.leader || voter == spec->witness || voter == self) continue;
+            if (!is_eligible.contains(voter)) is_eligible[voter] = connected_(voter) && may_lead_(voter);
+            if (is_eligible[voter]) group.successors.insert(voter);
+        }
     }
+    const auto transfer = next_leadership_transfer(self, groups_.system().status().leader, groups);
+    const std::shared_ptr<RaftReplica> given = transfer ? groups_.find(transfer->group) : nullptr;
     if (!given) return;
-    const RaftNode least = heir(*given, led);
-    if (least == 0 || led[self] <= led[least] + 1) return;
+    const RaftNode least = transfer->to;
     // During a transfer, the group accepts no writes until the successor has caught up.
     constexpr std::chrono::milliseconds kMaxLag{50};
     const RaftIndex commit = given->status().commit;

@@ -13,8 +13,9 @@ class LeaderBalancer {
     using Test = std::function<bool(RaftNode)>;
 
     /// `connected` returns whether a node is reachable, and `may_lead` whether it is eligible as a leader.
-    LeaderBalancer(ReplicaGroups& groups, Test connected, Test may_lead, Clock& clock)
+    LeaderBalancer(ReplicaGroups& groups, MvccStore& store, Test connected, Test may_lead, Clock& clock)
         : groups_(groups),
+          store_(store),
           connected_(std::move(connected)),
           may_lead_(std::move(may_lead)),
           clock_(clock) {}
@@ -34,6 +35,7 @@ class LeaderBalancer {
     RaftNode heir(const RaftReplica& replica, Counts& led) const;
 
     ReplicaGroups& groups_;
+    MvccStore& store_;
     const Test connected_;
     const Test may_lead_;
     Clock& clock_;

@@ -1,6 +1,7 @@
 #include "cluster/groups/replica_groups.h"
 
 #include "cluster/groups/group_frames.h"
+#include "cluster/snapshots/group_copy.h"
 #include "cluster/state/state_names.h"
 #include "common/assert.h"
 #include "common/mutex_held.h"
@@ -90,7 +91,10 @@ Status ReplicaGroups::follow_stored_map() {
     std::set<std::uint64_t> groups;
     for (std::size_t i = 0; i < map_.shards().size(); i = end_of_run(map_.shards(), i))
         groups.insert(map_.shards()[i].group);
-    std::erase_if(groups, [this](std::uint64_t group) { return find(group) != nullptr; });
+    std::erase_if(groups, [this](std::uint64_t group) {
+        const std::lock_guard lock(mutex_);
+        return replicas_.contains(group) || deleted_.contains(group);
+    });
     for (std::uint64_t group : groups) TRY(create(group));
     if (!groups.empty()) lead_news_.deliver_again();
     share_memory();
@@ -99,11 +103,35 @@ Status ReplicaGroups::follow_stored_map() {
 
 Status ReplicaGroups::create(std::uint64_t group) {
     DEBUG_ASSERT(is_held(create_mutex_));
+    if (std::string record;
+        TRY(store_.get_state(state_names::group_record(group, GroupCopy::kDeletedRecord), record))) {
+        logs_.erase(group);
+        const std::lock_guard lock(mutex_);
+        deleted_[group] = true;
+        return {};
+    }
     std::shared_ptr<RaftReplica> replica = make(group);
     TRY(begin(*replica));
     if (started_) start_group_copies();
     std::lock_guard lock(mutex_);
     replicas_.emplace(group, std::move(replica));
+    return {};
+}
+
+Status ReplicaGroups::close(std::uint64_t group, GroupCopy& copy) {
+    if (const std::shared_ptr<RaftReplica> replica = find(group)) {
+        (void)replica->suspend_unless_past(UINT64_MAX);
+        replica->detach();
+        stepper_->remove(*replica);
+        replica->stop();
+        const std::lock_guard lock(mutex_);
+        replicas_.erase(group);
+        deleted_[group] = false;
+    }
+    TRY(copy.erase_for_good());
+    share_memory();
+    const std::lock_guard lock(mutex_);
+    deleted_[group] = true;
     return {};
 }
 
@@ -206,7 +234,7 @@ Result<std::map<std::uint64_t, std::uint64_t>> ReplicaGroups::droppable(std::uin
         indexes[replica->group()] = TRY(replica->droppable_index());
     }
     std::lock_guard lock(mutex_);
-    for (std::uint64_t group : gone_) indexes[group] = UINT64_MAX;
+    for (const auto& [group, is_erased] : deleted_) indexes[group] = is_erased ? UINT64_MAX : 0;
     return indexes;
 }
 

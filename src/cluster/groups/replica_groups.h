@@ -9,6 +9,8 @@
 
 namespace aerolith {
 
+class GroupCopy;
+
 struct ReplicaGroupsOptions {
     /// Template for the options of every replica. The group id is set per replica, and `founder` applies only to the
     /// system group.
@@ -80,6 +82,9 @@ class ReplicaGroups {
     Status begin(RaftReplica& replica);
     Status create(std::uint64_t group);
     Status refresh_map();
+    /// Stops the replica of a deleted group, and erases its data. May be repeated after a failure.
+    /// REQUIRES: create_mutex_ is not held, and the caller is not on the thread of the replicas.
+    Status close(std::uint64_t group, GroupCopy& copy);
 
     Result<std::unique_ptr<SnapshotExport>> export_state(const MinAppliedIndexes& least);
     void serve_group(std::string_view request, const SnapshotExports::Respond& respond);
@@ -116,7 +121,8 @@ class ReplicaGroups {
 
     mutable std::mutex mutex_;
     Replicas replicas_;             // under mutex_
-    std::set<std::uint64_t> gone_;  // closed groups; under mutex_
+    /// The deleted groups, each with whether its data has been erased, so that its log is not needed. Under mutex_.
+    std::map<std::uint64_t, bool> deleted_;
     RaftReplica* system_ = nullptr;
     // One thread runs all replicas, because the caches of the store allow only one thread to apply rows.
     std::unique_ptr<ReplicaStepper> stepper_;

@@ -49,8 +49,13 @@ void ReplicaGroups::start_group_copies() {
                              nanos(3 * options_.replica.raft.election_timeout),
                              report_};
     const auto copies = std::make_shared<std::map<std::uint64_t, GroupCopy>>();
+    const auto delay = [copies] {
+        const bool are_idle =
+            std::ranges::all_of(*copies, [](const auto& each) { return each.second.is_idle(); });
+        return std::chrono::milliseconds(are_idle ? 200 : 20);
+    };
     group_services_.push_back(runtime_.scheduler.start_service(
-        {"group copies", {}, std::chrono::milliseconds(20)}, [this, host, copies] {
+        {"group copies", {}, std::chrono::milliseconds(20), delay}, [this, host, copies] {
             bool has_more = false;
             for (const auto& replica : all()) {
                 if (replica.get() == system_) continue;
@@ -59,6 +64,10 @@ void ReplicaGroups::start_group_copies() {
                     replica->transfer_leadership(0, [](RaftOutcome) {});
                 has_more |=
                     copies->try_emplace(replica->group(), host, replica).first->second.step();
+            }
+            for (auto each = copies->begin(); each != copies->end();) {
+                const bool is_gone = each->second.is_deleted() && close(each->first, each->second).ok();
+                each = is_gone ? copies->erase(each) : std::next(each);
             }
             return has_more;
         }));

@@ -7,8 +7,18 @@ namespace aerolith {
 ReplicaStepper::ReplicaStepper(std::string name, LogStore& log, Runtime& runtime,
                                std::chrono::microseconds poll, Send send)
     : log_(log), clock_(runtime.clock), send_(std::move(send)) {
-    service_ =
-        runtime.scheduler.start_service({std::move(name), poll, kTick}, [this] { return step(); });
+    service_ = runtime.scheduler.start_service(
+        {std::move(name), poll, kTick, [this] { return time_to_next_timer(); }},
+        [this] { return step(); });
+}
+
+// Timers that are due in the same tick share a turn, and so their messages share frames.
+std::chrono::nanoseconds ReplicaStepper::time_to_next_timer() {
+    const std::lock_guard lock(turn_mutex_);
+    if (!blocked_.empty()) return kTick;
+    if (timers_.empty()) return std::chrono::seconds(1);
+    const std::int64_t tick = std::chrono::nanoseconds(kTick).count(), now = clock_.monotonic_nanos();
+    return std::chrono::nanoseconds(std::max(std::get<0>(*timers_.begin()), now) / tick * tick + tick - now);
 }
 
 void ReplicaStepper::add(RaftReplica& replica) {

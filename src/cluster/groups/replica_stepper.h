@@ -45,6 +45,7 @@ class ReplicaStepper {
     /// Runs a nested event loop iteration for a replica that is busy applying a large transaction.
     void take_turn(const EntryPtr& entry);
     bool step();
+    std::chrono::nanoseconds time_to_next_timer();
     std::vector<EntryPtr> take_ready();
     static std::vector<RaftReplica*> replicas_of(const std::vector<EntryPtr>& turn);
     static void join(EntryPtr entry, std::vector<EntryPtr>& turn);

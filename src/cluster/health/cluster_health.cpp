@@ -54,6 +54,30 @@ int ClusterHealth::fault_tolerance() const {
     return lowest;
 }
 
+PlacementMembers ClusterHealth::placement_members() const {
+    PlacementMembers members;
+    for (const auto& [id, node] : nodes) {
+        const bool takes = node.has_joined && node.is_in_service && !node.is_missing;
+        members.all.insert(id);
+        members.labels[id] = node.labels;
+        if (takes) members.take.insert(id);
+        if (!node.is_reachable || !node.is_caught_up) members.behind.insert(id);
+        if (takes && node.is_reachable && !node.is_caught_up) members.catching_up.insert(id);
+        if (node.is_leaving) members.leaving.insert(id);
+    }
+    return members;
+}
+
+Result<std::string> ClusterHealth::check_ready() const {
+    if (groups.front().leader == 0)
+        return Error(SqlState::kCannotConnectNow, "this node has no known leader");
+    std::string lines;
+    for (const GroupHealth& group : groups)
+        if (group.id != kSystemGroup && !group.is_vacant && group.is_down())
+            lines += group_name(group) + " is down\n";
+    return lines;
+}
+
 Status ClusterHealth::check_stop(RaftNode node) const {
     for (GroupHealth group : groups) {
         // The node could become the only voter between the check and its stop.

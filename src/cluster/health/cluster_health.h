@@ -4,6 +4,7 @@
 #include <set>
 #include <vector>
 
+#include "cluster/placement/placement_members.h"
 #include "cluster/raft/raft_types.h"
 #include "cluster/signing/replication_mode.h"
 #include "common/result.h"
@@ -16,6 +17,9 @@ struct NodeHealth {
     bool is_caught_up = true;  ///< has applied nearly all of the system group's log
     bool has_joined = true;    ///< is a voter or standby of the system group
     bool is_leaving = false;   ///< is being decommissioned
+    bool is_in_service = true;  ///< is neither draining, quarantined nor proven faulty
+    bool is_missing = false;  ///< has been silent for so long that its replicas are replaced
+    NodeLabels labels{};
 };
 
 /// The state of one Raft group.
@@ -41,18 +45,23 @@ struct GroupHealth {
     std::string_view state() const;
 };
 
-/// One node's view of the cluster at one point in time, from ClusterMembership::health(). Views, metrics and the safety
-/// checks of commands all read this model, so that they agree. See docs/operations/health.md.
+/// One node's view of the cluster at one point in time, from ClusterMembership::health(). Views, metrics, placement and
+/// the safety checks of commands all read this model, so that they agree. See docs/operations/health.md.
 struct ClusterHealth {
     ReplicationMode mode = ReplicationMode::kCrash;
     std::map<RaftNode, NodeHealth> nodes;
-    /// The system group, followed by the commit groups that are not lost.
+    /// The system group, followed by the commit groups that are neither lost nor deleted.
     std::vector<GroupHealth> groups;
 
     /// Returns nullptr if there is no such group.
     const GroupHealth* find(std::uint64_t group) const;
     /// Returns the lowest GroupHealth::fault_tolerance() of the groups that are not vacant.
     int fault_tolerance() const;
+    /// Returns the input from which the members of the commit groups are planned.
+    PlacementMembers placement_members() const;
+    /// Fails with 57P03 if the node that has this view cannot run statements. Otherwise returns a line for each commit
+    /// group whose rows are unavailable.
+    Result<std::string> check_ready() const;
     /// Fails with 55000 if some rows would be unavailable while `node` is stopped.
     Status check_stop(RaftNode node) const;
     /// Fails with 55000 if the groups of `node` could not move off it now.

@@ -95,15 +95,11 @@ void ClusterMembership::run() {
         return replica->status().state == RaftState::kLeader;
     };
     if (std::ranges::none_of(groups_.all(), is_led_here)) return;
-    MemberPlan plan = host_.member_plan();
-    plan.leaving = leaving_nodes();
-    for (const auto& [node, address] : *known) {
-        plan.nodes.insert(node);
-        if (node != configuration_.node && !network_.connected(node)) plan.unreachable.insert(node);
-    }
+    const Result<MemberPlan> plan = member_plan();
+    if (!plan.ok()) return;
     for (const auto& replica : groups_.all()) {
         if (replica->leadership().leader == replica->self())
-            reconcile(*replica, plan);
+            reconcile(*replica, *plan);
         else if (replica.get() == &replica_ && replica->status().state == RaftState::kLeader)
             promote_one(*replica, *known);
     }

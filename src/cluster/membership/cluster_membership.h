@@ -48,6 +48,7 @@ struct NodeProgress {
     bool is_caught_up = false;  ///< in the system group's log
     /// The groups for which the node needs a snapshot, and those of which it is a witness.
     std::set<std::uint64_t> suspended_groups{}, witnessed_groups{};
+    bool is_missing = false;  ///< see NodeHealth
 };
 
 /// Callbacks through which ClusterMembership uses the rest of the server.
@@ -57,9 +58,9 @@ struct MembershipHost {
 
     Dial dial;
     Report report;
-    /// Returns which nodes need which group's log. ClusterMembership fills in `nodes`, `leaving` and `unreachable`.
-    std::function<MemberPlan()> member_plan;
     std::function<NodeProgress(RaftNode)> progress_of;
+    /// Returns whether the node has announced its shutdown.
+    std::function<bool(RaftNode)> is_shutting_down;
     /// Restarts the node in another replication mode. Called repeatedly until the restart happens.
     std::function<void(const Replication&)> change_replication = [](const Replication&) {};
     /// Records the applied cluster version in the data directory. Called again if it fails.
@@ -147,6 +148,8 @@ class ClusterMembership final : public PeerHandler {
 
   private:
     bool leads() const;
+    /// Returns which nodes need which group's log.
+    Result<MemberPlan> member_plan() const;
     void dial(const AddressBook& members);
     /// Flushes the store when the member list changes. A restarted node must know its peers, and cannot learn them from
     /// the log until a quorum has responded.

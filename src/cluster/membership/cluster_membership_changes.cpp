@@ -80,7 +80,7 @@ Status ClusterMembership::confirm_release(std::uint64_t group, RaftNode node) co
     if (!replica || replica->leadership().leader != replica->self()) return not_leader_error();
     // With an older plan, this leader could still promote the node.
     const bool is_planned =
-        !standing(node).decommissioning || host_.member_plan().group_members[group].contains(node);
+        !standing(node).decommissioning || TRY(member_plan()).group_members[group].contains(node);
     const RaftStatus status = replica->status();
     if (is_planned || status.uncommitted_configuration != 0 || is_voter(status.configuration, node))
         return another_change();

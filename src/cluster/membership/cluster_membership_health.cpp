@@ -32,17 +32,24 @@ Result<ClusterHealth> ClusterMembership::health() const {
     const LabelsOfNodes labels = TRY(this->labels());
     const GroupDirectory directory = TRY(GroupDirectory::read(store_));
     const PeerRefusals refused = refusals();
-    const std::set<RaftNode> joined = groups_.joined_nodes(), leaving = leaving_nodes();
+    const std::set<RaftNode> joined = groups_.joined_nodes();
+    NodeAdminStates states = TRY(read_admin_states(store_));
+    const std::map<RaftNode, Evidence> evidence = replica_.evidence();
     std::set<RaftNode> staying, in_service;
     std::map<RaftNode, NodeProgress> progress;
-    for (const auto& [id, unused] : labels) {
-        if (may_lead(id)) in_service.insert(id);
-        if (!leaving.contains(id)) staying.insert(id);
+    for (const auto& [id, own_labels] : labels) {
         progress[id] = host_.progress_of(id);
         const bool is_self = id == configuration_.node;
-        health.nodes[id] = {is_self || (network_.connected(id) && !refused.contains(id)),
-                            is_self || progress[id].is_caught_up, joined.contains(id),
-                            leaving.contains(id)};
+        const NodeHealth& node = health.nodes[id] = {
+            .is_reachable = is_self || (network_.connected(id) && !refused.contains(id)),
+            .is_caught_up = is_self || progress[id].is_caught_up,
+            .has_joined = joined.contains(id),
+            .is_leaving = states[id].decommissioning,
+            .is_in_service = states[id] == NodeAdminState() && !evidence.contains(id),
+            .is_missing = !is_self && progress[id].is_missing,
+            .labels = own_labels};
+        if (node.is_in_service) in_service.insert(id);
+        if (!node.is_leaving) staying.insert(id);
     }
 
     const RaftStatus system = replica_.status();
@@ -54,7 +61,7 @@ Result<ClusterHealth> ClusterMembership::health() const {
     health.groups.push_back(std::move(first));
 
     for (std::uint64_t id = kFirstCommitGroup; directory.find(id); ++id) {
-        if (directory.is_lost(id)) continue;
+        if (directory.has_ended(id)) continue;
         const GroupSpec& spec = *directory.find(id);
         const auto replica = groups_.find(id);
         const RaftStatus status = replica ? replica->status() : RaftStatus();
@@ -72,6 +79,19 @@ Result<ClusterHealth> ClusterMembership::health() const {
         health.groups.push_back(std::move(group));
     }
     return health;
+}
+
+Result<MemberPlan> ClusterMembership::member_plan() const {
+    const ClusterHealth health = TRY(this->health());
+    const PlacementMembers nodes = health.placement_members();
+    MemberPlan plan{nodes.all, {}, TRY(GroupDirectory::read(store_)).members(), nodes.leaving};
+    for (const auto& [id, node] : health.nodes) {
+        if (!node.is_reachable)
+            plan.unreachable.insert(id);
+        else if (nodes.take.contains(id) && !host_.is_shutting_down(id))
+            plan.able.insert(id);
+    }
+    return plan;
 }
 
 }  // namespace aerolith

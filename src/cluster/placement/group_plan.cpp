@@ -49,10 +49,10 @@ class GroupPlanner {
 
     void choose_members() {
         for (GroupSpec& group : groups_)
-            if (!group.is_down) resize(group);
+            if (!group.is_down && !group.has_ended()) resize(group);
         // Newer groups tend to have fewer rows to copy.
         for (auto group = groups_.rbegin(); group != groups_.rend(); ++group) {
-            if (group->is_down) continue;
+            if (group->is_down || group->has_ended()) continue;
             if (group->state == State::kActive) improve(*group);
             choose_witness(*group);
         }
@@ -60,6 +60,21 @@ class GroupPlanner {
 
   private:
     using State = GroupSpec::State;
+    /// For each node, the number of its other active groups with the policy of some group, and with any.
+    using Memberships = std::map<RaftNode, std::pair<std::size_t, std::size_t>>;
+
+    Memberships memberships_besides(const GroupSpec& group) const {
+        Memberships counts;
+        if (group.is_pinned) return counts;
+        for (const GroupSpec& other : groups_) {
+            if (&other == &group || other.state != State::kActive) continue;
+            for (const RaftNode node : other.members) {
+                counts[node].first += other.policy == group.policy;
+                ++counts[node].second;
+            }
+        }
+        return counts;
+    }
 
     bool has_eligible_members(const GroupSpec& group) const {
         return std::ranges::includes(eligible(group.policy), group.members);
@@ -93,7 +108,7 @@ class GroupPlanner {
     GroupSpec* find_free_group(const ReplicaPolicy& policy) {
         GroupSpec *suitable = nullptr, *last_resort = nullptr;
         for (GroupSpec& group : groups_) {
-            if (group.is_down || group.state == State::kActive) continue;
+            if (group.is_down || group.has_ended() || group.state == State::kActive) continue;
             if (group.state == State::kDraining && group.policy == policy) return &group;
             if (group.state != State::kIdle && !group.is_vacant) continue;
             last_resort = &group;
@@ -106,8 +121,11 @@ class GroupPlanner {
         constexpr std::size_t kReservedForFirstGroups = 16;
         std::size_t limit = kMaxCommitGroups;
         if (policy != ReplicaPolicy())
-            limit = limit / 2 - (directory_.pool(policy).empty() ? 0 : kReservedForFirstGroups);
-        return groups_.size() < limit ? &groups_.emplace_back() : last_resort;
+            limit = kGroupsForTableOptions + 4 * nodes_.all.size() -
+                    (directory_.pool(policy).empty() ? 0 : kReservedForFirstGroups);
+        const auto ended = std::ranges::count_if(groups_, &GroupSpec::has_ended);
+        return groups_.size() < limit + static_cast<std::size_t>(ended) ? &groups_.emplace_back()
+                                                                        : last_resort;
     }
 
     void choose_witness(GroupSpec& group) const {
@@ -116,9 +134,10 @@ class GroupPlanner {
         for (const RaftNode member : group.members) others.erase(member);
         if (group.members.size() != 2 || others.empty()) return;
         const std::set<RaftNode> allowed = matching(group.policy);
+        Memberships memberships = memberships_besides(group);
         group.witness = std::ranges::min(others, {}, [&](RaftNode node) {
             return std::tuple(!nodes_.take.contains(node), !allowed.contains(node), node != before,
-                              is_down(node), cost(group, node));
+                              is_down(node), cost(group, node, memberships));
         });
     }
 
@@ -145,9 +164,12 @@ class GroupPlanner {
 
     std::size_t pool_size(const ReplicaPolicy& policy) const {
         const std::size_t each = copies(policy);
-        if (policy == ReplicaPolicy())
-            return std::max<std::size_t>((nodes_.all.size() + each - 1) / each,
+        if (policy == ReplicaPolicy()) {
+            const std::size_t sharing =
+                directory_.has_group_per_node && !uses_all_nodes(policy) ? 1 : each;
+            return std::max<std::size_t>((nodes_.all.size() + sharing - 1) / sharing,
                                          directory_.min_groups);
+        }
         const std::size_t nodes = eligible(policy).size();
         if (nodes <= each) return 1;
         // With this many, all nodes are in the same number of groups, which matters most in a small cluster.
@@ -162,21 +184,15 @@ class GroupPlanner {
     }
 
     /// Counts the other members in the node's region and zone, and its other groups of this policy and of any.
-    std::array<std::size_t, 4> cost(const GroupSpec& group, RaftNode node) const {
-        std::size_t in_region = 0, in_zone = 0, in_pool = 0, overall = 0;
+    std::array<std::size_t, 4> cost(const GroupSpec& group, RaftNode node,
+                                    Memberships& others) const {
+        std::size_t in_region = 0, in_zone = 0;
         for (const RaftNode other : group.members) {
             if (other == node || label(other, kRegionLabel) != label(node, kRegionLabel)) continue;
             ++in_region;
             in_zone += label(other, kZoneLabel) == label(node, kZoneLabel);
         }
-        for (const GroupSpec& other : groups_) {
-            if (&other == &group || other.state != State::kActive || !other.members.contains(node))
-                continue;
-            in_pool += other.policy == group.policy;
-            ++overall;
-        }
-        if (group.is_pinned) return {in_region, in_zone, 0, 0};
-        return {in_region, in_zone, in_pool, overall};
+        return {in_region, in_zone, others[node].first, others[node].second};
     }
 
     void resize(GroupSpec& group) const {
@@ -186,6 +202,9 @@ class GroupPlanner {
             policy.replicas = static_cast<std::uint32_t>(default_copies_);
             if (policy.labels.empty() || eligible(policy).size() < default_copies_) policy = {};
         }
+        // Copying a group to more nodes is wasted while its rows are leaving it.
+        if (group.state == State::kDraining && policy == ReplicaPolicy() && !group.members.empty())
+            policy.replicas = static_cast<std::uint32_t>(default_copies_);
         if (uses_all_nodes(policy)) return group.members.clear();
         std::set<RaftNode> candidates = eligible(policy);
         const auto is_removed = [&](RaftNode node) { return !nodes_.all.contains(node); };
@@ -201,9 +220,11 @@ class GroupPlanner {
         std::erase_if(before, [&](RaftNode node) {
             return is_down(node) && !group.voters.empty() && !group.voters.contains(node);
         });
+        Memberships memberships = memberships_besides(group);
         const auto rank = [&](RaftNode node) {
             return std::tuple(!allowed.contains(node), !nodes_.take.contains(node),
-                              !before.contains(node), is_down(node), cost(group, node));
+                              !before.contains(node), is_down(node),
+                              cost(group, node, memberships));
         };
         while (group.members.size() < copies(policy) && !candidates.empty())
             group.members.insert(candidates.extract(std::ranges::min(candidates, {}, rank)));
@@ -212,11 +233,12 @@ class GroupPlanner {
     // Each replacement lowers the sum of all costs, so repeated plans converge.
     void improve(GroupSpec& group) const {
         const std::set<RaftNode> candidates = eligible(group.policy), before = group.members;
+        Memberships memberships = memberships_besides(group);
         for (RaftNode best : before) {
             group.members.erase(best);
             for (const RaftNode node : candidates)
                 if (!group.members.contains(node) && !is_down(node) &&
-                    cost(group, node) < cost(group, best))
+                    cost(group, node, memberships) < cost(group, best, memberships))
                     best = node;
             group.members.insert(best);
         }

@@ -5,8 +5,10 @@
 
 namespace aerolith {
 
-/// The most commit groups of a cluster. Table options can create groups only up to half of this number.
-inline constexpr std::size_t kMaxCommitGroups = 128;
+/// The most commit groups that a cluster runs at a time.
+inline constexpr std::size_t kMaxCommitGroups = 65'536;
+/// Table options create groups only while the cluster has fewer than this, plus four for each node.
+inline constexpr std::size_t kGroupsForTableOptions = 52;
 /// The fewest members with which a group survives one crashed node, and one Byzantine node.
 inline constexpr std::size_t kDefaultCopies = 3, kByzantineCopies = 4;
 

@@ -39,6 +39,12 @@ TEST_CASE_FIXTURE(PlannedGroups, "commit groups: their number follows the nodes"
     CHECK(directory.groups.size() == 10);
     resize(3);
     CHECK(directory.pool({}) == std::vector{kFirstCommitGroup});
+    CHECK_FALSE(directory.members().contains(kFirstCommitGroup));
+    for (GroupSpec& group : std::span(directory.groups).subspan(1)) {
+        CHECK(group.members == nodes.all);
+        group.state = GroupSpec::State::kIdle;
+    }
+    settle();
     CHECK(directory.members().empty());
 }
 
@@ -122,10 +128,33 @@ TEST_CASE_FIXTURE(PlannedGroups,
     CHECK(directory.find(directory.live_pool(policy).at(0))->members == Nodes{2});
 }
 
+TEST_CASE_FIXTURE(PlannedGroups, "commit groups: with one for each node, each node is in three") {
+    directory.has_group_per_node = true;
+    for (const RaftNode count : {6u, 7u, 9u, 8u, 150u}) {
+        resize(count);
+        std::map<RaftNode, int> memberships;
+        for (const std::uint64_t group : directory.pool({}))
+            for (const RaftNode node : directory.find(group)->members) ++memberships[node];
+        CHECK(memberships.size() == count);
+        for (const auto& [node, groups] : memberships) CHECK(groups == 3);
+    }
+}
+
+TEST_CASE_FIXTURE(PlannedGroups, "commit groups: a deleted one is neither reused nor changed") {
+    resize(9);
+    resize(6);
+    directory.groups.at(2).state = GroupSpec::State::kDeleted;
+    directory.groups.at(2).is_vacant = true;
+    const GroupSpec deleted = directory.groups.at(2);
+    resize(9);
+    CHECK(directory.pool({}) == std::vector<std::uint64_t>{2, 3, 5});
+    CHECK(directory.groups.at(2) == deleted);
+}
+
 TEST_CASE_FIXTURE(PlannedGroups, "commit groups: table options cannot use them up") {
     for (std::uint32_t replicas = 3; replicas <= 200; ++replicas) policies.insert({replicas});
     resize(3);
-    CHECK(directory.groups.size() == kMaxCommitGroups / 2);
+    CHECK(directory.groups.size() == kGroupsForTableOptions + 4 * 3);
     resize(6);
     CHECK(directory.pool({}).size() == 2);
 }

@@ -5,7 +5,6 @@ namespace aerolith {
 namespace {
 
 constexpr std::uint8_t kConfigurationVersion = 1;
-constexpr std::uint32_t kMaxMembers = 255;
 
 Error malformed_configuration() {
     return Error(SqlState::kDataCorrupted, "malformed configuration of a consensus group");
@@ -24,13 +23,13 @@ Result<RaftConfiguration> decode_configuration(std::string_view bytes) {
     ByteReader reader(bytes);
     if (TRY(reader.get<std::uint8_t>()) != kConfigurationVersion) return malformed_configuration();
     const auto count = TRY(reader.get<std::uint32_t>());
-    if (count > kMaxMembers) return malformed_configuration();
     RaftConfiguration configuration;
+    std::set<RaftNode> ids;
     for (std::uint32_t i = 0; i < count; ++i) {
         const auto id = TRY(reader.get<std::uint64_t>());
         const auto role = TRY(reader.get<std::uint8_t>());
         if (id == 0 || role > static_cast<std::uint8_t>(RaftRole::kSpare) ||
-            find_member(configuration, id)) {
+            !ids.insert(id).second) {
             return malformed_configuration();
         }
         configuration.push_back({id, static_cast<RaftRole>(role)});

@@ -14,7 +14,7 @@ namespace aerolith {
 /// replica's thread unless stated otherwise.
 class LogRetention {
   public:
-    explicit LogRetention(std::size_t limit_bytes) : limit_(limit_bytes) {}
+    explicit LogRetention(std::size_t limit_bytes) : limit_for_slow_members_(kMoreForSlowMembers * limit_bytes), limit_(limit_bytes) {}
 
     /// Adds the entries, replacing any from index `first` on.
     void append(RaftIndex first, std::span<const RaftEntry> entries);
@@ -39,7 +39,7 @@ class LogRetention {
     /// Returns the first index left after truncating to `target_bytes`, but removing no entry after `last`.
     RaftIndex first_to_retain(std::size_t target_bytes, RaftIndex last) const;
     /// Returns whether a leader may retain further entries for followers that are alive but slow.
-    bool may_wait_for_followers() const { return bytes_ <= kMoreForSlowMembers * limit_.load(); }
+    bool may_wait_for_followers() const { return bytes_ <= limit_for_slow_members_; }
 
     /// Calls `truncate(target_bytes)` if a truncation is due. Returns whether the caller must then rewrite the
     /// retained entries at the end of the shared log.
@@ -76,11 +76,13 @@ class LogRetention {
     static constexpr std::uint64_t kMoveAfterBytes = 128u << 20;
     static constexpr std::size_t kMovedBytes = 1u << 20;
     static constexpr std::int64_t kTruncateIntervalNanos = 50'000'000;
-    /// A leader retains up to this multiple of the limit for followers that are alive but slow.
+    /// A leader retains up to this multiple of the first limit for followers that are alive but slow. A new member needs
+    /// all entries since its snapshot began, however many groups share the node's limit.
     static constexpr std::size_t kMoreForSlowMembers = 8;
     /// Limit on the log that cannot be truncated because the store has not flushed its effects.
     static constexpr std::size_t kMaxKeptBytes = std::size_t{1} << 30;
 
+    const std::size_t limit_for_slow_members_;
     std::deque<std::pair<RaftIndex, std::size_t>> sizes_;
     std::size_t bytes_ = 0;
     RaftIndex truncated_to_ = 0;

@@ -17,15 +17,19 @@ void StateSender::update(const std::map<RaftNode, std::string>& states, std::int
         const std::lock_guard lock(mutex_);
         const std::int64_t expired = now - period(states.size()).count();
         std::erase_if(sent_, [&](const auto& each) {
-            const auto current = states.find(each.first);
-            return current == states.end() || current->second != each.second.state ||
-                   each.second.at <= expired;
+            return !states.contains(each.first) || each.second.at <= expired;
         });
+        std::vector<RaftNode> changed;
         for (const auto& [node, state] : states) {
-            if (sent_.contains(node)) continue;
-            sent_[node] = {state, now};
-            due.push_back(node);
+            if (!sent_.contains(node))
+                due.push_back(node);
+            else if (sent_[node].state != state)
+                changed.push_back(node);
         }
+        std::ranges::stable_sort(changed, {}, [&](RaftNode node) { return sent_[node].at; });
+        changed.resize(std::min(changed.size(), max_changes_));
+        due.insert(due.end(), changed.begin(), changed.end());
+        for (const RaftNode node : due) sent_[node] = {states.at(node), now};
     }
     for (const RaftNode node : due) send(node, states.at(node));
 }

@@ -10,15 +10,20 @@
 
 namespace aerolith {
 
-/// Keeps other nodes informed of some state with one-way messages, which can be lost. A change is sent at once. An
+/// Keeps other nodes informed of some state with one-way messages, which can be lost. An
 /// unchanged state is repeated at a period that grows with the cluster, so that the traffic of an idle node does not.
 /// Thread-safe.
 class StateSender {
   public:
     using Send = std::function<void(RaftNode to, const std::string& state)>;
 
-    /// An idle node sends one message per `interval` on average.
-    explicit StateSender(std::chrono::milliseconds interval) : interval_(interval) {}
+    /// The `max_changes` for a state that changes all the time under load, and that may arrive late in a large cluster.
+    static constexpr std::size_t kFewChanges = 8;
+
+    /// An idle node sends one message per `interval` on average. Each update() sends a change to at most `max_changes`
+    /// nodes, in turn.
+    explicit StateSender(std::chrono::milliseconds interval, std::size_t max_changes = SIZE_MAX)
+        : interval_(interval), max_changes_(max_changes) {}
 
     /// Returns the time between the repetitions for one of `recipients` nodes. It is at least a second.
     std::chrono::nanoseconds period(std::size_t recipients) const;
@@ -35,6 +40,7 @@ class StateSender {
     };
 
     const std::chrono::milliseconds interval_;
+    const std::size_t max_changes_;
     std::mutex mutex_;
     std::map<RaftNode, Sent> sent_;
 };

@@ -104,7 +104,7 @@ std::optional<std::vector<Shard>> GroupBalance::balanced_by_size() const {
                 const KeySpan whole = rows_of(shards_[slice.shard]);
                 return slice.keys.start != whole.start || slice.keys.end != whole.end;
             });
-        if (boundaries > 0 && shard_count + boundaries > kMaxShards / 2) continue;
+        if (boundaries > 0 && shard_count + boundaries > limits_.shards / 2) continue;
         shard_count += boundaries;
         changed.move(*each.second, target);
         add_range_load(totals[target], load);
@@ -141,6 +141,21 @@ std::optional<std::size_t> GroupBalance::slice_to_split() const {
     return largest;
 }
 
+// More groups make more commits span groups, so they need enough rows, in enough pieces to be divided evenly.
+bool GroupBalance::needs_group_per_node(std::size_t nodes) const {
+    constexpr std::uint64_t kUnitsPerNode = 8, kHysteresis = 4;
+    std::uint64_t units = 0, bytes = 0;
+    for (const ShardAssignment::Unit& unit : assignment_.units()) {
+        if (assignment_.first_of(unit).rule.policy != ReplicaPolicy()) continue;
+        const std::uint64_t size = load_of(unit).bytes;
+        units += size > 0;
+        bytes += size;
+    }
+    const std::uint64_t factor = assignment_.directory().has_group_per_node ? kHysteresis : 1;
+    return limits_.bytes > 0 && factor * units >= kUnitsPerNode * nodes &&
+           factor * bytes >= nodes * (limits_.bytes / 512);
+}
+
 std::size_t GroupBalance::slice_from(const std::string& key) const {
     const auto& slices = assignment_.slices();
     const auto precedes = [&](const ShardAssignment::Slice& slice) {
@@ -163,13 +178,10 @@ std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& k
     const bool is_inner = key.size() > sizeof(std::uint32_t) && !is_ledger_block_key(key);
     std::vector<std::string> keys{key};
     if (is_inner) {
-        const auto starts_at_key = [&](std::size_t i) {
-            return assignment_.slices()[i].keys.start == key;
-        };
-        for (const ShardAssignment::Unit& unit : assignment_.units()) {
-            if (std::ranges::none_of(unit, starts_at_key)) continue;
+        const auto& slices = assignment_.slices();
+        if (const std::size_t at = slice_from(key); at < slices.size() && slices[at].keys.start == key) {
             keys.clear();
-            for (const std::size_t i : unit) keys.push_back(assignment_.slices()[i].keys.start);
+            for (const std::size_t i : assignment_.unit_of(at)) keys.push_back(slices[i].keys.start);
         }
     }
     for (const std::string& each : keys) {

@@ -4,10 +4,10 @@
 
 namespace aerolith {
 
-/// The measured size and write rate of a key range.
+/// The measured size and load of a key range.
 struct RangeLoad {
     std::uint64_t bytes = 0;
-    std::uint64_t writes = 0;             ///< per second
+    std::uint64_t writes = 0;             ///< per second; see WriteLoad for reads
     std::optional<std::string> middle{};  ///< of a busy range, a key that halves its writes
     void fields(auto& archive) { archive(bytes, writes, middle); }
 };
@@ -18,6 +18,7 @@ class GroupBalance {
     /// The size and the write rate at which a shard is split. 0 disables the criterion.
     struct Limits {
         std::uint64_t bytes = 0, writes = 0;
+        std::size_t shards = kMaxShards;  ///< the maximum number
     };
     /// `loads` has an element for each slice of `assignment`, which was made from `shards`. All must outlive this object.
     GroupBalance(const std::vector<Shard>& shards, const ShardAssignment& assignment,
@@ -33,6 +34,9 @@ class GroupBalance {
     /// Returns the position of a slice that should be halved because its group is too large, or nullopt. Applies if
     /// balanced_by_size() finds nothing to move.
     std::optional<std::size_t> slice_to_split() const;
+
+    /// Returns the next value of GroupDirectory::has_group_per_node for a cluster of `nodes` nodes.
+    bool needs_group_per_node(std::size_t nodes) const;
 
     /// Returns the boundaries to remove together with the one at `key`, including it. The result is empty unless all are
     /// automatic, and the merged shards stay below a quarter of the limits. Different tables merge only within a group,

@@ -8,6 +8,8 @@
 namespace aerolith {
 namespace {
 
+constexpr std::size_t kShardLimit = 4096;
+
 /// Tables 1, 2 and 3, and index 4 of table 1. Groups 2 and 3 have the default policy, and group 4 has `eu`.
 struct BalancedTables : GroupPlacement {
     const ReplicaPolicy eu{0, "region=eu"};
@@ -44,7 +46,7 @@ struct BalancedTables : GroupPlacement {
         const ShardAssignment assignment(*this);
         std::vector<RangeLoad> loads;
         for (const auto& slice : assignment.slices()) loads.push_back(load[slice.keys.start]);
-        return (GroupBalance(shards, assignment, loads, {100, 100}).*method)(arguments...);
+        return (GroupBalance(shards, assignment, loads, {100, 100, kShardLimit}).*method)(arguments...);
     }
     void rebalance() {
         for (int moves = 0;; ++moves) {
@@ -84,11 +86,11 @@ TEST_CASE_FIXTURE(BalancedTables, "commit groups: many small tables spread in on
 }
 
 TEST_CASE_FIXTURE(BalancedTables, "commit groups: small tables do not use up the shards") {
-    for (std::uint32_t table = 1; table <= 3 * kMaxShards; ++table) {
+    for (std::uint32_t table = 1; table <= 3 * kShardLimit; ++table) {
         rule(table) = {{}, table, true};
         load[key(table)].bytes = 1 + table % 2;
     }
-    CHECK(decide(&GroupBalance::balanced_by_size).value().size() <= kMaxShards / 2);
+    CHECK(decide(&GroupBalance::balanced_by_size).value().size() <= kShardLimit / 2);
 }
 
 TEST_CASE_FIXTURE(BalancedTables, "commit groups: a table that is too large to move is split") {

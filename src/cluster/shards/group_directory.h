@@ -23,6 +23,7 @@ struct GroupSpec {
         kDraining,  ///< has no shards, but may still own keys
         kIdle,      ///< owns no keys
         kLost,      ///< its nodes were removed while it was vacant; never runs again
+        kDeleted,   ///< was idle for longer than any commit can last; never runs again
     };
     ReplicaPolicy policy{};
     State state = State::kActive;
@@ -40,6 +41,7 @@ struct GroupSpec {
         archive(policy, state, members, witness, is_pinned, voters, is_down, is_vacant);
     }
 
+    bool has_ended() const { return state == State::kLost || state == State::kDeleted; }
     /// Returns `members` and the witness.
     std::set<RaftNode> planned_voters() const;
 };
@@ -53,14 +55,16 @@ struct HistoryRule {
     void fields(auto& archive) { archive(prefix, labels); }
 };
 
-/// The commit groups of a cluster. Groups are reused, but never deleted. The first is always active, with the default
+/// The commit groups of a cluster. The ids of lost and deleted groups are not reused. The first is always active, with the default
 /// policy. Stored as the number of groups (u32), followed by the fields.
 struct GroupDirectory {
     std::uint32_t min_groups = 0;          ///< the value of --commit-groups
     std::vector<GroupSpec> groups;         ///< from kFirstCommitGroup on
     std::vector<HistoryRule> histories{};  ///< in key order
+    /// Whether the tables with the default policy have enough rows for every node to lead one of their groups.
+    bool has_group_per_node = false;
     bool operator==(const GroupDirectory&) const = default;
-    void fields(auto& archive) { archive(min_groups, groups, histories); }
+    void fields(auto& archive) { archive(min_groups, groups, histories, has_group_per_node); }
 
     /// Returns the applied directory, which is empty if the cluster has no commit groups.
     static Result<GroupDirectory> read(MvccStore& store);
@@ -76,6 +80,8 @@ struct GroupDirectory {
     std::vector<std::uint64_t> live_pool(const ReplicaPolicy& policy) const;
     bool is_down(std::uint64_t group) const;
     bool is_lost(std::uint64_t group) const;
+    /// Returns whether the group is lost or deleted.
+    bool has_ended(std::uint64_t group) const { return find(group) && find(group)->has_ended(); }
     /// Returns GroupSpec::planned_voters() by group id, for the groups that do not use all nodes.
     std::map<std::uint64_t, std::set<RaftNode>> members() const;
 };

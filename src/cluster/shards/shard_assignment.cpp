@@ -1,7 +1,9 @@
 #include "cluster/shards/shard_assignment.h"
 
 #include <algorithm>
+#include <unordered_map>
 
+#include "cluster/shards/shard_layout.h"
 #include "common/bytes.h"
 #include "storage/mvcc/ledger_keys.h"
 
@@ -15,6 +17,7 @@ static std::uint32_t leading_index_id(std::string key) {
 ShardAssignment::ShardAssignment(const GroupPlacement& placement) : placement_(placement) {
     std::set<std::uint32_t> indexes = placement.dropped;
     for (const auto& [index, rule] : placement.rules) indexes.insert(index);
+    slices_.reserve(placement.shards.size() + 2 * indexes.size());
     for (std::size_t i = 0; i < placement.shards.size(); ++i)
         if (placement.shards[i].id != kSystemShard) add_slices(i, indexes);
     find_units();
@@ -45,18 +48,21 @@ void ShardAssignment::add_slices(std::size_t shard, const std::set<std::uint32_t
 }
 
 void ShardAssignment::find_units() {
-    std::map<std::tuple<std::uint64_t, ReplicaPolicy, std::string>, std::size_t> positions;
+    using Suffixes = std::unordered_map<std::string_view, std::size_t>;
+    std::map<std::pair<std::uint64_t, ReplicaPolicy>, Suffixes> positions;
+    units_.reserve(slices_.size());
     for (std::size_t i = 0; i < slices_.size(); ++i) {
         const IndexRule& rule = slices_[i].rule;
-        const std::string& start = slices_[i].keys.start;
+        const std::string_view start = slices_[i].keys.start;
         std::size_t position = units_.size();
         if (rule.family != 0 && (rule.is_table || start.size() == sizeof(std::uint32_t))) {
-            const std::string suffix = start.substr(sizeof(std::uint32_t));
+            Suffixes& of_family = positions[{rule.family, rule.policy}];
             position =
-                positions.try_emplace({rule.family, rule.policy, suffix}, position).first->second;
+                of_family.try_emplace(start.substr(sizeof(std::uint32_t)), position).first->second;
         }
         if (position == units_.size()) units_.emplace_back();
         units_[position].push_back(i);
+        slices_[i].unit = position;
     }
     for (Unit& unit : units_)
         std::ranges::sort(unit, {},
@@ -71,7 +77,7 @@ bool ShardAssignment::is_accepted(const Slice& slice) const {
     return directory().accepts(slice.group, slice.rule.policy);
 }
 
-std::uint64_t ShardAssignment::choose_group(const Unit& unit) const {
+std::optional<std::uint64_t> ShardAssignment::find_present_group(const Unit& unit) const {
     for (const std::size_t i : unit)
         if (is_accepted(slices_[i]) && !directory().is_down(slices_[i].group))
             return slices_[i].group;
@@ -84,33 +90,72 @@ std::uint64_t ShardAssignment::choose_group(const Unit& unit) const {
             return previous.group;
     }
     if (first.rule.family == 0) return kFirstCommitGroup;
-    std::map<std::uint64_t, std::pair<std::size_t, std::size_t>> counts;
-    std::set<RaftNode> preferred;  // the nodes of a colocated table with another policy
-    for (const Unit& other : units_) {
-        const Slice& slice = first_of(other);
-        counts[slice.group].first += slice.rule.family == first.rule.family;
-        ++counts[slice.group].second;
-        if (slice.rule.family == first.rule.family && slice.rule.is_table && is_accepted(slice) &&
-            slice.keys.start.substr(sizeof(std::uint32_t)) ==
-                first.keys.start.substr(sizeof(std::uint32_t)))
-            preferred = directory().find(slice.group)->members;
-    }
-    const std::vector<std::uint64_t> pool = directory().live_pool(first.rule.policy);
-    if (pool.empty()) return first.group;
-    return std::ranges::min(pool, {}, [&](std::uint64_t group) {
-        const auto shared =
-            std::ranges::count_if(directory().find(group)->members,
-                                  [&](RaftNode node) { return preferred.contains(node); });
-        return std::pair(-shared, counts[group]);
-    });
+    return std::nullopt;
 }
 
+/// Counts the units of each group, to choose the groups of the units that have to move.
+class ShardAssignment::Census {
+  public:
+    explicit Census(const ShardAssignment& assignment) : assignment_(assignment) {
+        for (const Unit& unit : assignment.units_) {
+            const Slice& first = assignment.first_of(unit);
+            count(first, 1);
+            if (first.rule.is_table) tables_[place_of(first)].push_back(&first);
+        }
+    }
+
+    /// Adds `step` to the counts of the group of a unit's first slice.
+    void count(const Slice& first, std::ptrdiff_t step) {
+        overall_[first.group] += step;
+        by_family_[first.rule.family][first.group] += step;
+    }
+
+    std::uint64_t choose_group(const Slice& first) {
+        const GroupDirectory& directory = assignment_.directory();
+        const std::vector<std::uint64_t> pool = directory.live_pool(first.rule.policy);
+        if (pool.empty()) return first.group;
+        std::set<RaftNode> preferred;  // the nodes of a colocated table with another policy
+        for (const Slice* other : tables_[place_of(first)])
+            if (assignment_.is_accepted(*other)) preferred = directory.find(other->group)->members;
+        Counts& of_family = by_family_[first.rule.family];
+        std::ptrdiff_t run = 0;
+        for (const auto& [group, units] : of_family) run += units;
+        run /= static_cast<std::ptrdiff_t>(kMaxRunsPerGroup * pool.size());
+        return last_chosen_ = std::ranges::min(pool, {}, [&](std::uint64_t group) {
+                   const auto shared = std::ranges::count_if(
+                       directory.find(group)->members,
+                       [&](RaftNode node) { return preferred.contains(node); });
+                   return std::tuple(-shared, of_family[group] - (group == last_chosen_ ? run : 0),
+                                     overall_[group]);
+               });
+    }
+
+  private:
+    using Counts = std::map<std::uint64_t, std::ptrdiff_t>;
+    using Place = std::pair<std::uint64_t, std::string_view>;
+
+    static Place place_of(const Slice& slice) {
+        return {slice.rule.family, std::string_view(slice.keys.start).substr(sizeof(std::uint32_t))};
+    }
+
+    const ShardAssignment& assignment_;
+    Counts overall_;
+    std::map<std::uint64_t, Counts> by_family_;
+    std::map<Place, std::vector<const Slice*>> tables_;
+    std::uint64_t last_chosen_ = 0;
+};
+
 void ShardAssignment::enforce_rules(bool gathers) {
+    std::optional<Census> census;  // usually no unit needs it
     for (const Unit& unit : units_) {
-        const std::uint64_t group = choose_group(unit);
+        std::optional<std::uint64_t> group = find_present_group(unit);
+        if (!group && !census) census.emplace(*this);
+        if (!group) group = census->choose_group(first_of(unit));
+        if (census) census->count(first_of(unit), -1);
         for (const std::size_t i : unit)
             if ((gathers && !directory().is_down(slices_[i].group)) || !is_accepted(slices_[i]))
-                slices_[i].group = group;
+                slices_[i].group = *group;
+        if (census) census->count(first_of(unit), 1);
     }
 }
 
@@ -126,8 +171,11 @@ void ShardAssignment::spread(const ReplicaPolicy& policy) {
         while (!pool.empty()) {
             const auto [emptiest, fullest] = std::ranges::minmax(pool, {}, count);
             if (count(fullest) <= count(emptiest) + 1) break;
-            move(*by_group[emptiest].emplace_back(by_group[fullest].back()), emptiest);
-            by_group[fullest].pop_back();
+            const std::size_t gap = count(fullest) - count(emptiest);
+            for (std::size_t run = gap / kMaxRunsPerGroup + 1; run > 0; --run) {
+                move(*by_group[emptiest].emplace_back(by_group[fullest].back()), emptiest);
+                by_group[fullest].pop_back();
+            }
         }
     }
 }
@@ -136,6 +184,7 @@ std::vector<Shard> ShardAssignment::shards() const {
     const std::vector<Shard>& before = placement_.shards;
     std::uint64_t last_id = std::ranges::max(before, {}, &Shard::id).id.value;
     std::vector<Shard> after{before.front()};
+    after.reserve(before.size());
     // A shard without keys makes each node open a replica of a new group.
     for (std::uint64_t group = std::ranges::max(before, {}, &Shard::group).group + 1;
          directory().find(group); ++group)

@@ -21,6 +21,7 @@ class ShardAssignment {
         std::size_t shard = 0;  ///< the position in GroupPlacement::shards
         std::uint64_t group = 0;
         IndexRule rule{};
+        std::size_t unit = 0;  ///< the position in units()
     };
     /// The positions of slices that share a group: the corresponding slices of colocated tables, followed, for the
     /// first of those, by the first slices of their indexes. All have the same policy.
@@ -33,6 +34,7 @@ class ShardAssignment {
     const std::vector<Slice>& slices() const { return slices_; }
     const std::vector<Unit>& units() const { return units_; }
     const Slice& first_of(const Unit& unit) const { return slices_[unit.front()]; }
+    const Unit& unit_of(std::size_t slice) const { return units_[slices_[slice].unit]; }
     const GroupDirectory& directory() const { return placement_.directory; }
 
     void move(const Unit& unit, std::uint64_t group);
@@ -48,7 +50,9 @@ class ShardAssignment {
     void add_slices(std::size_t shard, const std::set<std::uint32_t>& indexes);
     void find_units();
     bool is_accepted(const Slice& slice) const;
-    std::uint64_t choose_group(const Unit& unit) const;
+    class Census;
+    /// Returns the group that the unit or its shard already uses, if that suits the unit.
+    std::optional<std::uint64_t> find_present_group(const Unit& unit) const;
 
     const GroupPlacement& placement_;
     std::vector<Slice> slices_;

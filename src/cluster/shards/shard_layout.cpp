@@ -23,7 +23,12 @@ class ShardPlacer {
         }
     }
 
-    Status place(const ShardStart& start) {
+    /// Applies the first of `starts`.
+    Status place(std::span<const ShardStart> starts) {
+        const ShardStart& start = starts.front();
+        const bool needs_group = last_group_ != kSystemGroup && takes_emptiest_group(start);
+        if (needs_group && (planned_.empty() || !start.key.starts_with(planned_index_)))
+            plan_groups(starts);
         std::size_t at = shard_at(shards_, start.key);
         if (shards_[at].id == kSystemShard)
             return Error(SqlState::kInvalidParameterValue, "the system shard cannot be split");
@@ -35,7 +40,12 @@ class ShardPlacer {
         if (is_new) TRY(cut(at++, start.key));
         shards_[at].is_automatic = by_itself_ && (is_new || shards_[at].is_automatic);
         if (is_new && copies_automatic_split(start)) shards_[at].is_automatic = true;
-        if (last_group_ != kSystemGroup) choose_group(start, at, is_new);
+        if (needs_group) {
+            assign(at, planned_.back());
+            planned_.pop_back();
+        } else if (start.group == ShardStart::Group::kLike) {
+            assign(at, shards_[shard_at(shards_, start.like)].group);
+        }
         return {};
     }
     std::vector<Shard> take() { return std::move(shards_); }
@@ -60,16 +70,14 @@ class ShardPlacer {
         return {};
     }
 
-    void choose_group(const ShardStart& start, std::size_t at, bool is_new) {
-        using Group = ShardStart::Group;
+    bool takes_emptiest_group(const ShardStart& start) const {
+        return start.group == ShardStart::Group::kOwn ||
+               (start.group == ShardStart::Group::kNew &&
+                shards_[shard_at(shards_, start.key)].start != start.key);
+    }
+
+    void assign(std::size_t at, std::uint64_t group) {
         const std::size_t end = by_itself_ ? at + 1 : end_of_auto_splits(at);
-        std::uint64_t group;
-        if (start.group == Group::kLike)
-            group = shards_[shard_at(shards_, start.like)].group;
-        else if (start.group == Group::kOwn || (start.group == Group::kNew && is_new))
-            group = emptiest_commit_group(at);
-        else
-            return;
         for (std::size_t i = at; i < end; ++i) shards_[i].group = group;
     }
 
@@ -82,26 +90,43 @@ class ShardPlacer {
         return end;
     }
 
-    std::uint64_t emptiest_commit_group(std::size_t at) const {
-        const KeySpan index = KeySpan::of_prefix(shards_[at].start.substr(0, kIndexBytes));
+    /// Chooses the groups for those of `starts` that take the emptiest group and are in the index of the first.
+    void plan_groups(std::span<const ShardStart> starts) {
+        planned_index_ = starts.front().key.substr(0, kIndexBytes);
+        std::set<std::string_view> keys;
+        for (const ShardStart& start : starts)
+            if (start.key.starts_with(planned_index_) && takes_emptiest_group(start))
+                keys.insert(start.key);
+        const KeySpan index = KeySpan::of_prefix(planned_index_);
         std::vector<std::pair<std::size_t, std::size_t>> counts(last_group_ - kSystemGroup);
         for (const Shard& shard : shards_) {
-            if (shard.group == kSystemGroup || has_no_keys(shard) || &shard == &shards_[at])
-                continue;
+            if (shard.group == kSystemGroup || has_no_keys(shard)) continue;
+            const bool is_in_index =
+                shard.start < index.end && (shard.end.empty() || shard.end > index.start);
+            if (is_in_index && keys.contains(shard.start)) continue;
             auto& [in_index, overall] = counts[shard.group - kFirstCommitGroup];
-            in_index += shard.start < index.end && (shard.end.empty() || shard.end > index.start);
+            in_index += is_in_index && (shard.start >= index.start || !keys.contains(index.start));
             ++overall;
         }
         for (const std::uint64_t group : down_)
-            if (group <= last_group_) counts[group - kFirstCommitGroup].first = SIZE_MAX;
-        return kFirstCommitGroup +
-               static_cast<std::uint64_t>(std::ranges::min_element(counts) - counts.begin());
+            if (group <= last_group_) counts[group - kFirstCommitGroup].first = SIZE_MAX / 2;
+        planned_.clear();
+        while (planned_.size() < keys.size()) {
+            const auto emptiest = std::ranges::min_element(counts);
+            ++emptiest->first, ++emptiest->second;
+            planned_.push_back(kFirstCommitGroup +
+                               static_cast<std::uint64_t>(emptiest - counts.begin()));
+        }
+        if (planned_.size() > kMaxRunsPerGroup * counts.size()) std::ranges::sort(planned_);
+        std::ranges::reverse(planned_);
     }
 
     std::vector<Shard> shards_;
     const bool by_itself_;
     const std::set<std::uint64_t>& down_;
     std::uint64_t last_id_ = 0, last_group_ = 0;
+    std::string_view planned_index_;
+    std::vector<std::uint64_t> planned_;  // the next is at the back
 };
 
 }  // namespace
@@ -137,7 +162,7 @@ Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts, bool is_automatic,
                                         const std::set<std::uint64_t>& down) {
     ShardPlacer placer(std::move(shards), is_automatic, down);
-    for (const ShardStart& start : starts) TRY(placer.place(start));
+    for (; !starts.empty(); starts = starts.subspan(1)) TRY(placer.place(starts));
     return placer.take();
 }
 

@@ -22,6 +22,10 @@ struct ShardStart {
     void fields(auto& archive) { archive(group, key, like); }
 };
 
+/// Neighbouring shards go to different groups, unless each group would get more than this many at once. A run of shards
+/// in one group costs one handover and one route, however many shards it has.
+inline constexpr std::size_t kMaxRunsPerGroup = 32;
+
 /// Returns `shards` with `starts` applied in order. Without commit groups, all shards stay in the system group. The
 /// emptiest group is not among those that are `down`, has the fewest shards of the index, and then the fewest overall.
 /// Shards that were automatically split off a shard move with it, unless `is_automatic` marks this change as automatic

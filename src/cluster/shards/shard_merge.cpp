@@ -71,9 +71,12 @@ std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index)
     if (has_commit_groups) cut_after_index(shards, index);  // the following tables keep their group
     std::string prefix;
     append_big(prefix, index);
-    for (const std::string& key : inner_boundaries(shards, prefix))
-        merge_with_previous(shards, shard_at(shards, key));
     std::size_t at = shard_at(shards, prefix);
+    const auto kept = shards.begin() + static_cast<std::ptrdiff_t>(at);
+    const auto end = std::find_if(kept + 1, shards.end(),
+                                  [&](const Shard& shard) { return !shard.start.starts_with(prefix); });
+    kept->end = std::prev(end)->end;
+    shards.erase(kept + 1, end);
     if (shards[at].start != prefix) return shards;
     if (!begins_user_keys(shards, at) && !is_within_index(shards[at - 1]))
         merge_with_previous(shards, at--);

@@ -45,6 +45,7 @@ Result<bool> GroupCopy::advance() {
         response_.reset();
         job_.reset();
         if (TRY(change_witness_role())) return true;
+        if (is_deleted_) return false;
         if (replica_->needs_state())
             TRY(begin_install());
         else
@@ -190,7 +191,8 @@ Result<bool> GroupCopy::change_witness_role() {
     check_role_at_ = now + (is_outside ? 10 : 1) * kIntervalNanos;
     const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
     const GroupSpec* spec = directory.find(group_);
-    if (!spec) return false;
+    is_deleted_ = spec && spec->state == GroupSpec::State::kDeleted;
+    if (!spec || is_deleted_) return false;
     witness_ = spec->witness;
     const RaftNode self = replica_->self();
     if (replica_->is_suspended()) {
@@ -262,6 +264,14 @@ Status GroupCopy::take_position(std::string_view response) {
             fmt::format("deleted the rows of commit group {}, which other nodes store", group_));
     }
     return {};
+}
+
+Status GroupCopy::erase_for_good() {
+    TRY(erase());
+    const auto batch = host_.store.engine().new_batch();
+    batch->put(Family::kState, state_names::group_record(group_, kDeletedRecord), {});
+    TRY(host_.store.engine().write(*batch));
+    return host_.store.engine().flush();
 }
 
 // The rows disappear in the same batch in which the marker appears, so this needs no flush.

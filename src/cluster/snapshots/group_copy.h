@@ -29,6 +29,15 @@ class GroupCopy {
 
     /// Does a limited amount of work without waiting for other nodes. Returns whether more can be done at once.
     bool step();
+    /// Returns whether step() has nothing to do but periodic checks.
+    bool is_idle() const { return phase_ == Phase::kIdle && !replica_->needs_state(); }
+    /// Returns whether step() has seen that the directory marks the group as deleted.
+    bool is_deleted() const { return is_deleted_; }
+    /// Durably erases the copy of a deleted group, and records kDeletedRecord. REQUIRES: the replica has been stopped.
+    Status erase_for_good();
+
+    /// The state_names::group_record() that keeps the node from opening the group's replica.
+    static constexpr std::string_view kDeletedRecord = "!deleted";
 
   private:
     enum class Phase : std::uint8_t { kIdle, kInstalling, kResuming, kLeaving };
@@ -63,6 +72,7 @@ class GroupCopy {
     const std::shared_ptr<RaftReplica> replica_;
     const std::uint64_t group_;
     bool must_erase_;
+    bool is_deleted_ = false;
     Phase phase_ = Phase::kIdle;
     std::shared_ptr<Response> response_;  // set unless the phase is kIdle
     std::int64_t retry_at_ = 0;

@@ -1,6 +1,7 @@
 #include "ddl/sharding/slot_ranges.h"
 
 #include <algorithm>
+#include <set>
 
 #include "executor/rows/table_format.h"
 #include "storage/encoding/key_codec.h"
@@ -21,16 +22,16 @@ std::string slot_key(IndexId storage, std::uint32_t slot) {
 
 /// Halves the widest range until there are `count` ranges.
 std::vector<std::uint32_t> finer(std::vector<std::uint32_t> slots, std::size_t count) {
+    std::set<std::pair<std::int64_t, std::uint32_t>> ranges;  // negated width, and first slot
+    for (std::size_t i = 0; i < slots.size(); ++i)
+        ranges.emplace(std::int64_t{slots[i]} - (i + 1 < slots.size() ? slots[i + 1] : kSlotCount),
+                       slots[i]);
     while (slots.size() < count) {
-        std::size_t widest = 0;
-        std::uint32_t width = 0;
-        for (std::size_t i = 0; i < slots.size(); ++i) {
-            const std::uint32_t end = i + 1 < slots.size() ? slots[i + 1] : kSlotCount;
-            if (end - slots[i] > width) widest = i, width = end - slots[i];
-        }
-        slots.insert(slots.begin() + static_cast<std::ptrdiff_t>(widest) + 1,
-                     slots[widest] + width / 2);
+        const auto [width, first] = ranges.extract(ranges.begin()).value();
+        ranges.emplace(width / 2, first);
+        ranges.emplace(width - width / 2, slots.emplace_back(first - width / 2));
     }
+    std::ranges::sort(slots);
     return slots;
 }
 

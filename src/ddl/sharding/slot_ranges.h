@@ -8,7 +8,7 @@
 namespace aerolith {
 
 /// The maximum number of shards that a table can request.
-inline constexpr std::size_t kMaxHashShards = 256;
+inline constexpr std::size_t kMaxHashShards = 16384;
 
 /// Plans the shard boundaries of hash-sharded tables and asks the leader to create them. Each shard owns a range of
 /// hash slots, so splitting a shard moves no rows.

@@ -8,8 +8,8 @@ constexpr std::string_view kConsolePage =
     ;
 
 HttpResponse readiness(Instance& instance) {
-    const Status ready = instance.check_ready();
-    return ready.ok() ? HttpResponse{200, "ready\n"}
+    const Result<std::string> ready = instance.check_ready();
+    return ready.ok() ? HttpResponse{200, "ready\n" + *ready}
                       : HttpResponse{503, ready.error().message() + "\n"};
 }
 

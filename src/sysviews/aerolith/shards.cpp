@@ -1,13 +1,36 @@
 #include "cluster/shards/shard_map.h"
 
 #include "executor/rows/table_format.h"
+#include "runtime/statement_cancel.h"
 #include "session/system_view_context.h"
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
+#include "txn/groups/commit_groups.h"
+#include "txn/groups/slice_loads.h"
 #include "txn/node/cluster_node.h"
 
 namespace aerolith {
+
+/// Returns the sizes of the shards that other nodes store, as far as their leaders answer, without a call for each.
+static std::map<ShardId, std::uint64_t> measure_remote_shards(const std::vector<Shard>& shards,
+                                                              CommitGroups& groups) {
+    std::map<std::uint64_t, bool> is_remote{{kSystemGroup, false}};
+    std::vector<ShardId> ids;
+    std::vector<AssignedKeys> ranges;
+    for (const Shard& shard : shards) {
+        if (!is_remote.contains(shard.group))
+            is_remote[shard.group] = !groups.rows().is_member(shard.group);
+        if (!is_remote[shard.group] || has_no_keys(shard)) continue;
+        ids.push_back(shard.id);
+        ranges.push_back({shard.group, rows_of(shard)});
+    }
+    const MeasuredKeys measured = measure_keys(groups, ranges, false, statement_cancel_token());
+    std::map<ShardId, std::uint64_t> sizes;
+    for (std::size_t i = 0; i < ids.size(); ++i)
+        if (measured.loads[i]) sizes[ids[i]] = measured.loads[i]->bytes;
+    return sizes;
+}
 
 /// A shard's `relation` is the table, TOAST table or index that contains its start key, if any.
 Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit) {
@@ -18,6 +41,9 @@ Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit
     for (const auto& [oid, table] : context.session.catalog().relations())
         if (table->overflow != 0) toast_tables[index_prefix(table->overflow)] = table->overflow;
     const auto shards = storage.shard_map().shards();
+    std::map<ShardId, std::uint64_t> sizes;
+    if (CommitGroups* groups = storage.cluster() ? storage.cluster()->transactions().groups() : nullptr)
+        sizes = measure_remote_shards(*shards, *groups);
     for (const Shard& shard : *shards) {
         if (has_no_keys(shard)) continue;
         row.set("shard_id", shard.id.value).set("consensus_group", shard.group);
@@ -30,7 +56,9 @@ Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit
             row.set("relation", toast->second);
         else
             keys.set_relation(row, shard.start);
-        TRY(row.set("bytes", storage.approximate_bytes(rows_of(shard))).emit());
+        const auto size = sizes.find(shard.id);
+        row.set("bytes", size != sizes.end() ? size->second : storage.approximate_bytes(rows_of(shard)));
+        TRY(row.emit());
     }
     return {};
 }

@@ -1,16 +1,32 @@
 #include "txn/groups/commit_groups.h"
 
+#include "cluster/raft/raft_configuration.h"
 #include "runtime/random.h"
 #include "storage/mvcc/change_tracker.h"
 #include "txn/groups/group_health.h"
+#include "txn/groups/unavailable_keys.h"
 #include "txn/node/cluster_node_receipts.h"
+#include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
 
+constexpr std::chrono::milliseconds kBusyInterval{20}, kIdleInterval{500};
+
+static void note_reads(const ReadCurrentRow& request, WriteLoad& load) {
+    load.note_read(request.key);
+}
+
+static void note_reads(const ReadGroupRows& request, WriteLoad& load) {
+    for (const std::string& key : request.read.keys) load.note_read(key);
+    if (!request.only_index && !request.read.has_keys() && reads_at_snapshot(request.read.kind))
+        load.note_read(request.read.span.start);
+}
+
 template <class Request>
 static Result<std::string> serve_group_request(GroupLeader& leader, std::string_view body,
-                                               CancelToken& cancel) {
+                                               CancelToken& cancel, auto&... load) {
     const Request request = TRY(decode_group_fields<Request>(body));
+    (note_reads(request, load), ...);
     return encode_group_fields(TRY(leader.serve(request, cancel)));
 }
 
@@ -36,9 +52,13 @@ void CommitGroups::start() {
                 return false;
             }));
     };
-    every(20, [this] {
-        for (const GroupId group : host_.layout.groups()) (void)follow_leadership(group);
-    });
+    const auto interval = std::make_shared<std::chrono::milliseconds>(kBusyInterval);
+    services_.push_back(scheduler.start_service(
+        {"groups", {}, kBusyInterval, [interval] { return *interval; }}, [this, interval] {
+            *interval = follow_leaderships();
+            return false;
+        }));
+    woken_by_changes_ = {services_.back().get()};
     every(200, [this] { (void)publish_resolved(); });
     every(200, [this] { recover_transactions(); });
     every(2000, [this] { (void)forget_outcomes(); });
@@ -52,13 +72,25 @@ void CommitGroups::start() {
     every(1000, [this] {
         if (!routes_.matches(*host_.map.shards())) (void)routes_.refresh(stopping_);
     });
-    services_.push_back(scheduler.start_service({"groups", {}, std::chrono::milliseconds(25)},
+    const auto between_moves = [this] {
+        const bool are_idle =
+            std::ranges::all_of(movers_, [](const auto& each) { return each.second.is_idle(); });
+        return are_idle ? kIdleInterval : kBusyInterval;
+    };
+    services_.push_back(scheduler.start_service({"groups", {}, kBusyInterval, between_moves},
                                                 [this] { return move_shards(); }));
+    woken_by_changes_.push_back(services_.back().get());
+}
+
+void CommitGroups::wake() {
+    const std::lock_guard lock(mutex_);
+    for (Service* service : woken_by_changes_) service->wake();
 }
 
 void CommitGroups::stop() {
     stopping_.cancel(CancelReason::kShutdown);
     std::unique_lock lock(mutex_);
+    woken_by_changes_.clear();
     auto services = std::exchange(services_, {});
     lock.unlock();
     services.clear();
@@ -90,6 +122,18 @@ Result<OracleTime> CommitGroupsHost::now(CancelToken& cancel) const {
     }
     const SnapshotBatcher::Answer answer = TRY(locks.renew_catalog_lease(cancel));
     return OracleTime{answer.timestamp, answer.system};
+}
+
+// A leader also ends when one of its proposals fails, which wakes no service.
+std::chrono::milliseconds CommitGroups::follow_leaderships() {
+    std::set<GroupId> groups;
+    for (const GroupId group : host_.layout.groups()) groups.insert(group);
+    for (const auto& each : leaders()) groups.insert(each->group());
+    bool is_settled = true;
+    for (const GroupId group : groups) is_settled &= follow_leadership(group).ok();
+    const std::lock_guard lock(mutex_);
+    if (!is_settled || !leaders_in_repair_.empty()) return kBusyInterval;
+    return leaders_.empty() ? kIdleInterval : 5 * kBusyInterval;
 }
 
 Status CommitGroups::follow_leadership(GroupId group) {
@@ -142,6 +186,7 @@ Status CommitGroups::follow_leadership(GroupId group) {
     (void)next->advance(time);
     const std::lock_guard lock(mutex_);
     leaders_[group] = next;
+    for (Service* service : woken_by_changes_) service->wake();
     return {};
 }
 
@@ -172,14 +217,26 @@ Status CommitGroups::publish_resolved() {
         const Result<ResolvedTimestamp> resolved = each->advance(time);
         if (!resolved.ok()) continue;
         // A node that misses the message gets the next one, and until then asks the leader.
-        Timestamp& published = published_[each->group()];
-        if (std::exchange(published, resolved->timestamp) == resolved->timestamp) continue;
-        rows_.note_resolved(each->group(), *resolved);
+        Publication& published = published_[each->group()];
+        const bool is_new = published.resolved.timestamp != resolved->timestamp;
+        if (is_new) rows_.note_resolved(each->group(), published.resolved = *resolved);
+        const std::shared_ptr<RaftReplica> replica = host_.find(each->group());
+        if (!replica) continue;
+        const RaftConfiguration members = replica->status().configuration;
         const std::string message =
-            encode_group_fields(ResolvedTimestamp::kKind, each->group(), *resolved);
-        for (const RaftNode node : host_.members())
-            if (node != host_.system.self())
-                host_.network.send(node, PeerService::kGroups, message);
+            encode_group_fields(ResolvedTimestamp::kKind, each->group(), published.resolved);
+        const auto send = [this](RaftNode to, const std::string& state) {
+            host_.network.send(to, PeerService::kGroups, state);
+        };
+        // Only the members read rows at this timestamp.
+        std::map<RaftNode, std::string> outsiders;
+        for (const RaftNode node : host_.members()) {
+            if (!find_member(members, node))
+                outsiders[node] = message;
+            else if (is_new && node != host_.system.self())
+                send(node, message);
+        }
+        published.to_outsiders.update(outsiders, host_.runtime.clock.monotonic_nanos(), send);
     }
     return {};
 }
@@ -300,6 +357,7 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
     if (kind == GroupMessage::kReportLocks) return report_locks(group);
     if (kind >= GroupMessage::kListReplicas && kind <= GroupMessage::kCorrectOwnership)
         return serve_repair(kind, group, reader.rest(), cancel);
+    if (kind == GroupMessage::kReadReplica) return serve_replica_read(host_, group, reader.rest());
     if (kind == GroupMessage::kListCopies)
         return encode_group_fields(groups_with_local_rows(host_));
     const auto own = leader(group);
@@ -314,9 +372,9 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
         case GroupMessage::kLock:
             return serve_group_request<LockKeys>(*own, reader.rest(), cancel);
         case GroupMessage::kRead:
-            return serve_group_request<ReadGroupRows>(*own, reader.rest(), cancel);
+            return serve_group_request<ReadGroupRows>(*own, reader.rest(), cancel, load_);
         case GroupMessage::kReadCurrent:
-            return serve_group_request<ReadCurrentRow>(*own, reader.rest(), cancel);
+            return serve_group_request<ReadCurrentRow>(*own, reader.rest(), cancel, load_);
         case GroupMessage::kVote:
             return serve_group_request<RequestGroupVote>(*own, reader.rest(), cancel);
         case GroupMessage::kStage:
@@ -328,7 +386,7 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
         case GroupMessage::kReceipt:
             return serve_receipt(*this, group, reader.rest(), cancel);
         case GroupMessage::kMeasure:
-            return measure_keys(*own, reader.rest());
+            return serve_measurement(*own, reader.rest());
         case GroupMessage::kListOwned:
             return serve_group_request<ListOwnedKeys>(*own, reader.rest(), cancel);
         case GroupMessage::kStageHandover:

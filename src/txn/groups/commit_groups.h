@@ -1,5 +1,6 @@
 #pragma once
 
+#include "cluster/rpc/state_sender.h"
 #include "txn/groups/byzantine/member_reads.h"
 #include "txn/groups/group_activation.h"
 #include "txn/groups/group_leader.h"
@@ -55,6 +56,8 @@ class CommitGroups final : public PeerHandler {
     void start();
     /// REQUIRES: the LeaderClient has been stopped.
     void stop();
+    /// Reports that the leader of a group, or the shard map, may have changed. Does not block.
+    void wake();
 
     const CommitGroupsHost& host() const { return host_; }
     GroupClient& client() { return client_; }
@@ -95,6 +98,8 @@ class CommitGroups final : public PeerHandler {
 
   private:
     std::vector<std::shared_ptr<GroupLeader>> leaders();
+    /// Creates and ends the GroupLeaders. Returns the time after which to call it again.
+    std::chrono::milliseconds follow_leaderships();
     Status follow_leadership(GroupId group);
     Status publish_resolved();
     /// Returns whether this node has had transactions or point statements since the last call.
@@ -103,8 +108,8 @@ class CommitGroups final : public PeerHandler {
     bool stamp_commits();
     /// Returns whether to continue at once.
     bool move_shards();
-    /// Answers MeasureKeys (group_placement.cpp).
-    Result<std::string> measure_keys(GroupLeader& leader, std::string_view body);
+    /// Answers MeasureKeys (slice_loads.cpp).
+    Result<std::string> serve_measurement(GroupLeader& leader, std::string_view body);
 
     /// Returns nullopt for a request that is the same in all modes (byzantine/checked_requests.cpp).
     std::optional<Result<std::string>> serve_in_byzantine_mode(GroupMessage kind, GroupId group,
@@ -147,7 +152,11 @@ class CommitGroups final : public PeerHandler {
     // Used by publish_resolved()
     OraclePoller oracle_{host_};
     std::uint64_t polled_statements_ = 0;
-    std::map<GroupId, Timestamp> published_;
+    struct Publication {
+        ResolvedTimestamp resolved;
+        StateSender to_outsiders{std::chrono::seconds(10), StateSender::kFewChanges};
+    };
+    std::map<GroupId, Publication> published_;
     CancelToken stopping_;
     WriteLoad load_{host_.shard_writes};  // of the groups that this node leads
     std::atomic<std::uint64_t> flushes_wanted_{0}, flushes_done_{0};  // for MeasureKeys::flushes
@@ -168,6 +177,7 @@ class CommitGroups final : public PeerHandler {
     std::map<std::uint64_t, GroupLocks*> running_;
     std::uint64_t next_number_;
     std::vector<std::unique_ptr<Service>> services_;  // the first runs stamp_commits()
+    std::vector<Service*> woken_by_changes_;
     std::uint64_t tracked_store_ =
         UINT64_MAX;  // MvccStore::replacements(); used by follow_leadership()
     std::map<GroupId, ShardMover> movers_;  // used by move_shards()

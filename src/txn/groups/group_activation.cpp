@@ -33,7 +33,10 @@ void GroupActivation::start() {
 void GroupActivation::start_service() {
     DEBUG_ASSERT(is_held(mutex_));
     DEBUG_ASSERT(is_running_ && !service_);
-    service_ = host_.runtime.scheduler.start_service({"groups", {}, std::chrono::milliseconds(100)},
+    const auto interval = [this] {
+        return std::chrono::milliseconds(requested_ > 0 || is_in_transition_ ? 100 : 60'000);
+    };
+    service_ = host_.runtime.scheduler.start_service({"groups", {}, std::chrono::milliseconds(100), interval},
                                                      [this] {
                                                          (void)step();  // the next round retries
                                                          return false;

@@ -58,7 +58,7 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
         GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
         const auto replica = host.find(group);
         // A group on all nodes is available whenever the system group is.
-        if (!replica || directory.is_lost(group) || (spec.members.empty() && spec.voters.empty()))
+        if (!replica || spec.has_ended() || (spec.members.empty() && spec.voters.empty()))
             continue;
         const RaftStatus status = replica->status();
         const std::set<RaftNode> seen = voters_of(status.configuration);
@@ -83,7 +83,7 @@ Result<std::set<GroupId>> find_down_groups(const CommitGroupsHost& host) {
     observe_groups(directory, host, {members.begin(), members.end()});
     std::set<GroupId> down;
     for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
-        if (directory.is_down(group)) down.insert(group);
+        if (directory.is_down(group) || directory.has_ended(group)) down.insert(group);
     return down;
 }
 
@@ -113,7 +113,7 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
     const bool any_is_down = std::ranges::any_of(directory.groups, &GroupSpec::is_down);
     std::map<GroupId, ListOwnedKeys> requests;
     for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
-        if (!directory.is_down(group) &&
+        if (!directory.is_down(group) && !directory.has_ended(group) &&
             (any_is_down || directory.find(group)->state == State::kDraining))
             requests[group] = {};
     if (requests.empty()) return directory;
@@ -125,7 +125,7 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
         return std::ranges::all_of(keys, [&](const KeySpan& span) { return dropped.covers(span); });
     };
     unclaimed.add(data_keys());
-    std::size_t settled = 0;  // groups that have answered or are lost
+    std::size_t settled = 0;  // groups that have answered or have ended
     for (const auto& [group, owned] : groups.client().call_all(requests, cancel)) {
         if (!owned.ok()) continue;
         ++settled;
@@ -147,8 +147,8 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
     GroupId lost = 0;
     for (GroupId group = kFirstCommitGroup + 1; directory.find(group); ++group) {
         GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
-        if (spec.state == State::kLost) {
-            lost = group;
+        if (spec.has_ended()) {
+            if (spec.state == State::kLost) lost = group;
             ++settled;
         } else if (spec.is_down) {
             spec.is_vacant = are_dropped(unclaimed) &&

@@ -30,7 +30,7 @@ Result<std::vector<KeySpan>> spans_with_changes(MvccStore& store, const KeySpan&
 void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
                     const std::set<RaftNode>& nodes);
 
-/// Returns the commit groups that observe_groups() finds to be down now.
+/// Returns the commit groups that observe_groups() finds to be down now, and those that have ended.
 Result<std::set<std::uint64_t>> find_down_groups(const CommitGroupsHost& host);
 
 /// Asks the groups for their keys, and returns the directory with the groups that are now idle, vacant or lost. Gives

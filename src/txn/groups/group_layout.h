@@ -18,7 +18,7 @@ using GroupId = std::uint64_t;
 
 /// The commit groups of a cluster. GroupRoutes tells which of them owns a key.
 struct GroupLayout {
-    std::uint32_t count = 0;  ///< the minimum size of groups()
+    std::uint32_t count = 0;  ///< the groups that exist from the start
     /// If set, groups() includes those that were added later. A node has applied the creation of every group that has a
     /// commit at or below its visible timestamp.
     MvccStore* store = nullptr;
@@ -28,6 +28,7 @@ struct GroupLayout {
     static_assert(kFirstUserIndexId == 0x4000);
     static bool is_data(std::string_view key) { return key >= kFirstKey; }
 
+    /// Returns the groups that are neither lost nor deleted, ascending.
     std::vector<GroupId> groups() const;
 };
 

@@ -164,6 +164,11 @@ Result<std::string> GroupLeader::release(const KeySpan& span, GroupId recipient,
     // An earlier call may have given up waiting for its entry.
     if (is_changing_ownership_ || ownership_.outgoing || !ownership_.owned.covers(keys))
         return no_leader_error();
+    // IdleGroups relies on this check being made under the mutex.
+    if (const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
+        !directory.find(recipient) || directory.find(recipient)->state == GroupSpec::State::kIdle ||
+        directory.has_ended(recipient))
+        return keys.end;
     if (std::optional<KeySpan> used = keys_in_use(keys).span) {
         // A Byzantine node can lock a key that lies between a row and its history.
         if (is_checked_) used = TRY(widen_to_stored_rows(host_.store, *used, keys));

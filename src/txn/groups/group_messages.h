@@ -45,6 +45,7 @@ enum class GroupMessage : std::uint8_t {
     kTakeOver = 43,
     kReadOwnership = 44,
     kCorrectOwnership = 45,
+    kReadReplica = 46,  ///< to any node; see unavailable_keys.h
     kListCopies = 22,  ///< to any node, which answers with the set of groups whose rows it has
 };
 
@@ -267,14 +268,19 @@ struct ListOwnedKeys {
     void fields(auto&) {}
 };
 
-/// Requests the load of each span. The answer ends before the first that the group does not own.
+/// Requests the load of each span.
 struct MeasureKeys {
     static constexpr GroupMessage kKind = GroupMessage::kMeasure;
-    using Answer = std::vector<RangeLoad>;
     std::vector<SpanField> spans;
     /// If set, the leader flushes its store first. Rows count with their compressed size only once they are flushed.
     bool flushes = false;
     void fields(auto& archive) { archive(spans, flushes); }
+
+    struct Answer {
+        std::vector<std::optional<RangeLoad>> loads;  ///< nullopt for a span that the group does not own
+        std::vector<std::string> busy_keys;           ///< see WriteLoad::busy_keys()
+        void fields(auto& archive) { archive(loads, busy_keys); }
+    };
 };
 
 /// Hands over keys that the group `from` has released in its log.

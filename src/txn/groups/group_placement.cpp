@@ -133,53 +133,6 @@ Status assign_and_await(CommitGroups& groups, const PlacementChange& order,
         .hint("Check the labels and states of the nodes in aerolith.nodes, and retry.");
 }
 
-Result<std::vector<RangeLoad>> measure_slices(CommitGroups& groups,
-                                              const ShardAssignment& assignment, bool flushes,
-                                              CancelToken& cancel) {
-    std::map<GroupId, MeasureKeys> requests;
-    for (const ShardAssignment::Slice& slice : assignment.slices())
-        if (!assignment.directory().is_down(slice.group))
-            requests[slice.group].spans.push_back({slice.keys});
-    for (auto& [group, request] : requests) request.flushes = flushes;
-    const auto answers = groups.client().call_all(requests, cancel);
-    std::map<GroupId, std::size_t> used;
-    std::vector<RangeLoad> loads;
-    for (const ShardAssignment::Slice& slice : assignment.slices()) {
-        if (!answers.contains(slice.group)) {
-            loads.emplace_back();
-            continue;
-        }
-        const Result<MeasureKeys::Answer>& answer = answers.at(slice.group);
-        const std::size_t position = used[slice.group]++;
-        if (!answer.ok() || position >= answer->size())
-            return GroupClient::unavailable(slice.group);
-        loads.push_back((*answer)[position]);
-    }
-    return loads;
-}
-
-Result<std::string> CommitGroups::measure_keys(GroupLeader& leader, std::string_view body) {
-    const MeasureKeys request = TRY(decode_group_fields<MeasureKeys>(body));
-    // A flush would block the thread of the network.
-    if (request.flushes) {
-        const std::uint64_t wanted = ++flushes_wanted_;
-        const Deadline deadline = Deadline::after(4 * kGroupWaitSlice);
-        for (; flushes_done_ < wanted; host_.system.pause())
-            if (deadline.passed() || host_.system.stopped()) return no_leader_error();
-    }
-    const SpanSet owned = leader.ownership().owned;
-    (void)load_.advance(host_.runtime.clock.monotonic_nanos());
-    MeasureKeys::Answer loads;
-    for (const KeySpan& span : request.spans) {
-        if (!owned.covers(span)) break;
-        const Shard keys{{}, leader.group(), span.start, span.end};
-        loads.push_back(
-            {host_.store.engine().approximate_bytes(Family::kRows, span.start, span.end),
-             load_.per_second(keys), load_.middle(keys)});
-    }
-    return encode_group_fields(loads);
-}
-
 Result<std::vector<SliceReplicas>> list_slice_replicas(CommitGroups& groups) {
     const CommitGroupsHost& host = groups.host();
     GroupPlacement placement = TRY(read_group_placement(host.store, host.map));

@@ -22,12 +22,6 @@ Result<bool> has_only_allowed_members(const CommitGroupsHost& host, std::uint64_
 Status assign_and_await(CommitGroups& groups, const PlacementChange& order,
                         const std::function<Status()>& send, CancelToken& cancel);
 
-/// Returns the load of each slice; 0 in a group that is down. `flushes` is MeasureKeys::flushes.
-/// Fails with 57P03 if a group does not answer or does not own its slices yet.
-Result<std::vector<RangeLoad>> measure_slices(CommitGroups& groups,
-                                              const ShardAssignment& assignment, bool flushes,
-                                              CancelToken& cancel);
-
 /// The nodes that store a ShardAssignment::Slice, as shown to operators.
 struct SliceReplicas {
     struct Holder {

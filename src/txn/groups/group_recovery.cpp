@@ -45,7 +45,10 @@ Status CommitGroups::recover_commit(GroupLeader& leader, const PendingCommit& co
         // The client may have been told of a commit, so a lost group counts as having accepted.
         const GroupDirectory directory = TRY(GroupDirectory::read(host_.store));
         for (const GroupId group : commit.share.participants) {
-            if (directory.is_lost(group)) continue;
+            // A group is deleted only after all commits that it has accepted have ended.
+            if (directory.has_ended(group) && !directory.is_lost(group))
+                votes.push_back({GroupVote::Kind::kRefused, {}});
+            if (directory.has_ended(group)) continue;
             requests[group].id = commit.id;
             requests[group].withdraws = !has_ended;
         }

@@ -18,14 +18,13 @@ Result<bool> is_being_repaired(MvccStore& store, GroupId group) {
     return TRY(read_unfinished_repairs(store)).contains(group);
 }
 
-/// Returns the states that all running groups had at one instant. A group's state never returns to an earlier value, so
-/// two equal readings prove that (a double collect). Fails with 57P03 if they differ.
-static Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups& groups,
-                                                                   const GroupDirectory& directory,
-                                                                   CancelToken& cancel) {
+// A group's state never returns to an earlier value, so two equal readings prove that (a double collect).
+Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups& groups,
+                                                            const GroupDirectory& directory,
+                                                            CancelToken& cancel) {
     std::map<GroupId, ReadOwnership> requests;
     for (GroupId group = kFirstCommitGroup; directory.find(group); ++group)
-        if (!directory.is_lost(group)) requests[group] = {};
+        if (!directory.has_ended(group)) requests[group] = {};
     const auto first = groups.client().call_all(requests, cancel);
     std::map<GroupId, GroupOwnership> states;
     for (const auto& [group, second] : groups.client().call_all(requests, cancel)) {
@@ -47,7 +46,7 @@ Status advance_group_repairs(CommitGroups& groups,
     const GroupDirectory directory = TRY(GroupDirectory::read(groups.host().store));
     std::set<GroupId> repaired;
     for (auto& [group, repair] : repairs) {
-        if (directory.is_lost(group)) repair.survivor = 0;
+        if (directory.has_ended(group)) repair.survivor = 0;
         if (repair.survivor == 0) continue;
         repaired.insert(group);
         (void)groups.client().call_nodes(

@@ -52,6 +52,12 @@ struct CorrectOwnership {
     void fields(auto& archive) { archive(expected, next, adopted, erased); }
 };
 
+/// Returns the states that all running groups had at one instant. Fails with 57P03 if a group does not answer, or if keys
+/// move meanwhile.
+Result<std::map<GroupId, GroupOwnership>> collect_ownership(CommitGroups& groups,
+                                                            const GroupDirectory& directory,
+                                                            CancelToken& cancel);
+
 /// Returns whether the group's last repair is unfinished, according to this node's applied state.
 Result<bool> is_being_repaired(MvccStore& store, GroupId group);
 

@@ -21,7 +21,7 @@ class RepairPlanner {
         GroupDirectory& directory = placement_.directory;
         observe_groups(directory, host_, members_);
         for (GroupId group = kFirstCommitGroup; directory.find(group); ++group) {
-            if (directory.is_lost(group)) continue;
+            if (directory.has_ended(group)) continue;
             TRY(check_outdated_member(group));
             if (directory.is_down(group)) TRY(plan_group(group));
         }

@@ -28,11 +28,14 @@ std::vector<GroupRoutes::Piece> GroupRoutes::pieces(KeySpan span) const {
 }
 
 bool GroupRoutes::matches(const std::vector<Shard>& shards) const {
-    return std::ranges::all_of(shards, [&](const Shard& shard) {
-        const KeySpan keys = rows_of(shard);
+    for (std::size_t first = 0, end; first < shards.size(); first = end) {
+        end = end_of_run(shards, first);
+        const KeySpan keys{shards[first].start, rows_of(shards[end - 1]).end};
         const Piece piece = first_piece(keys);
-        return has_no_keys(shard) || (piece.group == shard.group && piece.span.end == keys.end);
-    });
+        if (keys.start < keys.end && (piece.group != shards[first].group || piece.span.end != keys.end))
+            return false;
+    }
+    return true;
 }
 
 void GroupRoutes::assign(const KeySpan& span, GroupId group) {

@@ -70,12 +70,10 @@ ResolvedTimestamp GroupRows::applied_through(GroupId group) {
 }
 
 Timestamp GroupRows::resolved() {
-    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
     const std::lock_guard lock(mutex_);
     Timestamp lowest = system_.visible();  // unknown groups commit above it
     for (const GroupId group : layout_.groups())
-        if (!directory.ok() || !directory->is_lost(group))
-            lowest = std::min(lowest, progress_[group].newest.timestamp);
+        lowest = std::min(lowest, progress_[group].newest.timestamp);
     return lowest;
 }
 

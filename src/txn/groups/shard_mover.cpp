@@ -7,16 +7,18 @@
 
 namespace aerolith {
 
+/// Keys with fewer bytes move in one handover.
+constexpr std::uint64_t kSmallMoveBytes = 256u << 10;
+
 // Each index that stays behind divides the key ranges of two groups, which every handover logs, and costs the move of
 // its neighbours another handover.
 bool ShardMover::moves_although_dropped(const KeySpan& index, const GroupDirectory& directory) {
-    constexpr std::uint64_t kMaxBytes = 256u << 10;
     const Shard& shard = (*shards_)[shard_at(*shards_, index.start)];
     const GroupSpec* own = directory.find(leader_->group());
     return own && shard.group != leader_->group() && index.end <= rows_of(shard).end &&
            directory.accepts(shard.group, own->policy) && !directory.is_down(shard.group) &&
            host_.store.engine().approximate_bytes(Family::kRows, index.start, index.end) <=
-               kMaxBytes;
+               kSmallMoveBytes;
 }
 
 Result<SpanSet> ShardMover::movable_keys() {
@@ -33,6 +35,7 @@ Result<SpanSet> ShardMover::movable_keys() {
 }
 
 Result<bool> ShardMover::step(CancelToken& cancel) {
+    const bool was_idle = std::exchange(is_idle_, false);
     TRY(deliver(cancel));
     if (!first_pass_.passed() || host_.find(kSystemGroup)->applied_index() < leader_->map_index())
         return false;
@@ -41,17 +44,24 @@ Result<bool> ShardMover::step(CancelToken& cancel) {
         position_.clear();
         next_pass_ = {0};
     }
-    if (!next_pass_.passed()) return false;
+    if (!next_pass_.passed()) {
+        is_idle_ = was_idle;
+        return false;
+    }
     const SpanSet movable = TRY(movable_keys());
     // The list of dropped indexes is incomplete while a snapshot is installed.
     if (host_.find(kSystemGroup)->is_suspended()) return false;
     finish_jobs(movable);
-    for (const Shard& shard : *shards_) {
-        if (shard.group == leader_->group() || shard.group == kSystemGroup) continue;
-        if (const auto keys =
-                movable.first_within({std::max(shard.start, position_), rows_of(shard).end}))
-            return move(shard, *keys, cancel);
+    const std::vector<Shard>& shards = *shards_;
+    for (std::size_t first = shard_at(shards, position_), end; first < shards.size(); first = end) {
+        end = end_of_run(shards, first);
+        if (shards[first].group == leader_->group() || shards[first].group == kSystemGroup)
+            continue;
+        if (const auto keys = movable.first_within(
+                {std::max(shards[first].start, position_), rows_of(shards[end - 1]).end}))
+            return move(shards[shard_at(shards, keys->start)], *keys, cancel);
     }
+    is_idle_ = jobs_.empty();
     // Each attempt on keys that are in use delays other transactions.
     position_.clear();
     next_pass_ = Deadline::after(4 * kGroupWaitSlice);
@@ -70,13 +80,25 @@ Result<bool> ShardMover::is_ready(GroupId recipient, CancelToken& cancel) {
     return client_.call_all<ListOwnedKeys>({{recipient, {}}}, cancel).at(recipient).ok();
 }
 
+/// A group that logs many rows while a new member copies it would outrun the log that the member needs afterwards.
+static bool would_delay_new_member(const CommitGroupsHost& host, GroupId recipient,
+                                   const KeySpan& keys) {
+    const std::shared_ptr<RaftReplica> replica = host.find(recipient);
+    const auto is_joining = [&](const RaftMember& member) {
+        return member.role == RaftRole::kSpare && host.network.is_responsive(member.id);
+    };
+    return replica && std::ranges::any_of(replica->status().configuration, is_joining) &&
+           host.store.engine().approximate_bytes(Family::kRows, keys.start, keys.end) >
+               kSmallMoveBytes;
+}
+
 Result<bool> ShardMover::move(const Shard& shard, const KeySpan& keys, CancelToken& cancel) {
     constexpr std::size_t kFewVersions = 8;
     if (!jobs_.contains(shard.id))
         jobs_.emplace(shard.id,
                       jobs().begin("shard move", fmt::format("shard {} from group {}",
                                                              shard.id.value, leader_->group())));
-    if (!TRY(is_ready(shard.group, cancel))) {
+    if (would_delay_new_member(host_, shard.group, keys) || !TRY(is_ready(shard.group, cancel))) {
         position_ = keys.end;
         return false;
     }

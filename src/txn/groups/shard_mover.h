@@ -17,6 +17,8 @@ class ShardMover {
         : host_(host), client_(client), leader_(std::move(leader)) {}
 
     bool is_current() const { return leader_->is_current(); }
+    /// Returns whether the last pass over the keys has found none to move.
+    bool is_idle() const { return is_idle_; }
     /// Makes at most one handover. Returns whether the next may follow without a pause.
     Result<bool> step(CancelToken& cancel);
 
@@ -38,6 +40,7 @@ class ShardMover {
     std::shared_ptr<const std::vector<Shard>> shards_;
     std::string position_;  // of the current pass over the keys
     Deadline next_pass_{0};
+    bool is_idle_ = false;
     // After a failover, transactions need time to acquire their locks again.
     const Deadline first_pass_ = Deadline::after(kGroupWaitSlice);
     std::set<GroupId>

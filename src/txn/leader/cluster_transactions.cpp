@@ -96,14 +96,19 @@ void ClusterTransactions::start() {
         client_.pause();
         return true;
     });
-    auto leader = runtime_.scheduler.start_service({"leader", {}, kMaintenanceInterval}, [this] {
-        service_.maintain();
-        return false;
-    });
-    auto shards = runtime_.scheduler.start_service({"leader", {}, kMaintenanceInterval}, [this] {
-        service_.maintain_shards();
-        return false;
-    });
+    const auto if_leading = [this] {
+        return (source_.leadership().leader == source_.self() ? 1 : 20) * kMaintenanceInterval;
+    };
+    auto leader =
+        runtime_.scheduler.start_service({"leader", {}, kMaintenanceInterval, if_leading}, [this] {
+            service_.maintain();
+            return false;
+        });
+    auto shards =
+        runtime_.scheduler.start_service({"leader", {}, kMaintenanceInterval, if_leading}, [this] {
+            service_.maintain_shards();
+            return false;
+        });
     {
         std::lock_guard lock(mutex_);
         gateway_maintenance_ = std::move(gateway);
@@ -132,6 +137,7 @@ void ClusterTransactions::follow_activation() {
     if (!groups_) return;
     if (const Status followed = groups_->activation().follow_store(); !followed.ok())
         stop_node(followed.error());
+    groups_->wake();
 }
 
 Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, CancelToken& cancel) {
@@ -159,6 +165,8 @@ void ClusterTransactions::changed(const Leadership& leadership) {
     service_.changed(leadership);
     client_.changed(leadership);
     wake();
+    const std::lock_guard lock(mutex_);
+    if (shard_maintenance_) shard_maintenance_->wake();
 }
 
 void ClusterTransactions::wake() {

@@ -12,7 +12,8 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::int64_t kLookAtShards = 1'000'000'000;
+/// A round of maintain_shards() takes time in proportion to the shards and indexes, and is followed by a longer pause.
+constexpr std::int64_t kPauseFactor = 20, kMinPauseNanos = 1'000'000'000, kMaxPauseNanos = 5'000'000'000;
 
 }  // namespace
 
@@ -253,16 +254,22 @@ void LeaderTerm::maintain() {
 
 void LeaderTerm::maintain_shards() {
     const std::int64_t now = parts_.clock.monotonic_nanos();
-    if (now < shards_looked_at_ + kLookAtShards) return;
-    shards_looked_at_ = now;
+    if (now < maintain_shards_at_) return;
     drop_dead_parts();
-    if (!activate_if_needed().ok()) return;
-    merge_dropped_shards();
-    if (has_commit_groups_) return maintain_commit_groups(now);
-    split_large_shards();
-    if (!load_.advance(now)) return;
-    split_busy_shard();
-    merge_small_shards(now);
+    if (activate_if_needed().ok()) {
+        merge_dropped_shards();
+        if (has_commit_groups_) {
+            maintain_commit_groups(now);
+        } else {
+            split_large_shards(*parts_.map.shards(), [](std::size_t) { return true; });
+            if (load_.advance(now)) {
+                split_busy_shard();
+                merge_small_shards(now);
+            }
+        }
+    }
+    const std::int64_t took = parts_.clock.monotonic_nanos() - now;
+    maintain_shards_at_ = now + std::clamp(kPauseFactor * took, kMinPauseNanos, kMaxPauseNanos);
 }
 
 std::string LeaderTerm::take(RaftNode from, const RegisterRequest& request, CancelToken&) {

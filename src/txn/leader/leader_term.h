@@ -7,6 +7,8 @@
 
 #include "cluster/placement/placement_members.h"
 #include "cluster/replica/leadership.h"
+#include "txn/groups/idle_groups.h"
+#include "txn/groups/slice_loads.h"
 #include "txn/leader/activation_gate.h"
 #include "txn/leader/leader_sessions.h"
 #include "txn/leader/merge_candidate_finder.h"
@@ -191,7 +193,9 @@ class LeaderTerm {
     /// the new half. `why` is appended to the description of the job that reports the split.
     Status split_shard(const Shard& shard, const std::string& middle, ShardStart::Group group,
                        std::string_view why);
-    void split_large_shards();
+    /// Splits those shards that are too large, among the ones at the positions for which `may_be_large` returns true.
+    void split_large_shards(const std::vector<Shard>& shards,
+                            const std::function<bool(std::size_t)>& may_be_large);
     /// Like change_map(), but can also change the rules of indexes and, after their activation, the commit groups.
     Status change_groups(const std::function<Status(GroupPlacement&)>& change);
     /// Executes PlacementChange::Kind::kAssign.
@@ -211,7 +215,7 @@ class LeaderTerm {
     /// Makes at most one change of the shard map, for load or size. Fails with 57P03 while keys are moving.
     Status balance_commit_groups(std::int64_t now);
     /// Moves or splits shards so that the groups get similar sizes. Returns whether it has changed the shard map.
-    Result<bool> balance_by_size(const GroupPlacement& seen);
+    Result<bool> balance_by_size(const GroupPlacement& seen, const ShardAssignment& assignment);
     /// Sets the shard map, unless the placement is no longer `seen`.
     Status replace_map(const GroupPlacement& seen, const std::vector<Shard>& shards);
     /// Splits the keys `within` of `shard` into halves of similar size, if that is possible.
@@ -262,10 +266,12 @@ class LeaderTerm {
     std::vector<RaftNode> nodes_to_drop_;
     std::map<RaftNode, RaftIndex> dropped_at_;  // the index of each node's last DropLocks
     // Used only by maintain_shards()
-    std::int64_t shards_looked_at_ = 0;
+    std::int64_t maintain_shards_at_ = 0;
     std::int64_t suspicious_until_ = 0;
     std::int64_t look_for_parts_at_ = 0;
-    std::int64_t plan_groups_at_ = 0, rates_settle_at_ = 0, measure_sizes_at_ = 0;
+    std::int64_t rates_settle_at_ = 0, measure_sizes_at_ = 0;
+    SliceLoads slice_loads_;
+    IdleGroups idle_groups_;
     MergeCandidateFinder small_;
     FiberMutex changing_map_;
     std::optional<PendingProposal> last_change_;  // under changing_map_

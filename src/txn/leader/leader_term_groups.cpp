@@ -13,25 +13,10 @@
 
 namespace aerolith {
 
-/// A removed node leaves the system group last, but counts no longer.
-static Result<PlacementMembers> nodes_for_groups(const LeaderComponents& parts) {
-    const CommitGroupsHost& host = parts.rows->groups.load()->host();
-    PlacementMembers nodes = parts.placement_members();
-    for (const RaftNode node : std::set(nodes.all)) {
-        if (node != host.system.self() && !host.network.connected(node)) nodes.behind.insert(node);
-        if (std::string address;
-            TRY(parts.store.get_state(state_names::member(node), address)) && address.empty()) {
-            nodes.all.erase(node);
-            nodes.take.erase(node);
-        }
-    }
-    return nodes;
-}
-
 /// Plans the groups for the rules of `placement`, and for `policies`.
 static Status replan_groups(GroupPlacement& placement, const LeaderComponents& parts,
                             std::set<ReplicaPolicy> policies = {}) {
-    const PlacementMembers nodes = TRY(nodes_for_groups(parts));
+    const PlacementMembers nodes = parts.placement_members();
     observe_groups(placement.directory, parts.rows->groups.load()->host(), nodes.all);
     TRY(apply_committed_rules(parts.store, placement.rules));
     for (const auto& [index, rule] : placement.rules)
@@ -125,7 +110,7 @@ Status LeaderTerm::move_group_replica(const PlacementChange& order) {
     const KeySpan keys{std::string(order.spans[0].start), std::string(order.spans[0].end)};
     return change_groups([&](GroupPlacement& placement) -> Status {
         const CommitGroupsHost& host = parts_.rows->groups.load()->host();
-        const PlacementMembers nodes = TRY(nodes_for_groups(parts_));
+        const PlacementMembers nodes = parts_.placement_members();
         observe_groups(placement.directory, host, nodes.all);
         TRY(move_replica(placement, keys, order.node, order.to, nodes));
         if (order.to == host.system.self() || host.network.connected(order.to)) return {};
@@ -169,11 +154,13 @@ Status LeaderTerm::advance_repairs() {
 Status LeaderTerm::resize_commit_groups() {
     CommitGroups& groups = *parts_.rows->groups;
     CancelToken never;
-    const GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));
-    const PlacementMembers nodes = TRY(nodes_for_groups(parts_));
+    GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));
+    const PlacementMembers nodes = parts_.placement_members();
+    const GroupDirectory before = seen.directory;
+    idle_groups_.mark_deleted(groups, seen.directory, never);
     const GroupDirectory surveyed = TRY(survey_groups(groups, seen, nodes.all, never));
     return change_groups([&](GroupPlacement& placement) {
-        if (placement.directory == seen.directory && placement.shards == seen.shards)
+        if (placement.directory == before && placement.shards == seen.shards)
             placement.directory = surveyed;
         placement.shards =
             with_spare_indexes_placed(std::move(placement.shards), placement.directory);
@@ -204,13 +191,22 @@ Status LeaderTerm::replace_map(const GroupPlacement& seen, const std::vector<Sha
     });
 }
 
-Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen) {
+Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen,
+                                         const ShardAssignment& assignment) {
     CommitGroups& groups = *parts_.rows->groups;
-    const ShardAssignment assignment(seen);
     CancelToken never;
-    const std::vector<RangeLoad> loads = TRY(measure_slices(groups, assignment, true, never));
+    slice_loads_.update(groups, assignment, true, never);
+    const std::vector<RangeLoad> loads = TRY(slice_loads_.all());
     const GroupBalance balance(seen.shards, assignment, loads,
                                {parts_.shard_bytes, groups.host().shard_writes});
+    if (const bool needed = balance.needs_group_per_node(parts_.placement_members().all.size());
+        needed != seen.directory.has_group_per_node) {
+        TRY(change_groups([&](GroupPlacement& placement) {
+            placement.directory.has_group_per_node = needed;
+            return replan_groups(placement, parts_);
+        }));
+        return true;
+    }
     if (const auto shards = balance.balanced_by_size()) {
         TRY(replace_map(seen, *shards));
     } else if (const auto position = balance.slice_to_split();
@@ -221,13 +217,19 @@ Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen) {
     return *parts_.map.shards() != seen.shards;
 }
 
-/// `loads` has an element for each slice.
-static bool has_shard_of_size(std::uint64_t bytes, const ShardAssignment& assignment,
-                              const std::vector<RangeLoad>& loads) {
-    std::map<std::size_t, std::uint64_t> sizes;
-    for (std::size_t i = 0; i < loads.size(); ++i)
-        if ((sizes[assignment.slices()[i].shard] += loads[i].bytes) >= bytes) return true;
-    return false;
+/// Returns the positions of the shards that have `bytes`, and of some that are moving and so were not measured.
+static std::set<std::size_t> find_large_shards(std::uint64_t bytes, const ShardAssignment& assignment,
+                                               const SliceLoads& loads) {
+    constexpr std::size_t kMaxMoving = 256;
+    std::set<std::size_t> large;
+    std::uint64_t size = 0;
+    const auto& slices = assignment.slices();
+    for (std::size_t i = 0, moving = 0; i < slices.size(); ++i) {
+        if (i > 0 && slices[i - 1].shard != slices[i].shard) size = 0;
+        if (loads.at(i) ? (size += loads.at(i)->bytes) >= bytes : ++moving <= kMaxMoving)
+            large.insert(slices[i].shard);
+    }
+    return large;
 }
 
 Status LeaderTerm::balance_commit_groups(std::int64_t now) {
@@ -239,18 +241,21 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
     const std::int64_t settles_at =
         std::exchange(rates_settle_at_, now + 2 * WriteLoad::kWindowNanos);
     CancelToken never;
-    auto measured = measure_slices(*parts_.rows->groups, assignment, false, never);
-    // This costs a call for each shard, so it needs a reason. A long move must not hold it up.
-    if (!measured.ok() || has_shard_of_size(parts_.shard_bytes, assignment, *measured))
-        split_large_shards();
-    const std::vector<RangeLoad> loads = TRY(std::move(measured));
+    slice_loads_.update(*parts_.rows->groups, assignment, false, never);
+    // A long move must not hold this up.
+    const std::set<std::size_t> large = find_large_shards(parts_.shard_bytes, assignment, slice_loads_);
+    split_large_shards(seen.shards, [&](std::size_t shard) { return large.contains(shard); });
+    const std::vector<RangeLoad> loads = TRY(slice_loads_.all());
     if (*parts_.map.shards() != seen.shards) return {};
     const GroupBalance balance(seen.shards, assignment, loads, {parts_.shard_bytes, shard_writes});
     if (shard_writes == 0 || now >= settles_at) {
         if (const auto shards = balance.balanced_by_writes()) return replace_map(seen, *shards);
         // The exact measurement costs a flush, so it needs a reason, and is not repeated soon if it finds nothing.
-        if (now >= measure_sizes_at_ && (balance.balanced_by_size() || balance.slice_to_split())) {
-            const Result<bool> changed = balance_by_size(seen);
+        if (now >= measure_sizes_at_ &&
+            (balance.needs_group_per_node(parts_.placement_members().all.size()) !=
+                 seen.directory.has_group_per_node ||
+             balance.balanced_by_size() || balance.slice_to_split())) {
+            const Result<bool> changed = balance_by_size(seen, assignment);
             if (changed.ok() && *changed) return {};
             measure_sizes_at_ = now + (changed.ok() ? 6 : 1) * WriteLoad::kWindowNanos;
         }
@@ -275,16 +280,12 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
                       [&](Job&) { return replace_map(seen, merged); });
 }
 
-// A round takes time in proportion to the number of indexes. The next round retries after a failure.
+// The next round retries after a failure.
 void LeaderTerm::maintain_commit_groups(std::int64_t now) {
-    constexpr std::int64_t kPauseFactor = 20, kMaxPauseNanos = 5'000'000'000;
-    if (now < plan_groups_at_) return;
     (void)advance_repairs();
     (void)resize_commit_groups();
     if (is_open()) (void)erase_unused_rules();  // it takes locks
     (void)balance_commit_groups(now);
-    plan_groups_at_ =
-        now + std::min(kPauseFactor * (parts_.clock.monotonic_nanos() - now), kMaxPauseNanos);
 }
 
 }  // namespace aerolith

@@ -165,13 +165,13 @@ Status LeaderTerm::halve_shard(const Shard& shard, const KeySpan& within, ShardS
     return split_shard(shard, at_slot_start(within.start, (*halves)[1].start, rows), group, {});
 }
 
-void LeaderTerm::split_large_shards() {
-    if (parts_.shard_bytes == 0) return;
-    const auto shards = parts_.map.shards();
-    if (shards->size() >= kMaxShards) return;
+void LeaderTerm::split_large_shards(const std::vector<Shard>& shards,
+                                    const std::function<bool(std::size_t)>& may_be_large) {
+    if (parts_.shard_bytes == 0 || shards.size() >= kMaxShards) return;
     CommittedRows rows(parts_.store, parts_.rows);
-    for (const Shard& shard : *shards) {
-        if (shard.id == kSystemShard) continue;
+    for (std::size_t i = 0; i < shards.size(); ++i) {
+        const Shard& shard = shards[i];
+        if (shard.id == kSystemShard || !may_be_large(i)) continue;
         const KeySpan span = rows_of(shard);
         if (rows.approximate_bytes(span) < parts_.shard_bytes) continue;
         const LiveRows live = live_rows(span, dropped_indexes(parts_.store), rows);
@@ -193,6 +193,7 @@ void LeaderTerm::split_busy_shard() {
 
 void LeaderTerm::merge_dropped_shards() {
     const std::set<std::uint32_t> dropped = dropped_indexes(parts_.store);
+    if (dropped.empty()) return;
     auto without = [&](std::vector<Shard> shards) {
         std::set<std::uint32_t> with_shards;
         for (const Shard& shard : shards) {

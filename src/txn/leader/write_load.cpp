@@ -1,6 +1,7 @@
 #include "txn/leader/write_load.h"
 
 #include <algorithm>
+#include <map>
 
 namespace aerolith {
 
@@ -28,29 +29,41 @@ void WriteLoad::note(std::string_view key) {
                   [&](const Sample& sample) { return (scatter(sample.number) & skipped) != 0; });
 }
 
+void WriteLoad::note_read(std::string_view key) {
+    if (scatter(reads_.fetch_add(1, std::memory_order_relaxed)) % 4 == 0) note(key);
+}
+
 bool WriteLoad::advance(std::int64_t now) {
     std::lock_guard lock(mutex_);
     if (now - begun_ < kWindowNanos) return false;
     each_per_second_ =
         1e9 * static_cast<double>(skipped_.load() + 1) / static_cast<double>(now - begun_);
     last_ = std::exchange(samples_, {});
+    std::ranges::sort(last_, {}, &Sample::key);
     skipped_.store(0);
     begun_ = now;
     return true;
 }
 
-std::vector<std::string_view> WriteLoad::keys_of(const Shard& shard) const {
-    std::vector<std::string_view> keys;
-    for (const Sample& sample : last_) {
-        if (sample.key >= shard.start && (shard.end.empty() || sample.key < shard.end))
-            keys.emplace_back(sample.key);
-    }
+std::span<const WriteLoad::Sample> WriteLoad::samples_of(const Shard& shard) const {
+    const auto from = [&](const std::string& key) {
+        return std::ranges::lower_bound(last_, key, {}, &Sample::key);
+    };
+    return {from(shard.start), shard.end.empty() ? last_.end() : from(shard.end)};
+}
+
+std::vector<std::string> WriteLoad::busy_keys() const {
+    constexpr std::size_t kMaxKeys = 32;
+    std::lock_guard lock(mutex_);
+    std::vector<std::string> keys;
+    for (std::size_t i = 0; i < last_.size(); i += last_.size() / kMaxKeys + 1)
+        keys.push_back(last_[i].key);
     return keys;
 }
 
 std::uint64_t WriteLoad::per_second(const Shard& shard) const {
     std::lock_guard lock(mutex_);
-    return static_cast<std::uint64_t>(static_cast<double>(keys_of(shard).size()) *
+    return static_cast<std::uint64_t>(static_cast<double>(samples_of(shard).size()) *
                                       each_per_second_);
 }
 
@@ -58,7 +71,10 @@ std::uint64_t WriteLoad::per_second(const Shard& shard) const {
 std::optional<std::string> WriteLoad::middle(const Shard& shard) const {
     if (max_rate_ == 0 || per_second(shard) < max_rate_) return {};
     std::lock_guard lock(mutex_);
-    std::vector<std::string_view> keys = keys_of(shard);
+    std::map<std::uint64_t, std::string_view> in_order;
+    for (const Sample& sample : samples_of(shard)) in_order[sample.number] = sample.key;
+    std::vector<std::string_view> keys;
+    for (const auto& [number, key] : in_order) keys.push_back(key);
     if (keys.size() < kFewestSamples) return {};
     const auto half = keys.begin() + static_cast<std::ptrdiff_t>(keys.size() / 2);
     const auto middle = keys.begin() + static_cast<std::ptrdiff_t>(keys.size() / 4);

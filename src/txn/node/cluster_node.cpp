@@ -3,10 +3,7 @@
 #include "cluster/groups/election_log.h"
 #include "cluster/health/cluster_health.h"
 #include "cluster/membership/cluster_version.h"
-#include "cluster/membership/decommissioner.h"
-#include "cluster/membership/voter_balancer.h"
 #include "cluster/rpc/tls_peer_network.h"
-#include "cluster/shards/group_directory.h"
 #include "cluster/shards/shard_map.h"
 #include "runtime/timeout_scale.h"
 #include "txn/groups/commit_groups.h"
@@ -17,16 +14,10 @@
 
 namespace aerolith {
 
-/// Returns whether `peer` is connected and not shutting down.
-static bool is_available_peer(RaftNode peer, PeerNetwork& network, CommitGroups* groups) {
-    return network.connected(peer) && !(groups && groups->is_shutting_down(peer));
-}
-
 namespace {
 
 constexpr RaftMillis kElectionTimeout = 400;
 constexpr RaftMillis kHeartbeat = 100;
-constexpr std::chrono::milliseconds kMaintenanceInterval{200};
 
 PeerNetworkOptions network_options(const ClusterNodeOptions& options,
                                    const NodeConfiguration& configuration) {
@@ -166,8 +157,10 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         replica.set_catalog_hooks(options_.catalog);
         replica.set_notified(options_.notified);
         replica.set_on_shard_map([this] { follow_shard_map(); });
-        if (replica.group() != kSystemGroup) return;
-        replica.set_digest_hooks(digests_->hooks());
+        if (replica.group() == kSystemGroup) return replica.set_digest_hooks(digests_->hooks());
+        replica.on_change([this](Leadership) {
+            if (transactions_) transactions_->group_service()->wake();
+        });
     };
     groups_ = std::make_unique<ReplicaGroups>(
         std::move(groups), store, log, runtime,
@@ -193,7 +186,7 @@ DigestOptions ClusterNode::digest_options() {
     };
     digests.network = network_.get();
     digests.on_differs = [this](const Error& damage) {
-        const Result<ClusterHealth> health = membership_->health();
+        const Result<ClusterHealth> health = membership().health();
         if (!health.ok() || health->is_indispensable(configuration_.node))
             stop_node(
                 damage.clone().hint("This node stores the only copy of some rows, so it cannot "
@@ -224,10 +217,10 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         if (!subject.public_key) return;
         signatures_->learn(node, *subject.public_key, subject.certificate_pem);
         // The new key may match evidence against the node
-        network_->refuse(membership_->refusals());
+        network_->refuse(membership().refusals());
     };
     peers.on_replication_mismatch = [this](const Replication& others) {
-        membership_->record_contact(others);
+        membership().record_contact(others);
     };
     peers.on_removed = [note = RemovalMarker(runtime.disk, options_.data_directory)] {
         note.write();
@@ -240,10 +233,10 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     TRY(open_groups(store, log, runtime));
     // Not earlier: a founder has just replayed the commits that it staged in single-node mode.
     store.engine().discard_all_stagings();
-    membership_ = std::make_unique<ClusterMembership>(configuration_, *groups_, store, *network_,
-                                                      membership_host(runtime.disk));
-    frames_ = std::make_unique<RaftFrames>(*groups_, *membership_);
-    fetches_->set_membership(*membership_);
+    manager_ = std::make_unique<ClusterManager>(configuration_, *groups_, store, *network_,
+                                                runtime.clock, membership_host(runtime.disk));
+    frames_ = std::make_unique<RaftFrames>(*groups_, membership());
+    fetches_->set_membership(membership());
     ClusterTransactionsOptions transactions;
     transactions.times.silence = std::chrono::seconds(2);
     for (auto* timeout : {&transactions.times.registration, &transactions.times.silence,
@@ -253,7 +246,11 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     transactions.map = options_.map;
     transactions.shard_bytes = options_.shard_bytes;
     transactions.rows = rows_->sources();
-    transactions.placement_members = [this] { return placement_members(); };
+    transactions.placement_members = [this] {
+        const Result<ClusterHealth> health = membership().health();
+        if (!health.ok()) stop_node(health.error());
+        return health->placement_members();
+    };
     transactions.shard_writes = options_.shard_writes;
     transactions.commit_groups = configured_commit_groups;
     transactions.on_activation = [this](CommitGroups& groups) {
@@ -273,7 +270,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     transactions_ = std::make_unique<ClusterTransactions>(replica(), *network_, replica(), store,
                                                           runtime, std::move(transactions));
     network_->serve(PeerService::kRaft, *frames_);
-    network_->serve(PeerService::kMembers, *membership_);
+    network_->serve(PeerService::kMembers, membership());
     network_->serve(PeerService::kDigests, *digests_);
     network_->serve(PeerService::kLeader, transactions_->handler());
     network_->serve(PeerService::kRows, rows_->board());
@@ -285,31 +282,15 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     }
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
-    balance_ = std::make_unique<LeaderBalancer>(
-        *groups_,
-        [this](RaftNode node) {
-            return is_available_peer(node, *network_, transactions_->groups());
-        },
-        [this](RaftNode node) { return membership_->may_lead(node); }, runtime.clock);
-    network_->refuse(membership_->refusals());
+    network_->refuse(membership().refusals());
     if (options_.report) elections_ = std::make_unique<ElectionLog>(*groups_, options_.report);
     groups_->start(options_.report);
     digests_->start(replica());
     TRY(network_->start());
     transactions_->start();
-    const auto voters = std::make_shared<VoterBalancer>(
-        replica(), *membership_, store, *network_,
-        [this](RaftNode node) { return rows_->board().behind({node}).empty(); });
-    const auto removals = std::make_shared<Decommissioner>(replica(), *membership_);
-    maintenance_ = runtime.scheduler.start_service(
-        {"members", {}, kMaintenanceInterval}, [this, voters, removals] {
-            membership_->run();
-            (void)voters->run();  // the next round retries
-            (void)removals->run();
-            balance_->run();
-            if (elections_) elections_->summarize_other_groups();
-            return false;
-        });
+    manager_->start(runtime.scheduler, [this] {
+        if (elections_) elections_->summarize_other_groups();
+    });
     return {};
 }
 
@@ -317,11 +298,10 @@ MembershipHost ClusterNode::membership_host(Disk& disk) {
     MembershipHost host;
     host.dial = [this](const AddressBook& peers) { network_->set_peers(peers); };
     host.report = options_.report;
-    host.member_plan = [this] { return member_plan(); };
-    host.progress_of = [this](RaftNode node) {
-        NodeRowStatus status = rows_->board().last_of(node);
-        return NodeProgress{rows_->board().behind({node}).empty(),
-                            std::move(status.suspended_groups), std::move(status.witnessed_groups)};
+    host.progress_of = [this](RaftNode node) { return rows_->progress_of(node); };
+    host.is_shutting_down = [this](RaftNode node) {
+        CommitGroups* groups = transactions_->groups();
+        return groups && groups->is_shutting_down(node);
     };
     host.record_version = [this, &disk](std::uint32_t version) {
         return DataDirectory::raise_format(disk, options_.data_directory, version);
@@ -343,35 +323,6 @@ Status ClusterNode::change_replication(const Replication& next, Disk& disk) {
     return {};
 }
 
-MemberPlan ClusterNode::member_plan() const {
-    MemberPlan plan;
-    const Result<GroupDirectory> directory = GroupDirectory::read(store_);
-    if (!directory.ok()) stop_node(directory.error());
-    if (directory->groups.empty()) return plan;
-    plan.group_members = directory->members();
-    plan.able = placement_members().take;
-    std::erase_if(plan.able, [this](RaftNode node) {
-        return node != configuration_.node &&
-               !is_available_peer(node, *network_, transactions_->groups());
-    });
-    return plan;
-}
-
-PlacementMembers ClusterNode::placement_members() const {
-    std::set<RaftNode> all;
-    for (const RaftMember& member : replica().status().configuration) all.insert(member.id);
-    std::set<RaftNode> able = groups_->joined_nodes();
-    std::erase_if(able, [this](RaftNode node) { return !membership_->may_lead(node); });
-    PlacementMembers members = rows_->members(std::move(all), std::move(able));
-    for (const RaftNode node : members.behind)
-        if (members.take.contains(node) && (node == configuration_.node || connected(node)))
-            members.catching_up.insert(node);
-    members.leaving = membership_->leaving_nodes();
-    if (Result<LabelsOfNodes> labels = membership_->labels(); labels.ok())
-        members.labels = std::move(*labels);
-    return members;
-}
-
 void ClusterNode::start_rows(TransactionManager& transactions, Runtime& runtime) {
     rows_->start(runtime.scheduler, *network_, *groups_,
                  [&transactions] { return transactions.oldest_snapshot(); });
@@ -383,7 +334,7 @@ void ClusterNode::stop() {
     if (digests_) digests_->stop();
     if (groups_) groups_->stop();  // wakes callers that wait for a proposal
     if (network_) network_->stop();
-    maintenance_.reset();
+    if (manager_) manager_->stop();
     fetches_.reset();
 }
 
@@ -398,7 +349,7 @@ bool ClusterNode::connected(RaftNode peer) const {
 std::vector<RaftNode> ClusterNode::connected_peers() const {
     AddressBook peers = configuration_.peers;
     for (const auto& [node, address] : network_->introduced()) peers.emplace(node, address);
-    if (Result<AddressBook> members = membership_->members(); members.ok())
+    if (Result<AddressBook> members = membership().members(); members.ok())
         peers.insert(members->begin(), members->end());
     std::vector<RaftNode> nodes;
     for (const auto& [node, address] : peers) {

@@ -3,8 +3,7 @@
 #include <memory>
 
 #include "cluster/digests/digest_service.h"
-#include "cluster/groups/leader_balancer.h"
-#include "cluster/membership/cluster_administration.h"
+#include "cluster/membership/cluster_manager.h"
 #include "cluster/rpc/peer_traffic.h"
 #include "txn/leader/cluster_transactions.h"
 #include "txn/rows/node_rows.h"
@@ -67,8 +66,8 @@ class ClusterNode {
     NodeRows& rows() { return *rows_; }
     /// Starts to report the oldest snapshot of `transactions` to the other nodes.
     void start_rows(TransactionManager& transactions, Runtime& runtime);
-    ClusterMembership& membership() const { return *membership_; }
-    ClusterAdministration administration() { return {*groups_, *membership_}; }
+    ClusterMembership& membership() const { return manager_->membership(); }
+    ClusterAdministration administration() { return manager_->administration(); }
     const NodeConfiguration& configuration() const { return configuration_; }
     bool connected(RaftNode peer) const;
     /// Returns the newest cluster version that the peer's binary supports, or 0 if the peer is not connected.
@@ -100,9 +99,7 @@ class ClusterNode {
     std::vector<RaftNode> connected_peers() const;
     void follow_shard_map();
     DigestOptions digest_options();
-    PlacementMembers placement_members() const;
     MembershipHost membership_host(Disk& disk);
-    MemberPlan member_plan() const;
     /// Persists the new replication mode and requests a restart, which activates it.
     Status change_replication(const Replication& next, Disk& disk);
     Status open_groups(MvccStore& store, LogStore& log, Runtime& runtime);
@@ -124,10 +121,8 @@ class ClusterNode {
     std::unique_ptr<ElectionLog> elections_;
     std::unique_ptr<ReplicaGroups> groups_;
     std::unique_ptr<RaftFrames> frames_;
-    std::unique_ptr<ClusterMembership> membership_;
-    std::unique_ptr<LeaderBalancer> balance_;
+    std::unique_ptr<ClusterManager> manager_;
     std::unique_ptr<ClusterTransactions> transactions_;
-    std::unique_ptr<Service> maintenance_;
 };
 
 }  // namespace aerolith

@@ -195,7 +195,7 @@ Result<bool> CommittedRows::scan_written(const KeySpan& span, Timestamp since, T
 }
 
 Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
-                                   CancelToken& cancel) {
+                                   CancelToken& cancel, const SpanSet& omitted) {
     const auto visit = [&](const RowReadResponse& page) -> Status {
         for (const RowReadEntry& line : page.lines) {
             ByteReader row(line.row);
@@ -210,25 +210,34 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
         TRY(cancel.check());
         const RowReadResponse page =
             TRY(execute_row_read(store_, {RowReadKind::kChanges, from, to, rest}));
-        if (!had_groups && groups()) return scan_changes(from, to, each, cancel);
+        if (!had_groups && groups()) return scan_changes(from, to, each, cancel, omitted);
         TRY(visit(page));
         rest.start = page.more ? page.row : rest.end;
     }
     if (!had_groups) return {};
-    const std::vector<KeySpan> spans =
-        TRY(spans_with_changes(store_, {system_end, kEndOfKeys}, from));
+    std::vector<KeySpan> spans;
+    for (const KeySpan& span : TRY(spans_with_changes(store_, {system_end, kEndOfKeys}, from))) {
+        SpanSet rest;
+        rest.add(span);
+        rest.remove(omitted);
+        spans.insert(spans.end(), rest.begin(), rest.end());
+    }
+    const std::set<GroupId> down = TRY(find_down_groups(groups()->host()));
     for (const KeySpan& span : spans) {
-        Status read =
-            groups()->rows().read_changes({RowReadKind::kChanges, from, to, span}, visit, cancel);
-        if (read.ok()) continue;
         // Dropping a table is the way to give up rows whose nodes are lost.
-        if (read.error().state() == SqlState::kCannotConnectNow &&
+        const bool is_dropped =
             span.end <= prefix_end(span.start.substr(0, sizeof(std::uint32_t))) &&
-            TRY(read_dropped_indexes(store_)).contains(load_big<std::uint32_t>(span.start.data())))
-            return Error(SqlState::kSnapshotTooOld,
-                         "could not read the history of a dropped table: the nodes that store it "
-                         "are unreachable");
-        return read;
+            TRY(read_dropped_indexes(store_)).contains(load_big<std::uint32_t>(span.start.data()));
+        const auto is_down = [&](const auto& piece) { return down.contains(piece.group); };
+        if (!is_dropped || std::ranges::none_of(groups()->routes().pieces(span), is_down)) {
+            Status read = groups()->rows().read_changes({RowReadKind::kChanges, from, to, span},
+                                                        visit, cancel);
+            if (read.ok()) continue;
+            if (!is_dropped || read.error().state() != SqlState::kCannotConnectNow) return read;
+        }
+        return Error(SqlState::kSnapshotTooOld,
+                     "could not read the history of a dropped table: the nodes that store it "
+                     "are unreachable");
     }
     return {};
 }

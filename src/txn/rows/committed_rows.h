@@ -2,6 +2,7 @@
 
 #include <atomic>
 
+#include "cluster/shards/span_set.h"
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
 #include "txn/groups/group_layout.h"
@@ -65,9 +66,10 @@ class CommittedRows {
     Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                               const MvccStore::ChangeVisitor& each);
     /// Visits all row versions that were created or superseded in (from, to], possibly more than once. Versions created
-    /// earlier are passed without their row. REQUIRES: `to` is visible, and a snapshot at `from` is held.
+    /// earlier are passed without their row. Skips the keys of commit groups that are in `omitted`.
+    /// REQUIRES: `to` is visible, and a snapshot at `from` is held.
     Status scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
-                        CancelToken& cancel);
+                        CancelToken& cancel, const SpanSet& omitted = {});
     /// Returns whether this node can serve all rows.
     bool has_all() const;
     /// Returns whether every node stores all rows of the span, because none of them is assigned to specific nodes.

@@ -4,7 +4,13 @@ namespace aerolith {
 
 void NodeRowStatusTable::publish(const NodeRowStatus& status, const RaftConfiguration& members,
                                  PeerNetwork& network) {
+    const NodeRowStatus before = last_of(self_);
     put(self_, status);
+    // Other changes can wait: without them, the other nodes only keep more row versions.
+    if (status.oldest_snapshot < before.oldest_snapshot ||
+        status.suspended_groups != before.suspended_groups ||
+        status.witnessed_groups != before.witnessed_groups)
+        for (const RaftMember& member : members) sender_.invalidate(member.id);
     const std::string message = encode_rows_message(status);
     std::map<RaftNode, std::string> messages;
     for (const RaftMember& member : members)
@@ -22,7 +28,12 @@ bool NodeRowStatusTable::is_within(const Received& received, std::chrono::nanose
 void NodeRowStatusTable::put(RaftNode node, const NodeRowStatus& news) {
     std::lock_guard lock(mutex_);
     Received& heard = heard_[node];
-    if (node == self_) applied_before_ = heard.news.applied;
+    if (node == self_) {
+        applied_before_.push_back(heard.news.applied);
+        const std::size_t others = std::max<std::size_t>(heard_.size() - 1, 1);
+        while (applied_before_.size() > (others - 1) / StateSender::kFewChanges + 1)
+            applied_before_.pop_front();
+    }
     heard = {news, clock_.monotonic_nanos()};
 }
 
@@ -32,13 +43,11 @@ NodeRowStatus NodeRowStatusTable::last_of(RaftNode node) const {
     return heard == heard_.end() ? NodeRowStatus() : heard->second.news;
 }
 
-std::set<RaftNode> NodeRowStatusTable::behind(const std::set<RaftNode>& nodes) const {
-    std::set<RaftNode> behind = nodes;
+bool NodeRowStatusTable::is_caught_up(RaftNode node) const {
     std::lock_guard lock(mutex_);
-    for (const auto& [node, heard] : heard_) {
-        if (is_within(heard, kLately) && heard.news.applied >= applied_before_) behind.erase(node);
-    }
-    return behind;
+    const auto heard = heard_.find(node);
+    return heard != heard_.end() && is_within(heard->second, kLately) &&
+           heard->second.news.applied >= applied_before_.front();
 }
 
 Timestamp NodeRowStatusTable::oldest_snapshot() const {

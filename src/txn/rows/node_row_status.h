@@ -1,5 +1,6 @@
 #pragma once
 
+#include <deque>
 #include <map>
 #include <mutex>
 #include <set>
@@ -33,9 +34,9 @@ class NodeRowStatusTable final : public PeerHandler {
     /// Returns the oldest snapshot of all nodes that reported recently: in the last ten seconds, or more in a large
     /// cluster.
     Timestamp oldest_snapshot() const;
-    /// Returns those of `nodes` that lag: they have not recently reported an applied index as high as the one in this
-    /// node's own previous status report.
-    std::set<RaftNode> behind(const std::set<RaftNode>& nodes) const;
+    /// Returns whether the node has recently reported an applied index as high as the one in this node's own previous
+    /// status report, or in an earlier one if the cluster is so large that reports are sent in turn.
+    bool is_caught_up(RaftNode node) const;
     /// Returns whether the node has been silent for five minutes, after which its rows are re-replicated elsewhere.
     bool is_missing(RaftNode node) const;
 
@@ -52,11 +53,11 @@ class NodeRowStatusTable final : public PeerHandler {
 
     const RaftNode self_;
     Clock& clock_;
-    StateSender sender_{std::chrono::milliseconds(500)};
+    StateSender sender_{std::chrono::milliseconds(500), StateSender::kFewChanges};
     mutable std::mutex mutex_;
     std::map<RaftNode, Received> heard_;
-    // This node's applied index at its previous report; under mutex_
-    RaftIndex applied_before_ = 0;
+    // This node's applied index at its earlier reports, for as long as a change takes to reach all nodes; under mutex_
+    std::deque<RaftIndex> applied_before_{0};
 };
 
 }  // namespace aerolith

@@ -1,6 +1,6 @@
 #include "txn/rows/node_rows.h"
 
-#include "cluster/groups/replica_groups.h"
+#include "cluster/membership/cluster_membership.h"
 
 namespace aerolith {
 
@@ -26,10 +26,10 @@ Timestamp NodeRows::needed_elsewhere() const {
     return sources_.groups ? board_.oldest_snapshot() : Timestamp{UINT64_MAX};
 }
 
-PlacementMembers NodeRows::members(std::set<RaftNode> all, std::set<RaftNode> able) const {
-    std::erase_if(able, [this](RaftNode node) { return board_.is_missing(node); });
-    std::set<RaftNode> behind = board_.behind(all);
-    return {std::move(all), std::move(able), {}, std::move(behind)};
+NodeProgress NodeRows::progress_of(RaftNode node) const {
+    NodeRowStatus status = board_.last_of(node);
+    return {board_.is_caught_up(node), std::move(status.suspended_groups),
+            std::move(status.witnessed_groups), board_.is_missing(node)};
 }
 
 }  // namespace aerolith

@@ -1,6 +1,5 @@
 #pragma once
 
-#include "cluster/placement/placement_members.h"
 #include "runtime/scheduler.h"
 #include "txn/rows/committed_rows.h"
 #include "txn/rows/node_row_status.h"
@@ -8,6 +7,7 @@
 namespace aerolith {
 
 class ReplicaGroups;
+struct NodeProgress;
 
 /// Connects a cluster node's readers to the commit groups, and exchanges NodeRowStatus messages with the other nodes.
 /// Register board() with the network as PeerService::kRows, pass sources() and needed_elsewhere() to the transaction
@@ -30,9 +30,8 @@ class NodeRows {
     /// Returns the oldest timestamp at which other nodes may still read from this node. Versions visible at or after it
     /// must be kept.
     Timestamp needed_elsewhere() const;
-    /// Returns the view of the nodes from which the leader plans which nodes store which rows. `all` lists the cluster
-    /// members known to the leader, and `able` those that are eligible for leadership.
-    PlacementMembers members(std::set<RaftNode> all, std::set<RaftNode> able) const;
+    /// Returns the state of a node's replicas, as the node has last reported it.
+    NodeProgress progress_of(RaftNode node) const;
 
   private:
     NodeRowStatusTable board_;

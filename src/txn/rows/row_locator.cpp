@@ -1,6 +1,7 @@
 #include "txn/rows/row_locator.h"
 
 #include "txn/groups/commit_groups.h"
+#include "txn/groups/group_health.h"
 
 namespace aerolith {
 
@@ -35,7 +36,8 @@ double remote_fraction(CommittedRows& rows, const KeySpan& span) {
 bool has_group_lost_history(CommittedRows& rows, Timestamp since, CancelToken& cancel) {
     CommitGroups* groups = rows.groups();
     if (!groups) return false;
-    std::set<GroupId> unavailable;
+    const Result<std::set<GroupId>> down = find_down_groups(groups->host());
+    std::set<GroupId> unavailable = down.ok() ? *down : std::set<GroupId>();
     for (const GroupRoutes::Piece& piece : groups->routes().pieces(data_keys())) {
         if (unavailable.contains(piece.group)) continue;
         const Status read = groups->rows().read_changes(

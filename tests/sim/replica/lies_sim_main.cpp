@@ -96,14 +96,14 @@ struct Needed {
 };
 constexpr Needed kNeeded[] = {
     {SigningGuards::kSegments, "segments", Lie::kUnsignedEntries, 1},
-    {SigningGuards::kCertificates, "certificates", Lie::kFalseCommit, 1760},
-    {SigningGuards::kSignatures, "signatures", Lie::kForgedAcks, 1230},
+    {SigningGuards::kCertificates, "certificates", Lie::kFalseCommit, 2425},
+    {SigningGuards::kSignatures, "signatures", Lie::kForgedAcks, 2465},
     {SigningGuards::kCertified, "certified", Lie::kLongLog, 1},
     {SigningGuards::kEvidence, "evidence", Lie::kEquivocate, 180},
-    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 4580,
+    {SigningGuards::kSecondPhase, "second phase", Lie::kWithhold, 5185,
      ReplicationMode::kByzantine},
-    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 27165, ReplicationMode::kByzantine},
-    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 1080,
+    {SigningGuards::kNewTerm, "new term", Lie::kAmnesia, 28285, ReplicationMode::kByzantine},
+    {SigningGuards::kCertified, "certified", Lie::kHideCertificate, 1135,
      ReplicationMode::kByzantine},
 };
 

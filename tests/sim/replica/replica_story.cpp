@@ -136,13 +136,17 @@ void ReplicaStory::fetch(RaftNode by, RaftNode from, std::string request,
     });
 }
 
-void ReplicaStory::create_and_start_nodes() {
+void ReplicaStory::create_nodes() {
     for (RaftNode id = 1; id <= count_; ++id) {
         nodes_.push_back(make_node(id));
         nodes_.back()->others = [this, id] { return others_than(id); };
         auto& on_fatal = nodes_.back()->on_fatal;
         if (!on_fatal) on_fatal = [this](std::string what) { fail(std::move(what)); };
     }
+}
+
+void ReplicaStory::create_and_start_nodes() {
+    create_nodes();
     for (auto& node : nodes_) start(*node);
 }
 

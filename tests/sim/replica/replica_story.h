@@ -46,6 +46,7 @@ class ReplicaStory {
     virtual bool is_believed(RaftNode) const { return true; }
     virtual bool may_fail_to_start(RaftNode) const { return false; }
 
+    void create_nodes();
     void create_and_start_nodes();
     void start(ReplicaNode& node);
     void run_for(std::uint64_t millis);
@@ -54,6 +55,7 @@ class ReplicaStory {
     void set_count(RaftNode count) { count_ = count; }
     /// propose() is called only while all nodes are in this mode.
     void set_replication(Replication replication) { replication_ = replication; }
+    const Replication& replication() const { return replication_; }
     FetchState fetch_for(RaftNode id);
     void fail(std::string what) {
         if (failure_.empty()) failure_ = std::move(what);

@@ -42,6 +42,7 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
 
 std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
     std::unique_ptr<ReplicaNode> node = TransactionStory::make_node(id);
+    node->replication = replication();
     node->commit_groups = starts_with_one_group_ ? 1 : groups_;
     if (forces_snapshots_) node->kept_bytes = 256;
     static_cast<TransactionNode&>(*node).activates_later = activates_later_;
@@ -59,8 +60,10 @@ void CommitGroupsStory::propose() {
     if (world_.quiet) return;
     grow();
     if (focus_ == Focus::kNone) continue_archive();
-    if (shrinks_groups_ && changes_replicas_ && random_.below(60) == 0) change_replicas();
-    if (!is_split_ || (moves_ && random_.below(4) == 0)) change_shards();
+    if (shrinks_groups_ && changes_replicas_ && random_.below(60) == 0) change_replicas(1 + random_.below(count()));
+    // With a focus, the other nodes may not have joined yet.
+    if (!is_split_ || (moves_ && random_.below(4) == 0))
+        change_shards(focus_ != Focus::kNone ? 1 : 1 + random_.below(count()));
     // A flush lets the node truncate its logs.
     if (ReplicaNode& some = node(1 + random_.below(count())); forces_snapshots_ && some.up())
         some.flush();
@@ -88,8 +91,8 @@ void CommitGroupsStory::activate() {
     });
 }
 
-void CommitGroupsStory::change_replicas() {
-    auto& gateway = static_cast<TransactionNode&>(node(1 + random_.below(count())));
+void CommitGroupsStory::change_replicas(RaftNode id) {
+    auto& gateway = static_cast<TransactionNode&>(node(id));
     if (!gateway.up() || !gateway.alive() || std::exchange(is_changing_replicas_, true)) return;
     gateway.run([this, &gateway] {
         const KeySpan lists = keys_of_index(ListWorld::kTable);
@@ -125,9 +128,7 @@ void CommitGroupsStory::check_restore() {
         fail("the restore differs from the final lists");
 }
 
-void CommitGroupsStory::change_shards() {
-    // The other nodes may not have joined yet.
-    const RaftNode id = focus_ != Focus::kNone ? 1 : 1 + random_.below(count());
+void CommitGroupsStory::change_shards(RaftNode id) {
     auto& gateway = static_cast<TransactionNode&>(node(id));
     if (!gateway.up() || !gateway.alive() || std::exchange(is_changing_shards_, true)) return;
     gateway.run([this, &gateway] {

@@ -19,6 +19,15 @@ class CommitGroupsStory : public TransactionStory {
     void propose() override;
     std::unique_ptr<ReplicaNode> make_node(RaftNode id) override;
 
+    /// Gives each list a shard, or later moves or merges one, through the node `id`.
+    void change_shards(RaftNode id);
+    /// Sets the replication factor of the lists to one, two (with a witness) or the default, through the node `id`.
+    void change_replicas(RaftNode id);
+    /// Starts ListSession::archive() on the system group's leader, unless it is running.
+    void continue_archive();
+    /// Waits until the archive includes all commits, and compares its restore with the final lists.
+    void check_restore();
+
     bool shrinks_groups_ = true;  ///< the rows sometimes move to fewer than four nodes
 
   private:
@@ -29,14 +38,6 @@ class CommitGroupsStory : public TransactionStory {
     void check_copies();
     std::string find_wrong_copy();
     void check_content() override;
-    /// Gives each list a shard, or later moves or merges one.
-    void change_shards();
-    /// Sets the replication factor of the lists to one, two (with a witness) or the default.
-    void change_replicas();
-    /// Starts ListSession::archive() on the system group's leader, unless it is running.
-    void continue_archive();
-    /// Waits until the archive includes all commits, and compares its restore with the final lists.
-    void check_restore();
     /// Returns the commit groups, including those that were added for a replication factor.
     std::vector<GroupId> all_groups() { return GroupLayout{groups_, &node(1).store()}.groups(); }
     /// Makes a node request commit groups, unless a request has succeeded or is under way.

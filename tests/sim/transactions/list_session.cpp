@@ -69,7 +69,7 @@ void ListSession::run() {
         if (world_.has_commit_groups && random_.below(2) == 0) (void)scan_twice();
         if (world_.uses_point_statements && random_.below(30) == 0) (void)grant();
         transact();
-        sleep_up_to(40);
+        sleep_up_to(world_.max_pause_millis);
     }
     check_recovered();
     node_.close_session(std::move(slot_));

@@ -30,6 +30,7 @@ struct ListWorld {
     std::size_t acknowledged = 0;
     std::map<std::string, int> errors;
     bool splits = false;  ///< shards are split and merged
+    std::uint64_t max_pause_millis = 40;  ///< between the transactions of a session
     bool quiet = false;   ///< sessions exit after their current transaction
     /// Sessions also lock and rewrite the table, prepare transactions, use sequences and read the past.
     bool uses_all_requests = false;

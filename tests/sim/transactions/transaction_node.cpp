@@ -1,5 +1,6 @@
 #include "sim/transactions/transaction_node.h"
 
+#include "cluster/health/cluster_health.h"
 #include "common/assert.h"
 #include "runtime/fiber.h"
 #include "sim/transactions/lock_losing_handler.h"
@@ -27,6 +28,7 @@ void TransactionNode::wire(Runtime& runtime) {
     options.part_bytes = part_bytes;
     rows_ = std::make_unique<NodeRows>(id(), clock_);
     changes_.emplace([](const RaftReplica&, RaftNode) { return false; });
+    if (manages_cluster) create_cluster_manager();
     options.rows = rows_->sources();
     options.placement_members = [this] { return placement_members(); };
     options.shard_writes = shard_writes;
@@ -58,12 +60,39 @@ void TransactionNode::wire(Runtime& runtime) {
                                                     clock_, manager);
 }
 
+void TransactionNode::wake_groups() {
+    if (cluster_ && cluster_->group_service()) cluster_->group_service()->wake();
+}
+
+void TransactionNode::create_cluster_manager() {
+    const auto address_of = [](RaftNode node) {
+        return parse_node_address(fmt::format("127.0.0.1:{}", node)).value();
+    };
+    NodeConfiguration configuration{"sim", id(), id() == 1, address_of(id()), {}, replication};
+    for (const RaftNode peer : first_peers())
+        if (peer != id()) configuration.peers[peer] = address_of(peer);
+    MembershipHost host;
+    host.dial = [](const AddressBook&) {};
+    host.progress_of = [this](RaftNode node) { return rows_->progress_of(node); };
+    host.is_shutting_down = [](RaftNode) { return false; };
+    host.record_version = [](std::uint32_t) { return Status(); };
+    cluster_manager_ = std::make_unique<ClusterManager>(std::move(configuration), groups(), store(),
+                                                        *network_, clock_, host);
+}
+
 PlacementMembers TransactionNode::placement_members() {
-    std::set<RaftNode> all;
-    for (const RaftMember& member : replica().status().configuration) all.insert(member.id);
-    PlacementMembers members = rows_->members(std::move(all), groups().joined_nodes());
-    members.labels = read_labels(store()).value();
-    return members;
+    if (manages_cluster) return cluster_manager_->membership().health()->placement_members();
+    ClusterHealth health;
+    LabelsOfNodes labels = read_labels(store()).value();
+    for (const RaftMember& member : replica().status().configuration) {
+        const NodeProgress progress = rows_->progress_of(member.id);
+        health.nodes[member.id] = {.is_reachable = member.id == id() || network_->connected(member.id),
+                                   .is_caught_up = progress.is_caught_up,
+                                   .has_joined = member.role != RaftRole::kSpare,
+                                   .is_missing = progress.is_missing,
+                                   .labels = labels[member.id]};
+    }
+    return health.placement_members();
 }
 
 void TransactionNode::advance_members(RaftReplica& replica, RaftNode nodes) {
@@ -83,9 +112,11 @@ void TransactionNode::started() {
         group_handler_ = std::make_unique<LockLosingHandler>(*cluster_->group_service());
     if (intercept_groups) group_handler_ = intercept_groups(*cluster_->group_service());
     if (group_handler_) handlers[PeerService::kGroups] = group_handler_.get();
+    if (manages_cluster) handlers[PeerService::kMembers] = &cluster_manager_->membership();
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);
     cluster_->start();
     rows_->start(scheduler_, *network_, groups(), [this] { return manager_->oldest_snapshot(); });
+    if (manages_cluster) cluster_manager_->start(scheduler_);
     admit_clients();
 }
 
@@ -120,8 +151,10 @@ void TransactionNode::stopped() {
     constexpr std::size_t kMaxSteps = 2'000'000;
     for (std::size_t steps = 0; running_ > 0 || peers_.at_work(id()) > 0; ++steps)
         ASSERT(steps < kMaxSteps && scheduler_.step());
+    if (cluster_manager_) cluster_manager_->stop();
     manager_.reset();
     cluster_.reset();
+    cluster_manager_.reset();
     rows_.reset();
     network_.reset();
 }

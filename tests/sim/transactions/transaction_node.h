@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/groups/member_changes.h"
+#include "cluster/membership/cluster_manager.h"
 #include "cluster/shards/shard_map.h"
 #include "sim/replica/replica_node.h"
 #include "sim/sim_peers.h"
@@ -35,6 +36,8 @@ class TransactionNode final : public ReplicaNode {
             replica.set_on_shard_map([this] {
                 if (up()) (void)groups().follow_stored_map();
             });
+            if (replica.group() == kSystemGroup) return;
+            replica.on_change([this](Leadership) { wake_groups(); });
         };
     }
 
@@ -50,6 +53,13 @@ class TransactionNode final : public ReplicaNode {
     std::function<std::unique_ptr<PeerHandler>(CommitGroups&)> intercept_groups;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 
+    /// If true, the node joins, plans members and balances leaders as the server does, instead of in advance_members().
+    bool manages_cluster = false;
+    /// With `manages_cluster`, returns the peers in the node's configuration.
+    std::function<std::set<RaftNode>()> first_peers;
+
+    /// REQUIRES: manages_cluster.
+    ClusterManager& cluster_manager() { return *cluster_manager_; }
     TransactionManager& transactions() { return *manager_; }
     ClusterTransactions& cluster() { return *cluster_; }
     bool alive() const { return alive_; }
@@ -87,6 +97,8 @@ class TransactionNode final : public ReplicaNode {
 
   private:
     PlacementMembers placement_members();
+    void wake_groups();
+    void create_cluster_manager();
     void wire(Runtime& runtime) override;
     void started() override;
     void admit_clients();
@@ -108,6 +120,7 @@ class TransactionNode final : public ReplicaNode {
     std::unique_ptr<PeerNetwork> network_;
     std::unique_ptr<NodeRows> rows_;
     std::optional<MemberChanges> changes_;
+    std::unique_ptr<ClusterManager> cluster_manager_;
     std::unique_ptr<ClusterTransactions> cluster_;
     std::unique_ptr<PeerHandler> group_handler_;
     std::unique_ptr<TransactionManager> manager_;

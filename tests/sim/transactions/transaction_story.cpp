@@ -119,13 +119,13 @@ void TransactionStory::check_content() {
     history::History& seen = world_.history;
     if (!await_sessions()) return fail("sessions do not end:" + where());
     if (!world_.failure.empty()) return fail(world_.failure);
-    for (RaftNode id = 1; id <= count(); ++id) {
+    for (RaftNode id = 1, first = 0; id <= count(); ++id) {
         if (!is_believed(id)) continue;
         const auto lists = read_lists(id);
         if (!lists.ok()) return fail(fmt::format("node {}: {}", id, lists.error().message()));
-        if (id == 1) seen.final_lists = *lists;
+        if (first == 0) first = id, seen.final_lists = *lists;
         if (*lists != seen.final_lists)
-            return fail(fmt::format("nodes 1 and {} show different lists", id));
+            return fail(fmt::format("nodes {} and {} show different lists", first, id));
         check_inserted(id);
     }
     seen.complete = true;

@@ -26,6 +26,9 @@ class TransactionStory : public ReplicaStory {
     void quieten() override { world_.quiet = true; }
     void check_content() override;
 
+    using Lists = Result<std::map<history::Key, history::List>>;
+    Lists read_lists(RaftNode id);
+
     std::size_t part_bytes_;
     ListWorld world_;
 
@@ -35,8 +38,6 @@ class TransactionStory : public ReplicaStory {
     }
     bool await_sessions();
     void check_inserted(RaftNode id);
-    using Lists = Result<std::map<history::Key, history::List>>;
-    Lists read_lists(RaftNode id);
 
     static constexpr int kSessions = 2;  // at each node
 

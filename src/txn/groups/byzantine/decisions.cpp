@@ -119,9 +119,8 @@ Result<bool> confirm_resolved(CommitGroups& groups, GroupId group, const Confirm
 
 Status confirm_all_groups_checked(CommitGroups& groups, CancelToken& cancel) {
     if (groups.host().find(kSystemGroup)->mode_changes() == 0) return {};
-    const GroupDirectory directory = TRY(GroupDirectory::read(groups.host().store));
     for (const GroupId group : groups.host().layout.groups())
-        if (!directory.is_lost(group)) TRY(groups.quorum().ask(group, ConfirmResolved{}, cancel));
+        TRY(groups.quorum().ask(group, ConfirmResolved{}, cancel));
     return {};
 }
 
