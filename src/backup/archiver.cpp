@@ -5,6 +5,7 @@
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
 #include "storage/mvcc/change_keys.h"
+#include "txn/groups/unavailable_keys.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {
@@ -17,7 +18,8 @@ Result<std::unique_ptr<Archiver>> Archiver::begin(const Repository& repository,
     // An empty window fails with 72000 if a commit group has lost the history.
     if (CommittedRows& rows = storage.transactions().rows(); rows.groups())
         TRY(rows.scan_changes(
-            from, from, [](const VersionLife&) { return Status(); }, cancel));
+            from, from, [](const VersionLife&) { return Status(); }, cancel,
+            TRY(UnavailableKeys::find(rows.groups(), cancel)).keys()));
     return archiver;
 }
 
@@ -50,14 +52,34 @@ Status Archiver::archive_up_to(Timestamp to) {
     if (TRY(timeline_of(storage_)) != timeline_)
         return Error(SqlState::kSnapshotTooOld,
                      "cannot continue the commit archive: a backup was restored into this cluster");
+    const UnavailableKeys down =
+        TRY(UnavailableKeys::find(storage_.transactions().rows().groups(), cancel_));
+    if (!down.keys().empty()) return archive_partially(to, down.keys());
     TRY(write({timeline_, reach_, to}));
     has_written_ = true;
     return hold(to);
 }
 
-Status Archiver::write(const ArchiveWindow& window) const {
+// The snapshot stays at reach_, so that a complete window can follow once the groups are back.
+Status Archiver::archive_partially(Timestamp to, const SpanSet& omitted) {
+    SpanSet returned = omitted_;
+    returned.remove(omitted);
+    const Timestamp from = returned.empty() ? std::max(reach_, partial_reach_) : reach_;
+    if (to > from) {
+        TRY(write({timeline_, from, to, true}, omitted));
+        partial_reach_ = to;
+        omitted_ = omitted;
+        storage_.store().watch().discard_up_to(to);
+    }
+    return Error(SqlState::kCannotConnectNow,
+                 "a commit group is down, so only the commits of the other groups are archived")
+        .hint("Run `aerolith cluster status`.");
+}
+
+Status Archiver::write(const ArchiveWindow& window, const SpanSet& omitted) const {
     MvccStore& store = storage_.store();
     ArchiveFile file{window, TRY(written_version(storage_))};
+    file.omitted = omitted;
     file.sequences = store.watch().states(window.from, window.to);
     // Sequence changes are dated by the system group's commits, so they have no place among those of commit groups.
     const bool known =
@@ -79,7 +101,7 @@ Status Archiver::write(const ArchiveWindow& window) const {
             file.versions.clear();
             return {};
         },
-        cancel_));
+        cancel_, omitted));
     TRY(check_versions());
     return repository_.write_archive(file);
 }

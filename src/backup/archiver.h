@@ -20,6 +20,7 @@ class Archiver {
                                                    Timestamp from, CancelToken& cancel);
 
     /// Archives all commits that are visible now. After a failure the call may be retried, unless the error is 72000.
+    /// While a commit group is down, writes a partial window with the commits of the others, and fails with 57P03.
     Status archive();
 
   private:
@@ -34,16 +35,19 @@ class Archiver {
         : repository_(repository), storage_(storage), timeline_(timeline), cancel_(cancel) {}
 
     Status archive_up_to(Timestamp to);
+    Status archive_partially(Timestamp to, const SpanSet& omitted);
     Status hold(Timestamp moment);
     Status check_versions() const;
-    Status write(const ArchiveWindow& window) const;
+    Status write(const ArchiveWindow& window, const SpanSet& omitted = {}) const;
 
     const Repository& repository_;
     NodeStorage& storage_;
     const std::int64_t timeline_;
     CancelToken& cancel_;
     const std::uint64_t replacements_ = storage_.store().replacements();
-    Timestamp reach_;
+    Timestamp reach_;  // of the complete windows
+    Timestamp partial_reach_;
+    SpanSet omitted_;  // from the last partial window
     std::unique_ptr<Hold> hold_;
     bool has_written_ = false;
 };

@@ -76,13 +76,14 @@ struct BackupTask {
 /// are found by reading and comparing both.
 /// The backup resumes from the job's checkpoint if the row versions at its snapshot and its files still exist and no
 /// other backup has been taken since. Otherwise it starts over.
+/// While a commit group is down, the backup is Manifest::incomplete, and `run` gets a warning.
 /// Fails with 55000 if the newest backup has another scope or, without `task.takes_over`, belongs to another cluster.
 Result<Manifest> take_backup(BackupRun& run, const BackupTask& task, DurableJob& job);
 
 /// Reads and checks every file that a restore to `point` would read.
 Status verify_backup(BackupRun& run, const RestorePoint& point);
 
-/// Deletes all but the newest `kept` backups, and the data and archive files that the remaining backups do not need.
+/// Deletes the backups before the newest `kept` complete ones, and the data and archive files that the remaining backups do not need.
 /// Failures are added to `run.warnings`.
 /// REQUIRES: kept > 0.
 void expire_backups(BackupRun& run, std::size_t kept);
@@ -108,8 +109,9 @@ struct RestoreTask {
     std::optional<Timestamp> until;
     /// The databases to restore, in addition to the roles. Empty for all.
     std::vector<std::string> databases;
+    bool accepts_incomplete = false;  ///< see RestorePoint
 
-    void fields(auto& archive) { archive(place, keys, backup, until, databases); }
+    void fields(auto& archive) { archive(place, keys, backup, until, databases, accepts_incomplete); }
 };
 
 /// Restores a backup into an empty cluster of any size and returns the point that was restored. Fails with 55000 if any

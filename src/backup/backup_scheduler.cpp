@@ -3,6 +3,7 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "runtime/timeout_scale.h"
+#include "txn/groups/unavailable_keys.h"
 #include "txn/rows/row_locator.h"
 
 namespace aerolith {
@@ -137,6 +138,7 @@ Status BackupScheduler::open_place() {
                      "recovery; to use this location anyway, run BACKUP CLUSTER once "
                      "WITH (take_over)");
     if (newest) backed_up_at_.store(newest->taken_at);
+    lacks_group_ = newest && !is_complete_backup(*newest);
     needs_backup_ = !newest && !backup_.valid();
     place_ = std::make_shared<const Place>(std::move(place));
     return {};
@@ -157,7 +159,9 @@ Status BackupScheduler::begin_archive() {
         archiver_ = TRY(std::move(begun));
         return true;
     };
-    if (std::optional<Manifest> newest = TRY(newest_valid_backup(repository))) {
+    std::optional<Manifest> newest = TRY(newest_valid_backup(repository, is_complete_backup));
+    if (!newest) newest = TRY(newest_valid_backup(repository));
+    if (newest) {
         const std::vector<ArchiveWindow> windows = TRY(repository.windows());
         const RestorePoint end = roll_forward(std::move(*newest), windows);
         const std::vector<Timestamp> open_ends =
@@ -189,6 +193,8 @@ Status BackupScheduler::archive_if_due(bool is_last) {
         archived_at_.store(began);
     else if (archived.error().state() == SqlState::kSnapshotTooOld)
         stand_by();
+    else
+        lacks_group_ = true;
     return archived;
 }
 
@@ -198,6 +204,14 @@ Status BackupScheduler::back_up_if_due() {
         Status taken = backup_.get();
         needs_backup_ = needs_backup_ || !taken.ok();
         TRY(std::move(taken));
+    } else if (lacks_group_ &&
+               TRY(UnavailableKeys::find(host_.storage.transactions().rows().groups(), stop_))
+                   .keys()
+                   .empty()) {
+        const std::optional<Manifest> newest = TRY(newest_valid_backup(place_->repository));
+        needs_backup_ = needs_backup_ || (newest && !is_complete_backup(*newest));
+        lacks_group_ = false;
+        return {};
     } else if (!needs_backup_ && backup_age() < plan_.backup_interval.count()) {
         return {};
     }
@@ -209,7 +223,7 @@ Status BackupScheduler::back_up_if_due() {
     if (const std::optional<Manifest> newest = TRY(newest_valid_backup(place_->repository)))
         backed_up_at_.store(newest->taken_at);
     if (!needs_backup_ && backup_age() < plan_.backup_interval.count()) return {};
-    needs_backup_ = false;
+    needs_backup_ = lacks_group_ = false;
     stop_backup_.clear_statement();
     backup_ = std::async(std::launch::async,
                          [this, place = place_, plan = plan_] { return back_up(*place, plan); });
@@ -228,6 +242,7 @@ Status BackupScheduler::back_up(const Place& place, const BackupPlan& plan) {
         BackupRun run{place.repository, host_.storage, {},
                       stop_backup_,     job.shown(),   plan.busy_share};
         const Manifest taken = TRY(take_backup(run, task, job));
+        lacks_group_ = !is_complete_backup(taken);
         for (const std::string& warning : run.warnings) host_.report(Severity::kWarning, warning);
         host_.report(Severity::kLog,
                      fmt::format("backup {} written to {}", taken.name, plan.place));

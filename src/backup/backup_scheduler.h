@@ -74,7 +74,8 @@ class BackupScheduler {
     std::atomic<bool> is_stopping_{false};
     Event has_stopped_;
     std::atomic<std::int64_t> backed_up_at_{0},
-        archived_at_{0};  // Unix time in microseconds; 0 while on standby
+        archived_at_{0};                    // Unix time in microseconds; 0 while on standby
+    std::atomic<bool> lacks_group_{false};  // the newest backup may be incomplete
 
     // Accessed only by the service thread.
     BackupPlan plan_;

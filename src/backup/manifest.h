@@ -3,6 +3,7 @@
 #include <string>
 #include <vector>
 
+#include "cluster/shards/span_set.h"
 #include "common/oid.h"
 #include "storage/encoding/fields.h"
 #include "storage/mvcc/change_tracker.h"
@@ -70,10 +71,13 @@ struct Manifest {
     std::uint64_t source = 0;
     /// When all backup ranges were last written in full or compared with the database, as Unix time in microseconds.
     std::int64_t compared_at = 0;
+    /// The keys of the commit groups that were down. Their rows are those of a surviving replica, or else those of the
+    /// previous backup, or else are `missing`.
+    SpanSet incomplete{}, missing{};
 
     void fields(auto& archive) {
         archive(cluster_version, name, taken_at, snapshot, timeline, scope, databases, sequences,
-                logged_sequences, parts, source, compared_at);
+                logged_sequences, parts, source, compared_at, incomplete, missing);
     }
 };
 
@@ -81,9 +85,11 @@ struct Manifest {
 struct ArchiveWindow {
     std::int64_t timeline = 0;
     Timestamp from, to;
+    /// Set for a window that lacks ArchiveFile::omitted. Complete windows cover the same time once the groups are back.
+    bool is_partial = false;
 
     auto operator<=>(const ArchiveWindow&) const = default;
-    void fields(auto& archive) { archive(timeline, from, to); }
+    void fields(auto& archive) { archive(timeline, from, to, is_partial); }
 };
 
 /// The changes made by the commits of one archive window. See archive_format.h for the encoding of row versions.
@@ -94,8 +100,12 @@ struct ArchiveFile {
     /// Separate files for the row versions that would make this record too large.
     std::vector<LayerFile> pieces;
     std::string versions;
+    /// The keys of the commit groups that were down. It includes those of the preceding partial window.
+    SpanSet omitted{};
 
-    void fields(auto& archive) { archive(cluster_version, window, sequences, pieces, versions); }
+    void fields(auto& archive) {
+        archive(cluster_version, window, sequences, pieces, versions, omitted);
+    }
 };
 
 }  // namespace aerolith

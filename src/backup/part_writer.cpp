@@ -25,10 +25,27 @@ Status PartWriter::add_layer(BackupPart& part, std::string_view layer) {
     return {};
 }
 
+Status PartWriter::scan(const KeySpan& span, const UnavailableKeys::RowVisitor& each) {
+    KeySpan rest = span;
+    while (const std::optional<KeySpan> down = down_.keys().first_within(rest)) {
+        bool continues = true;
+        if (rest.start < down->start)
+            TRY(scan_entries(transaction_, snapshot_, {rest.start, down->start}, cancel_,
+                             [&](std::string_view key, std::string_view row) -> Result<bool> {
+                                 continues = TRY(each(key, row));
+                                 return continues;
+                             }));
+        if (!continues || !TRY(down_.scan_survivors(*down, snapshot_.timestamp, each, cancel_)))
+            return {};
+        rest.start = down->end;
+    }
+    return rest.start == rest.end ? Status() : scan_entries(transaction_, snapshot_, rest, cancel_, each);
+}
+
 Result<std::vector<BackupPart>> PartWriter::write_full(const KeySpan& span) {
     std::vector<BackupPart> parts{{span}};
     std::string layer;
-    TRY(scan_entries(transaction_, snapshot_, span, cancel_,
+    TRY(scan(span,
                      [&](std::string_view key, std::string_view row) -> Result<bool> {
                          if (layer.size() >= kPartBytes) {
                              TRY(add_layer(parts.back(), layer));
@@ -52,7 +69,7 @@ Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
     const auto end = rows.entries().end();
     part.entries = 0;
     std::uint64_t live_bytes = 0;
-    TRY(scan_entries(transaction_, snapshot_, part.span, cancel_,
+    TRY(scan(part.span,
                      [&](std::string_view key, std::string_view row) -> Result<bool> {
                          for (; old != end && old->key < key; ++old)
                              append_to_layer(layer, old->key, std::nullopt);

@@ -3,6 +3,7 @@
 #include <atomic>
 
 #include "backup/repository.h"
+#include "txn/groups/unavailable_keys.h"
 #include "txn/rows/committed_rows.h"
 #include "txn/transaction.h"
 
@@ -17,11 +18,12 @@ class PartWriter {
     /// `backup` is the backup's name. `run` is the number of this attempt at the backup, and makes its file names
     /// differ from those that earlier attempts left behind.
     PartWriter(const Repository& repository, std::string backup, std::uint32_t run,
-               Transaction& transaction, Snapshot snapshot, CancelToken& cancel)
+               Transaction& transaction, Snapshot snapshot, const UnavailableKeys& down, CancelToken& cancel)
         : repository_(repository),
           backup_(std::move(backup)),
           transaction_(transaction),
           snapshot_(snapshot),
+          down_(down),
           cancel_(cancel),
           layers_(std::uint64_t{run} << 32) {}
 
@@ -42,12 +44,15 @@ class PartWriter {
 
   private:
     std::string next_name() { return fmt::format("{}-{}", backup_, ++layers_); }
+    /// Like scan_entries(), but reads the keys of `down_` from surviving replicas.
+    Status scan(const KeySpan& span, const UnavailableKeys::RowVisitor& each);
     Status add_layer(BackupPart& part, std::string_view layer);
 
     const Repository& repository_;
     const std::string backup_;
     Transaction& transaction_;
     const Snapshot snapshot_;
+    const UnavailableKeys& down_;
     CancelToken& cancel_;
     std::atomic<std::uint64_t> layers_;
 };

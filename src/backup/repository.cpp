@@ -58,9 +58,11 @@ Result<std::optional<std::string>> read_passphrase(const std::string& file) {
     return std::optional(std::move(passphrase));
 }
 
+constexpr const char* kPartialSuffix = "-partial";
+
 std::string window_name(const ArchiveWindow& window) {
-    return fmt::format("{:016x}-{:016x}-{:016x}", window.timeline, window.from.value,
-                       window.to.value);
+    return fmt::format("{:016x}-{:016x}-{:016x}{}", window.timeline, window.from.value,
+                       window.to.value, window.is_partial ? kPartialSuffix : "");
 }
 
 /// Parses the window from the name of an archive file or piece.
@@ -71,6 +73,7 @@ std::optional<ArchiveWindow> window_of(const std::string& name) {
     const int found = std::sscanf(name.c_str(), "%16" SCNx64 "-%16" SCNx64 "-%16" SCNx64, &timeline,
                                   &window.from.value, &window.to.value);
     window.timeline = static_cast<std::int64_t>(timeline);
+    window.is_partial = name.ends_with(kPartialSuffix);
     return found == 3 ? std::optional(window) : std::nullopt;
 }
 
@@ -303,10 +306,10 @@ Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
     return rows;
 }
 
-Result<std::vector<ArchiveWindow>> Repository::windows() const {
+Result<std::vector<ArchiveWindow>> Repository::windows(bool are_partial) const {
     std::vector<ArchiveWindow> windows;
     for (const std::string& name : TRY(store_->list("archive")))
-        if (const auto window = window_of(name); window && window_name(*window) == name)
+        if (const auto window = window_of(name); window && window_name(*window) == name && window->is_partial == are_partial)
             windows.push_back(*window);
     return windows;
 }

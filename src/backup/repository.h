@@ -68,8 +68,8 @@ class Repository {
     /// Reads and merges the layers of the backup range `part`, and verifies their checksums, row count and key range.
     Result<LayeredRows> read_part(const BackupPart& part) const;
 
-    /// Returns the time windows that the commit archive holds, in sorted order.
-    Result<std::vector<ArchiveWindow>> windows() const;
+    /// Returns the time windows that the commit archive holds, in sorted order: the complete or the partial ones.
+    Result<std::vector<ArchiveWindow>> windows(bool are_partial = false) const;
     Result<ArchiveFile> read_archive(const ArchiveWindow& window) const;
     Status write_archive(const ArchiveFile& file) const;
     /// Writes row versions of `window` to a separate file, to be listed in ArchiveFile::pieces.

@@ -2,6 +2,7 @@
 
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
+#include "backup/incomplete_rows.h"
 #include "backup/part_writer.h"
 #include "backup/point_catalog.h"
 #include "backup/written_version.h"
@@ -75,6 +76,7 @@ class Restorer {
         const bool is_claimed = !progress_.first_catalog.empty();
         if (!is_claimed) TRY(check_pristine());
         TRY(read_catalog());
+        TRY(check_complete(run_, point_, RestoredObjects::of_databases(catalogs_)));
         for (const auto& [table, catalog] : tables_) TRY(host_.check_table(*table));
         TRY(advance_timestamps_past(point_, run_.storage, run_.cancel));
         if (!is_claimed) TRY(postpone_audit_records());
@@ -414,6 +416,7 @@ Result<RestorePoint> restore_backup(BackupRun& run, const RestoreTask& task, Dur
     RestoreProgress progress{task.backup, task.until};
     TRY(job.read_progress(progress));
     RestorePoint point = TRY(find_restore_point(run.repository, progress.backup, progress.until));
+    point.accepts_incomplete = task.accepts_incomplete;
     progress.backup = point.backup.name;
     progress.until = point.windows.empty() ? std::nullopt : std::optional(point.until);
     const PointCatalog catalog = TRY(PointCatalog::read(run, point));

@@ -31,12 +31,14 @@ std::string format_unix_micros(std::int64_t time) {
                        time / 1000 % 1000);
 }
 
-Result<std::optional<Manifest>> newest_valid_backup(const Repository& repository) {
+Result<std::optional<Manifest>> newest_valid_backup(
+    const Repository& repository, const std::function<bool(const Manifest&)>& is_wanted) {
     const std::vector<std::string> names = TRY(repository.backups());
     for (auto name = names.rbegin(); name != names.rend(); ++name) {
         Result<Manifest> read = repository.read_manifest(*name);
-        if (read.ok()) return std::optional(std::move(*read));
-        if (read.error().state() != SqlState::kDataCorrupted) return read.take_error();
+        if (read.ok() && is_wanted(*read)) return std::optional(std::move(*read));
+        if (!read.ok() && read.error().state() != SqlState::kDataCorrupted)
+            return read.take_error();
     }
     return std::optional<Manifest>();
 }
@@ -47,6 +49,36 @@ RestorePoint roll_forward(Manifest backup, const std::vector<ArchiveWindow>& win
     point.windows = windows_after(point.backup, windows, until);
     if (!point.windows.empty()) point.until = std::min(until, point.windows.back().to);
     return point;
+}
+
+/// Continues `point` with partial windows, as far as they reach.
+static Status add_partial_windows(RestorePoint& point, const Repository& repository,
+                                  Timestamp until) {
+    Manifest start;
+    start.timeline = point.backup.timeline;
+    start.snapshot = point.until;
+    const std::vector<ArchiveWindow> partial =
+        windows_after(start, TRY(repository.windows(true)), until);
+    if (partial.empty()) return {};
+    point.complete_until = point.time();
+    point.windows.insert(point.windows.end(), partial.begin(), partial.end());
+    point.until = std::min(until, partial.back().to);
+    point.incomplete.add_all(TRY(repository.read_archive(partial.back())).omitted);
+    return {};
+}
+
+/// Returns the last complete backup before `newest` if the archive leads from it to `newest`, and otherwise `newest`.
+static Result<Manifest> prefer_complete_backup(Manifest newest, const Repository& repository) {
+    if (is_complete_backup(newest)) return newest;
+    std::optional<Manifest> complete =
+        TRY(newest_valid_backup(repository, [&](const Manifest& each) {
+            return is_complete_backup(each) && each.name < newest.name &&
+                   each.timeline == newest.timeline;
+        }));
+    if (!complete) return newest;
+    RestorePoint point = roll_forward(*complete, TRY(repository.windows()));
+    TRY(add_partial_windows(point, repository, VersionLife::kOpenEnd));
+    return point.until >= newest.snapshot ? std::move(*complete) : std::move(newest);
 }
 
 Result<RestorePoint> find_restore_point(const Repository& repository, const std::string& backup,
@@ -62,6 +94,7 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
     if (until && *until < manifest.snapshot)
         return missing().detail(
             fmt::format("Backup \"{}\" was taken after that time.", manifest.name));
+    if (backup.empty()) manifest = TRY(prefer_complete_backup(std::move(manifest), repository));
     RestorePoint point{std::move(manifest)};
     std::optional<Timestamp> gap_end;
     // A listing can miss a file that is being written, so a gap counts only if two listings show it.
@@ -73,6 +106,9 @@ Result<RestorePoint> find_restore_point(const Repository& repository, const std:
         gap_end = end_of_gap(point, windows);
         if (!gap_end) break;
     }
+    if (until || !gap_end)
+        TRY(add_partial_windows(point, repository, until.value_or(VersionLife::kOpenEnd)));
+    if (until && until->wall_micros() <= point.time()) return point;
     if (gap_end) {
         Error gap = until ? missing()
                           : error(SqlState::kDataCorrupted,

@@ -1,5 +1,6 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
+#include "backup/incomplete_rows.h"
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
 #include "catalog/inheritance.h"
@@ -54,6 +55,7 @@ class BackupTaker {
         if (!TRY(can_resume(newest))) TRY(begin(newest));
         manifest_.source = transactions_.rows().has_all() ? source_ : 0;
         TRY(failpoint("backup.snapshot_taken", run_.cancel));
+        TRY(note_unavailable_keys());
         TRY(write_parts());
         TRY(failpoint("backup.data_written", run_.cancel));
         // Installing a snapshot from another node cancels all sessions. In that case the scan may have missed rows.
@@ -64,6 +66,7 @@ class BackupTaker {
             return Error(SqlState::kUndefinedFile,
                          "could not complete the backup: some of its files were deleted meanwhile")
                 .hint("Check that nothing else writes to the location, and take the backup again.");
+        TRY(warn_if_incomplete());
         TRY(run_.repository.write_manifest(manifest_));
         return std::move(manifest_);
     }
@@ -156,6 +159,7 @@ class BackupTaker {
         }
         constexpr std::chrono::microseconds kTrusted = std::chrono::days(7);
         previous_ = std::move(read->parts);
+        missed_before_ = std::move(read->missing);
         compared_at_ = read->compared_at;
         if (!task_.compares && read->source == source_ &&
             system_clock().wall_micros() - compared_at_ < kTrusted.count())
@@ -268,9 +272,40 @@ class BackupTaker {
         return spans;
     }
 
+    Status note_unavailable_keys() {
+        down_ = TRY(UnavailableKeys::find(transactions_.rows().groups(), run_.cancel));
+        if (down_.keys().empty() && is_complete_backup(manifest_)) return {};
+        catalogs_ = TRY(load_catalogs(*transaction_, snapshot_.timestamp, scope_.databases));
+        for (KeySpan rest : TRY(keys_in_scope())) {
+            for (; const auto keys = down_.keys().first_within(rest); rest.start = keys->end)
+                manifest_.incomplete.add(*keys);
+        }
+        SpanSet missing = down_.keys_without_survivor();
+        for (const BackupPart& part : previous_)
+            if (missing.covers(part.span) && !missed_before_.first_within(part.span) &&
+                has_files(part))
+                carried_over_.add(part.span);
+        SpanSet out_of_scope = missing;
+        out_of_scope.remove(manifest_.incomplete);
+        missing.remove(out_of_scope);
+        missing.remove(carried_over_);
+        manifest_.missing.add_all(missing);
+        return {};
+    }
+
+    Status warn_if_incomplete() {
+        if (is_complete_backup(manifest_)) return {};
+        const std::string losses = TRY(describe_incomplete(
+            run_, RestorePoint{manifest_}, RestoredObjects::of_databases(catalogs_)));
+        if (!losses.empty())
+            run_.warnings.push_back("the backup is incomplete, because a commit group is down. " +
+                                    losses);
+        return {};
+    }
+
     Status write_parts() {
         PartWriter writer(run_.repository, manifest_.name, job_.stored().claim, *transaction_,
-                          snapshot_, run_.cancel);
+                          snapshot_, down_, run_.cancel);
         const std::vector<Span>& spans = progress_.spans;
         std::vector<std::vector<BackupPart>> written(spans.size());
         const auto write = [&](std::size_t i) -> Status {
@@ -297,7 +332,9 @@ class BackupTaker {
              std::span(previous_).subspan(span.first_part, span.parts)) {
             TRY(run_.cancel.check());
             std::optional<BackupPart> part;
-            if (since_ && has_files(previous))
+            if (carried_over_.covers(previous.span))
+                part = previous;
+            else if (since_ && has_files(previous))
                 part = TRY(
                     writer.write_changes_since(previous, transactions_.rows(), *since_, bundle));
             if (part)
@@ -332,6 +369,9 @@ class BackupTaker {
     std::unique_ptr<Transaction> transaction_;
     Snapshot snapshot_;
     std::vector<CatalogPtr> catalogs_;
+    UnavailableKeys down_;
+    SpanSet missed_before_;  // Manifest::missing of the previous backup
+    SpanSet carried_over_;   // the parts of the previous backup that no replica can replace now
     std::set<std::string> files_;  // existing layer files
     std::vector<BackupPart> previous_;
     // Snapshot of the previous backup, if it need not be read and compared

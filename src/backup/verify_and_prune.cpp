@@ -61,7 +61,10 @@ Status verify_backup(BackupRun& run, const RestorePoint& point) {
 static Status remove_expired(BackupRun& run, std::size_t kept) {
     const Repository& repository = run.repository;
     const std::vector<std::string> names = TRY(repository.backups());
-    const auto first_kept = names.end() - static_cast<std::ptrdiff_t>(std::min(kept, names.size()));
+    auto first_kept = names.end();
+    // Incomplete backups do not count, so that they never replace a complete one.
+    for (; kept > 0 && first_kept != names.begin(); --first_kept)
+        kept -= is_complete_backup(TRY(repository.read_manifest(first_kept[-1])));
     std::set<std::string> needed;
     Timestamp oldest = VersionLife::kOpenEnd;
     for (auto name = first_kept; name != names.end(); ++name) {

@@ -26,7 +26,7 @@ struct BackupRequest {
     NodeClientOptions client;
     std::string repository, passphrase_file, key_file, backup, until;
     std::vector<std::string> databases;
-    bool is_full = false, takes_over = false, lists = false, verifies = false, restores = false;
+    bool is_full = false, takes_over = false, accepts_incomplete = false, lists = false, verifies = false, restores = false;
     int kept = 0;
 };
 
@@ -45,6 +45,7 @@ std::string statement_of(const BackupRequest& request) {
     if (!request.until.empty()) options.push_back("until = " + sql_text(request.until));
     if (request.is_full) options.emplace_back("full");
     if (request.takes_over) options.emplace_back("take_over");
+    if (request.accepts_incomplete) options.emplace_back("accept_incomplete");
     if (request.kept > 0) options.push_back(fmt::format("keep = {}", request.kept));
     std::string scope = request.databases.empty() ? "CLUSTER" : "DATABASE";
     for (const std::string& name : request.databases)
@@ -151,9 +152,11 @@ void add_backup_commands(CLI::App& app, int& exit_code) {
         ->excludes(list)
         ->excludes("--only-database");
     list->excludes("--only-database");
-    add_repository_command(app, "restore", "Restore a backup into a new node or cluster",
-                           std::make_shared<BackupRequest>(BackupRequest{.restores = true}),
-                           exit_code);
+    request = std::make_shared<BackupRequest>(BackupRequest{.restores = true});
+    add_repository_command(app, "restore", "Restore a backup into a new node or cluster", request,
+                           exit_code)
+        ->add_flag("--accept-incomplete", request->accepts_incomplete,
+                   "Restore tables that can lack commits because their commit group was down");
 }
 
 }  // namespace aerolith

@@ -64,12 +64,17 @@ def test_a_leader_uses_the_time_of_the_majority():
 def test_a_backup_from_the_future_restores():
     source = SkewedNode(skew=YEAR)
     source.sql("CREATE TABLE doc AS SELECT i AS id, ARRAY[i] AS tags FROM generate_series(1, 3000) i",
-               "CREATE INDEX ON doc USING gin (tags)", f"BACKUP CLUSTER TO 'file://{WORK}/future'")
+               "CREATE INDEX ON doc USING gin (tags)", "CREATE DATABASE books")
+    source.database("books").sql("CREATE TABLE entry (id int PRIMARY KEY) WITH (ledger = 'updatable')", "INSERT INTO entry VALUES (1)")
+    source.sql(f"BACKUP CLUSTER TO 'file://{WORK}/future'")
     source.kill()
     alone, cluster = Node(), Cluster(3, "--commit-groups=1")
-    alone.fails("55000", f"RESTORE DATABASE postgres FROM 'file://{WORK}/future' WITH (new_db_name = 'copy')")
-    for restored in alone, cluster.nodes[2]:
-        restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/future'")
+    alone.fails("55000", f"RESTORE DATABASE books FROM 'file://{WORK}/future' WITH (new_db_name = 'copy')")
+    alone.sql(f"RESTORE DATABASE postgres FROM 'file://{WORK}/future' WITH (new_db_name = 'copy')")
+    fresh = Node()
+    for node in fresh, cluster.nodes[2]:
+        node.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/future'")
+    for restored in alone.database("copy"), fresh, cluster.nodes[2]:
         # The index trusts its entries for the rows that are older than it.
         restored.sql("UPDATE doc SET tags = '{0}' WHERE id = 7")
         equal(restored.sql("SET enable_seqscan = off", "SELECT count(*) FROM doc WHERE tags && '{7,8}'"), [(1,)])

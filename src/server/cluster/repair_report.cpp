@@ -116,7 +116,8 @@ Status repair_cluster(const NodeClientOptions& options, const std::vector<std::u
     }
     fmt::print(
         "\nTake a full backup now, because the commit archive may contain commits that are missing "
-        "here.\n");
+        "here.\nAn audit log can lack records too. In each database that has one, "
+        "aerolith.ledger_export() fails if it does.\n");
     std::fflush(stdout);
     if (problems == 0) return {};
     return error(SqlState::kDataCorrupted, "the repair has left {} problem{}", problems,

@@ -182,7 +182,7 @@ class DatabaseCopier {
             if (table.has_rows())
                 TRY(create_copied_table_shards(table, session_.catalog(), session_));
         for (const RelationDescriptor& old : old_relations_)
-            if (old.has_rows()) TRY(copier.add_table(old));
+            if (old.has_rows()) TRY(copier.add_table(old, source_));
         return copier.run(source_, image_.database.oid);
     }
 

@@ -1,5 +1,6 @@
 #include "session/database_copy/data_copier.h"
 
+#include "catalog/index_methods.h"
 #include "backup/cluster_contents.h"
 #include "catalog/value_bytes.h"
 #include "ddl/access/scoped_role_switch.h"
@@ -38,12 +39,16 @@ Vector translated_column(const Vector& column, std::size_t rows, const Renumberi
 
 }  // namespace
 
-Status DataCopier::add_table(const RelationDescriptor& old) {
+Status DataCopier::add_table(const RelationDescriptor& old, const DatabaseSource& source) {
     const RelationPtr table = session_.catalog().relation(numbers_.object(old.oid));
     // A storage id that visit_image() has missed would let the copy write to its source.
     for (const IndexId storage : old.storages()) ASSERT(numbers_.contains(storage));
     if (table->partition_key) return {};
-    if (needs_translation(*table)) return stage(old, table);
+    // The entries of other indexes contain commit timestamps.
+    const auto is_ordered = [](const IndexDescriptor& index) { return kind_of(index) == IndexKind::kOrdered; };
+    if (needs_translation(*table) ||
+        (source.is_from_future() && !std::ranges::all_of(table->indexes, is_ordered)))
+        return stage(old, table);
     for (const IndexId storage : old.storages())
         destinations_[storage] = {numbers_.object(storage), &session_.transaction(),
                                   storage == old.storage};

@@ -22,9 +22,9 @@ class DataCopier {
     DataCopier(const Renumbering& numbers, Backend& session, Job& job)
         : numbers_(numbers), session_(session), job_(job) {}
 
-    /// Adds a table to copy. `old` is its descriptor in the source.
+    /// Adds a table to copy. `old` is its descriptor in `source`.
     /// REQUIRES: the session's catalog contains the new table.
-    Status add_table(const RelationDescriptor& old);
+    Status add_table(const RelationDescriptor& old, const DatabaseSource& source);
     /// Copies the added tables, and the large objects of the source's database `old_database`.
     Status run(DatabaseSource& source, Oid old_database);
 

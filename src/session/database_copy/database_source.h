@@ -20,6 +20,9 @@ class DatabaseSource {
     /// Returns the role of this cluster that corresponds to a role of the source. Fails with 42704 if there is none.
     virtual Result<Oid> map_role(Oid role) const = 0;
 
+    /// Returns whether the source's commit timestamps can be above those of this cluster.
+    virtual bool is_from_future() const { return false; }
+
     /// Receives one version of a key. A `row` of nullopt is a deletion. The same key may be passed again with
     /// PutKind::kReplace.
     using EntrySink = std::function<Status(std::string_view key,

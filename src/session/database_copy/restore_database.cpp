@@ -1,29 +1,50 @@
 #include "session/database_copy/restore_database.h"
 
 #include "backup/cluster_contents.h"
+#include "backup/incomplete_rows.h"
 #include "backup/point_catalog.h"
+#include "catalog/incremental_view.h"
 #include "ddl/catalog/system_sequences.h"
 #include "ddl/objects/database.h"
 #include "functions/text/text_functions.h"
 #include "session/backend/backend.h"
 #include "session/database_copy/copy_database.h"
 #include "session/jobs/repository_jobs.h"
+#include "storage/mvcc/ledger_keys.h"
 
 namespace aerolith {
 namespace {
+
+/// All databases share the commit timestamps, so following such a backup would hide their commits from AS OF SYSTEM TIME.
+bool is_in_future(const RestorePoint& point, NodeStorage& storage) {
+    constexpr std::int64_t kMaxLeadMicros = 10'000'000;
+    return point.until > storage.transactions().visible() &&
+           point.until.wall_micros() > system_clock().wall_micros() + kMaxLeadMicros;
+}
+
+/// `what` depends on the order of its commit timestamps.
+Error cannot_restore_from_future(std::string_view what) {
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "cannot restore {} from the future into a cluster that is in use", what)
+        .hint("Use RESTORE TABLE, or restore into a new node and copy the database with pg_dump.");
+}
 
 /// One database of a backup and its archive.
 class BackupSource final : public DatabaseSource {
   public:
     /// `shared`: the backup's roles. `present`: those of this cluster.
     BackupSource(const RestoreTask& task, const RestorePoint& point, const PointCatalog& catalog,
-                 DatabaseDescriptor database, CatalogPtr shared, CatalogPtr present)
+                 DatabaseDescriptor database, CatalogPtr shared, CatalogPtr present,
+                 bool is_from_future)
         : task_(task),
           point_(point),
           catalog_(catalog),
           database_(std::move(database)),
           shared_(std::move(shared)),
-          present_(std::move(present)) {}
+          present_(std::move(present)),
+          is_from_future_(is_from_future) {}
+
+    bool is_from_future() const override { return is_from_future_; }
 
     Result<DatabaseImage> read_image(Backend&) override {
         DatabaseImage image{database_};
@@ -32,6 +53,8 @@ class BackupSource final : public DatabaseSource {
              row != catalog_.rows().end() && keys.contains(row->first); ++row)
             TRY(image.add_row(row->first, row->second));
         for (const RelationDescriptor& relation : image.relations) {
+            if (is_from_future_ && view_state_storage(relation) != 0)
+                return cannot_restore_from_future("an incremental view");
             if (!relation.sequence || relation.temporary) continue;
             if (const auto state =
                     TRY(catalog_.sequence({relation.oid, relation.sequence->generation})))
@@ -58,9 +81,12 @@ class BackupSource final : public DatabaseSource {
                 spans, [&](const KeySpan& span) { return span.end <= key; });
         };
         const auto pass_on = [&](std::string_view key, std::optional<std::string_view> row,
-                                 PutKind kind) {
+                                 PutKind kind) -> Status {
             const auto span = span_at(key);
-            return span != spans.end() && span->contains(key) ? sink(key, row, kind) : Status();
+            if (span == spans.end() || !span->contains(key)) return {};
+            if (is_from_future_ && key.starts_with(kLedgerIndexPrefix))
+                return cannot_restore_from_future("a ledger or an audit log");
+            return sink(key, row, kind);
         };
         CancelToken& cancel = session.cancel_token();
         RepositoryWork work(session, task_.place, task_.keys);
@@ -104,6 +130,7 @@ class BackupSource final : public DatabaseSource {
     const PointCatalog& catalog_;
     const DatabaseDescriptor database_;
     const CatalogPtr shared_, present_;
+    const bool is_from_future_;
 };
 
 /// Rows without a primary key, large documents and inverted indexes keep the row ids that the
@@ -124,17 +151,6 @@ Status skip_row_ids_of(const PointCatalog& catalog, SequenceManager& sequences) 
     return {};
 }
 
-/// All databases share the commit timestamps, so following such a backup would hide their commits from AS OF SYSTEM TIME.
-Status check_not_in_future(const RestorePoint& point, NodeStorage& storage) {
-    constexpr std::int64_t kMaxLeadMicros = 10'000'000;
-    if (point.until <= storage.transactions().visible() ||
-        point.until.wall_micros() <= system_clock().wall_micros() + kMaxLeadMicros)
-        return {};
-    return Error(SqlState::kObjectNotInPrerequisiteState,
-                 "cannot restore a backup from the future into a cluster that is in use")
-        .hint("Use RESTORE TABLE, or restore into a new node and copy the database with pg_dump.");
-}
-
 }  // namespace
 
 Result<RestorePoint> restore_databases(const RestoreTask& task, const std::string& new_name,
@@ -150,23 +166,33 @@ Result<RestorePoint> restore_databases(const RestoreTask& task, const std::strin
     RestorePoint point;
     std::optional<PointCatalog> catalog;
     // The session's transaction keeps the lock on the repository.
-    TRY(RepositoryWork(session, task.place, task.keys)
-            .read(std::string(task.kJob), false, [&](BackupRun& run) -> Status {
-                point = TRY(find_restore_point(run.repository, task.backup, task.until));
-                catalog = TRY(PointCatalog::read(run, point));
-                return {};
-            }));
+    RepositoryWork work(session, task.place, task.keys);
+    TRY(work.read(std::string(task.kJob), false, [&](BackupRun& run) -> Status {
+        point = TRY(find_restore_point(run.repository, task.backup, task.until));
+        point.accepts_incomplete = task.accepts_incomplete;
+        catalog = TRY(PointCatalog::read(run, point));
+        if (point.incomplete.empty()) return {};
+        for (const std::string& name : task.databases) {
+            const Oid database = TRY(catalog->find_database(name)).oid;
+            const CatalogPtr contents = TRY(catalog->of_database(database));
+            TRY(check_complete(run, point,
+                               {RestoredObjects::of_databases({contents}).tables, {database}}));
+        }
+        return {};
+    }));
+    work.send_warnings();
     TRY(check_restorable(*catalog, session.storage()));
     std::vector<DatabaseDescriptor> databases;
     databases.reserve(task.databases.size());
     for (const std::string& name : task.databases)
         databases.push_back(TRY(find_whole_database(point, *catalog, name)));
     const CatalogPtr shared = TRY(catalog->of_database(kInvalidOid));
-    TRY(check_not_in_future(point, session.storage()));
-    TRY(advance_timestamps_past(point, session.storage(), session.cancel_token()));
+    const bool is_from_future = is_in_future(point, session.storage());
+    if (!is_from_future)
+        TRY(advance_timestamps_past(point, session.storage(), session.cancel_token()));
     TRY(skip_row_ids_of(*catalog, session.storage().sequences()));
     for (DatabaseDescriptor& database : databases) {
-        BackupSource source(task, point, *catalog, database, shared, present);
+        BackupSource source(task, point, *catalog, database, shared, present, is_from_future);
         if (!new_name.empty()) database.name = new_name;
         TRY(map_roles(database.owner, database.acl, [&](Oid role) {
             return role < kFirstUserOid ? Result<Oid>(role) : source.map_role(role);

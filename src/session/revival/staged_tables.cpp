@@ -1,5 +1,6 @@
 #include "session/revival/staged_tables.h"
 
+#include "backup/incomplete_rows.h"
 #include "backup/point_catalog.h"
 #include "ddl/names.h"
 #include "ddl/sharding/storage_id.h"
@@ -46,6 +47,7 @@ Status StagedTables::read(ast::List<ast::TableAs> names, BackupRun& run,
             return not_supported("RESTORE TABLE from several databases", asked.name.location);
         TRY(find(asked));
     }
+    TRY(check_complete(run, point, {past_.tables}));
     TRY(check_types_still_compatible(past_, session_.catalog()));
     for (const RelationPtr& relation : past_.sequences()) {
         const SequenceDescriptor& sequence = *relation->sequence;

@@ -31,7 +31,7 @@ struct BackupOptions {
     std::string backup;  // empty: the newest
     std::optional<Timestamp> until;
     std::string new_database_name;
-    bool is_full = false, compares = false, takes_over = false;
+    bool is_full = false, compares = false, takes_over = false, accepts_incomplete = false;
     std::size_t kept = SIZE_MAX;
 };
 
@@ -57,6 +57,9 @@ Result<BackupOptions> read_backup_options(const ast::BackupStatement& statement,
             is_valid = parse_boolean_word(text).has_value();
         } else if (option.name == "take_over" && takes) {
             options.takes_over = parse_boolean_word(text).value_or(false);
+            is_valid = parse_boolean_word(text).has_value();
+        } else if (option.name == "accept_incomplete" && statement.verb == BackupVerb::kRestore) {
+            options.accepts_incomplete = parse_boolean_word(text).value_or(false);
             is_valid = parse_boolean_word(text).has_value();
         } else if (option.name == "new_db_name" && statement.verb == BackupVerb::kRestore) {
             if (statement.databases.size() != 1)
@@ -161,7 +164,8 @@ std::vector<Value> summary_of(const RestorePoint& point) {
             Value::int8(bytes),
             Value::int8(own_bytes),
             time(point.time()),
-            Value::text(manifest.scope.empty() ? "CLUSTER" : manifest.scope)};
+            Value::text((manifest.scope.empty() ? "CLUSTER" : manifest.scope) +
+                        (is_complete_backup(manifest) ? "" : " (incomplete)"))};
 }
 
 using Summaries = std::vector<std::vector<Value>>;
@@ -201,6 +205,7 @@ Result<RestorePoint> restore(const ast::BackupStatement& statement, const Backup
                              RepositoryWork& work, Backend& session) {
     RestoreTask task{std::string(statement.repository), options.keys, options.backup,
                      options.until};
+    task.accepts_incomplete = options.accepts_incomplete;
     for (const ast::Identifier& database : statement.databases)
         task.databases.emplace_back(database.name);
     // A new cluster takes the roles and the OIDs of the backup; any other keeps its own.
@@ -224,6 +229,9 @@ Result<RestorePoint> read_backup(const ast::BackupStatement& statement,
     RestorePoint point;
     TRY(work.read(command_of(statement.verb), !tables, [&](BackupRun& run) -> Status {
         point = TRY(find_restore_point(run.repository, options.backup, options.until));
+        point.accepts_incomplete = options.accepts_incomplete;
+        if (!tables && !point.incomplete.empty())
+            run.warnings.emplace_back("a commit group was down, so its tables can lack commits");
         return tables ? tables->read(statement.tables, run, point) : verify_backup(run, point);
     }));
     if (tables) TRY(tables->revive(client));
