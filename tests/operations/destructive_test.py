@@ -202,6 +202,7 @@ def test_init_join_and_recover(_):
         run(BINARY, *command, directory)
         for repeated in init, join:
             rejected("already belongs to a cluster node", *repeated, directory, unchanged=directory)
+    rejected("has already been created", *init, WORK / "second_founder", unchanged=authority)
     member.start()
     check_copy(["cluster", "recover"], member)
     (member.data / "store.unsound").touch()

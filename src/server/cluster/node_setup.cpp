@@ -96,7 +96,23 @@ Status set_up_first_node(const NodeSetup& setup) {
     if (!TRY(disk.exists(setup.data_directory + "/AEROLITH")))
         TRY(check_empty(disk, setup.data_directory));
     CertificatePair authority = TRY(make_or_read_authority(disk, setup));
-    return write_identity(disk, setup, authority, true);
+    // Two founders with one authority would accept each other as peers, and mix their logs.
+    const std::string record = setup.authority_directory + "/founded";
+    // This file names the data directory, and remains if the command is interrupted.
+    const std::string pending = record + ".unfinished";
+    if (TRY(disk.exists(record)) ||
+        (TRY(disk.exists(pending)) && TRY(disk.exists(TRY(disk.read_file(pending)) + "/cluster"))))
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cluster \"{}\" has already been created with the certificate authority in "
+                     "\"{}\"",
+                     setup.cluster, setup.authority_directory)
+            .hint(
+                "To add or replace a node, run `aerolith cluster join` with a new node number. For "
+                "a new cluster, choose another directory with --ca.");
+    TRY(disk.replace_file(pending, std::filesystem::absolute(setup.data_directory).string()));
+    TRY(write_identity(disk, setup, authority, true));
+    TRY(disk.rename(pending, record));
+    return disk.sync_directory(setup.authority_directory);
 }
 
 Status set_up_joining_node(NodeSetup& setup) {
