@@ -1,6 +1,7 @@
 """Runs random operator commands under load, and obeys each message literally. All acknowledged rows must stay readable.
 
-AEROLITH_SEED and AEROLITH_OPERATOR_STEPS choose the sequence.
+AEROLITH_SEED and AEROLITH_OPERATOR_STEPS choose the sequence. AEROLITH_OPERATOR_SECONDS continues it for that long, and
+AEROLITH_OPERATOR_MEGABYTES adds a table of that size, so that the groups take long to copy.
 """
 import itertools
 import os
@@ -9,6 +10,7 @@ import re
 import shutil
 import subprocess
 import threading
+import time
 
 import psycopg2
 
@@ -16,9 +18,12 @@ from servers import BINARY, WORK, Cluster, Database, Node, equal, is_failover_er
 
 SEED = int(os.environ.get("AEROLITH_SEED", 1))
 STEPS = int(os.environ.get("AEROLITH_OPERATOR_STEPS", 12))
+SECONDS = int(os.environ.get("AEROLITH_OPERATOR_SECONDS", 0))
+MEGABYTES = int(os.environ.get("AEROLITH_OPERATOR_MEGABYTES", 0))
 TIMEOUT_SCALE, MAX_NODES = 3, 7
 OBEY_AFTER_SECONDS = 5  # Until then, a command can show that it does not need the help it asks for.
 TABLES = {"plain": "", "hashed": "WITH (sharding = hash, shards = 4)", "pair": "WITH (replicas = 2)"}
+BULK = "SELECT count(*), sum(hashtext(v)) FROM bulk"
 
 
 class Operator:
@@ -116,12 +121,17 @@ def test_an_obedient_operator_loses_nothing(cluster):
     print("seed", SEED)
     for table, options in TABLES.items():
         cluster.wait_for(f"CREATE TABLE IF NOT EXISTS {table} (id int PRIMARY KEY) {options}", [])
-    operator = Operator(cluster)
+    cluster.wait_for("CREATE TABLE IF NOT EXISTS bulk (id int PRIMARY KEY, v text) WITH (sharding = hash, shards = 8)", [])
+    for first in range(0, MEGABYTES * 1000, 5000):
+        cluster.wait_for(f"""INSERT INTO bulk SELECT n, (SELECT string_agg(md5((32 * n + part)::text), '')
+            FROM generate_series(1, 32) part) FROM generate_series({first}, {first + 4999}) n ON CONFLICT DO NOTHING""", [])
+    bulk = cluster.sql(BULK)
+    operator, end = Operator(cluster), time.monotonic() + SECONDS
     writer = threading.Thread(target=operator.write, daemon=True)
     writer.start()
     actions = [operator.add, operator.add, operator.decommission, operator.decommission, operator.stop, operator.crash,
                operator.start]
-    for step in range(STEPS):
+    for step in itertools.takewhile(lambda step: step < STEPS or time.monotonic() < end, itertools.count()):
         action = operator.random.choice(actions)
         print(step, action.__name__, "with", operator.running(), "of", list(operator.members), flush=True)
         action()
@@ -135,6 +145,7 @@ def test_an_obedient_operator_loses_nothing(cluster):
     restored = Node()
     restored.sql(f"RESTORE CLUSTER FROM 'file://{WORK}/backup'")
     operator.check_rows(restored)
+    equal(restored.sql(BULK), bulk)
 
 
 run_tests(Cluster(6, timeout_scale=TIMEOUT_SCALE))

@@ -20,6 +20,7 @@ transactions 100 transaction_sim
 ssi 100 transaction_sim --ssi
 liar 1000 transaction_sim --liar
 groups 50 transaction_sim --groups
+operator 50 transaction_sim --operator
 group-ssi 50 transaction_sim --group-ssi
 group-liar 50 transaction_sim --group-liar'
 

@@ -10,6 +10,7 @@
 // transaction_sim --group-load <nodes> <nodes>: compares the busiest data nodes of two clusters.
 // transaction_sim --ssi <first seed> <count>, --ssi-guards <count>: the same for serializable transactions.
 // transaction_sim --group-ssi <first seed> <count>: serializable transactions with commit groups.
+// transaction_sim --operator <first seed> <count>, --operator-faults <count>: an operator's commands, obeyed literally.
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -21,6 +22,7 @@
 #include "sim/transactions/group_scenarios.h"
 #include "sim/transactions/lying_groups_story.h"
 #include "sim/transactions/lying_leader_story.h"
+#include "sim/transactions/operator_story.h"
 #include "sim/transactions/ssi_story.h"
 
 namespace aerolith::sim {
@@ -160,6 +162,10 @@ int run_transaction_sim(int argc, char** argv) {
                    : 1;
     if (argc > 1 && std::strcmp(argv[1], "--groups") == 0)
         return run_seeds<CommitGroupsStory>(argc - 1, argv + 1);
+    if (argc > 1 && std::strcmp(argv[1], "--operator") == 0)
+        return run_seeds<OperatorStory>(argc - 1, argv + 1);
+    if (argc == 3 && std::strcmp(argv[1], "--operator-faults") == 0)
+        return are_operator_faults_detected(std::strtoull(argv[2], nullptr, 10)) ? 0 : 1;
     if (argc > 1 && std::strcmp(argv[1], "--group-liar") == 0)
         return run_seeds<LyingGroupsStory>(argc - 1, argv + 1);
     if (argc == 3 && std::strcmp(argv[1], "--group-liar-guards") == 0)
