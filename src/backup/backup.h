@@ -111,7 +111,9 @@ struct RestoreTask {
     std::vector<std::string> databases;
     bool accepts_incomplete = false;  ///< see RestorePoint
 
-    void fields(auto& archive) { archive(place, keys, backup, until, databases, accepts_incomplete); }
+    void fields(auto& archive) {
+        archive(place, keys, backup, until, databases, accepts_incomplete);
+    }
 };
 
 /// Restores a backup into an empty cluster of any size and returns the point that was restored. Fails with 55000 if any

@@ -39,24 +39,24 @@ Status PartWriter::scan(const KeySpan& span, const UnavailableKeys::RowVisitor& 
             return {};
         rest.start = down->end;
     }
-    return rest.start == rest.end ? Status() : scan_entries(transaction_, snapshot_, rest, cancel_, each);
+    return rest.start == rest.end ? Status()
+                                  : scan_entries(transaction_, snapshot_, rest, cancel_, each);
 }
 
 Result<std::vector<BackupPart>> PartWriter::write_full(const KeySpan& span) {
     std::vector<BackupPart> parts{{span}};
     std::string layer;
-    TRY(scan(span,
-                     [&](std::string_view key, std::string_view row) -> Result<bool> {
-                         if (layer.size() >= kPartBytes) {
-                             TRY(add_layer(parts.back(), layer));
-                             layer.clear();
-                             parts.back().span.end = key;
-                             parts.push_back({{std::string(key), span.end}});
-                         }
-                         append_to_layer(layer, key, row);
-                         ++parts.back().entries;
-                         return true;
-                     }));
+    TRY(scan(span, [&](std::string_view key, std::string_view row) -> Result<bool> {
+        if (layer.size() >= kPartBytes) {
+            TRY(add_layer(parts.back(), layer));
+            layer.clear();
+            parts.back().span.end = key;
+            parts.push_back({{std::string(key), span.end}});
+        }
+        append_to_layer(layer, key, row);
+        ++parts.back().entries;
+        return true;
+    }));
     TRY(add_layer(parts.back(), layer));
     return parts;
 }
@@ -69,17 +69,15 @@ Result<std::optional<BackupPart>> PartWriter::write_changes(BackupPart part,
     const auto end = rows.entries().end();
     part.entries = 0;
     std::uint64_t live_bytes = 0;
-    TRY(scan(part.span,
-                     [&](std::string_view key, std::string_view row) -> Result<bool> {
-                         for (; old != end && old->key < key; ++old)
-                             append_to_layer(layer, old->key, std::nullopt);
-                         const bool was_there = old != end && old->key == key;
-                         if (!was_there || old->row != row) append_to_layer(layer, key, row);
-                         old += was_there;
-                         ++part.entries;
-                         live_bytes += key.size() + row.size() + 3;  // approximate size in a layer
-                         return std::ssize(layer) <= room;
-                     }));
+    TRY(scan(part.span, [&](std::string_view key, std::string_view row) -> Result<bool> {
+        for (; old != end && old->key < key; ++old) append_to_layer(layer, old->key, std::nullopt);
+        const bool was_there = old != end && old->key == key;
+        if (!was_there || old->row != row) append_to_layer(layer, key, row);
+        old += was_there;
+        ++part.entries;
+        live_bytes += key.size() + row.size() + 3;  // approximate size in a layer
+        return std::ssize(layer) <= room;
+    }));
     for (; old != end; ++old) append_to_layer(layer, old->key, std::nullopt);
     const bool has_shrunk =
         !layer.empty() && !part.layers.empty() && live_bytes < part.layers.front().plain_bytes / 2;

@@ -18,7 +18,8 @@ class PartWriter {
     /// `backup` is the backup's name. `run` is the number of this attempt at the backup, and makes its file names
     /// differ from those that earlier attempts left behind.
     PartWriter(const Repository& repository, std::string backup, std::uint32_t run,
-               Transaction& transaction, Snapshot snapshot, const UnavailableKeys& down, CancelToken& cancel)
+               Transaction& transaction, Snapshot snapshot, const UnavailableKeys& down,
+               CancelToken& cancel)
         : repository_(repository),
           backup_(std::move(backup)),
           transaction_(transaction),

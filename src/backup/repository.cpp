@@ -309,7 +309,8 @@ Result<LayeredRows> Repository::read_part(const BackupPart& part) const {
 Result<std::vector<ArchiveWindow>> Repository::windows(bool are_partial) const {
     std::vector<ArchiveWindow> windows;
     for (const std::string& name : TRY(store_->list("archive")))
-        if (const auto window = window_of(name); window && window_name(*window) == name && window->is_partial == are_partial)
+        if (const auto window = window_of(name);
+            window && window_name(*window) == name && window->is_partial == are_partial)
             windows.push_back(*window);
     return windows;
 }

@@ -9,8 +9,8 @@
 #include <thread>
 
 #include "runtime/disk.h"
-#include "runtime/spin_policy.h"
 #include "runtime/random.h"
+#include "runtime/spin_policy.h"
 
 namespace aerolith {
 

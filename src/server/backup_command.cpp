@@ -26,7 +26,8 @@ struct BackupRequest {
     NodeClientOptions client;
     std::string repository, passphrase_file, key_file, backup, until;
     std::vector<std::string> databases;
-    bool is_full = false, takes_over = false, accepts_incomplete = false, lists = false, verifies = false, restores = false;
+    bool is_full = false, takes_over = false, accepts_incomplete = false, lists = false,
+         verifies = false, restores = false;
     int kept = 0;
 };
 

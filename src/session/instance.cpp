@@ -25,8 +25,8 @@
 #include "storage/encryption/key_manager.h"
 #include "txn/groups/commit_groups.h"
 #include "txn/leader/leader_errors.h"
-#include "txn/node/read_cluster_health.h"
 #include "txn/node/disk_space_guard.h"
+#include "txn/node/read_cluster_health.h"
 #include "txn/node/removal_marker.h"
 #include "types/datetime/epoch.h"
 
@@ -519,7 +519,8 @@ Result<std::string> Instance::check_ready() {
     const ClusterNode* cluster = parts_->storage->cluster();
     if (cluster && !parts_->has_joined.load())
         return Error(SqlState::kCannotConnectNow, "this node has no known leader");
-    const std::string outages = cluster ? TRY(TRY(read_cluster_health(*cluster)).check_ready()) : "";
+    const std::string outages =
+        cluster ? TRY(TRY(read_cluster_health(*cluster)).check_ready()) : "";
     if (parts_->storage->disk_space().is_full())
         return Error(SqlState::kDiskFull, "the disk of the data directory is full");
     TRY(parts_->check_accepts_connections(RoleDescriptor()));

@@ -151,7 +151,8 @@ TEST_CASE("damaged and unknown entries are refused") {
     CHECK(apply_entry(std::string("\xFF\x00", 2), context).error().message() ==
           "log entry has unknown command id 255");
     entry[WriteTransactionBuilder::kEmptyBytes] = 5;
-    CHECK(apply_entry(entry, context).error().message() == "log entry has a write of an unknown type");
+    CHECK(apply_entry(entry, context).error().message() ==
+          "log entry has a write of an unknown type");
 }
 
 TEST_CASE("the shard map finds the shard of a key") {

@@ -30,9 +30,9 @@ struct CommandList {};
 /// command.h, and list it here.
 using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
-                SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence,
-                StagePart, CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests,
-                SetLabels, SetVersion, SetReplication, CommitStaged, PrepareParts, GroupCommit,
+                SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence, StagePart,
+                CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests, SetLabels,
+                SetVersion, SetReplication, CommitStaged, PrepareParts, GroupCommit,
                 ChangeOwnership, SetGroupPlacement, SetGroupRepairs>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.

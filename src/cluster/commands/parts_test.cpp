@@ -151,7 +151,8 @@ TEST_CASE("a commit finds the parts that are applied together with it") {
 
 std::string entry_for_new_group(std::uint64_t group) {
     const std::string boundary = ShardMap::initial().front().end;
-    return encode_entry(SetGroupPlacement{{}, {}, {{{{group + 1}, group, boundary, boundary}}, {}}});
+    return encode_entry(
+        SetGroupPlacement{{}, {}, {{{{group + 1}, group, boundary, boundary}}, {}}});
 }
 
 TEST_CASE("a group that a shard map names first begins with the members of the map's group") {

@@ -49,7 +49,8 @@ Result<DigestPlan> plan_digests(const std::vector<Shard>& shards, MvccStore& sto
     for (std::size_t i = 0; i < shards.size(); ++i) {
         const Shard& shard = shards[i];
         if (has_no_keys(shard)) continue;
-        if (i % per_bucket != 0 && shards[i - 1].group == shard.group && !has_no_keys(shards[i - 1]))
+        if (i % per_bucket != 0 && shards[i - 1].group == shard.group &&
+            !has_no_keys(shards[i - 1]))
             continue;
         const KeySpan span = rows_of(shard);
         const std::uint64_t bytes =

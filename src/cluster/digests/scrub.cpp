@@ -20,8 +20,8 @@ Scrub::~Scrub() {
 void Scrub::start() {
     const auto interval = [this] { return progress().runs() ? kEvery : 20 * kEvery; };
     const std::lock_guard lock(mutex_);
-    service_ =
-        runtime_.scheduler.start_service({"scrub", {}, kEvery, interval}, [this] { return step(); });
+    service_ = runtime_.scheduler.start_service({"scrub", {}, kEvery, interval},
+                                                [this] { return step(); });
 }
 
 void Scrub::stop() {

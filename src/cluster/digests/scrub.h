@@ -32,7 +32,7 @@ struct ScrubProgress {
     std::uint64_t rows_checked = 0;
     /// Number of key ranges (DigestBucket) whose digest differs from the quorum's
     std::uint64_t differences = 0;
-    Diagnostic failure;             ///< set for kFailed and kIncomplete
+    Diagnostic failure;  ///< set for kFailed and kIncomplete
 
     bool runs() const {
         return state == State::kFiles || state == State::kDigests || state == State::kRows;

@@ -59,7 +59,8 @@ void LeaderBalancer::even_out(std::int64_t now) {
         LedGroup& group = groups.emplace_back(LedGroup{replica->group(), status.leader, {}});
         for (const RaftNode voter : voters_of(status.configuration)) {
             if (voter == status.leader || voter == spec->witness || voter == self) continue;
-            if (!is_eligible.contains(voter)) is_eligible[voter] = connected_(voter) && may_lead_(voter);
+            if (!is_eligible.contains(voter))
+                is_eligible[voter] = connected_(voter) && may_lead_(voter);
             if (is_eligible[voter]) group.successors.insert(voter);
         }
     }

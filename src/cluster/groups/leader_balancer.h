@@ -13,7 +13,8 @@ class LeaderBalancer {
     using Test = std::function<bool(RaftNode)>;
 
     /// `connected` returns whether a node is reachable, and `may_lead` whether it is eligible as a leader.
-    LeaderBalancer(ReplicaGroups& groups, MvccStore& store, Test connected, Test may_lead, Clock& clock)
+    LeaderBalancer(ReplicaGroups& groups, MvccStore& store, Test connected, Test may_lead,
+                   Clock& clock)
         : groups_(groups),
           store_(store),
           connected_(std::move(connected)),

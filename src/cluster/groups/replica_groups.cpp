@@ -103,8 +103,8 @@ Status ReplicaGroups::follow_stored_map() {
 
 Status ReplicaGroups::create(std::uint64_t group) {
     DEBUG_ASSERT(is_held(create_mutex_));
-    if (std::string record;
-        TRY(store_.get_state(state_names::group_record(group, GroupCopy::kDeletedRecord), record))) {
+    if (std::string record; TRY(store_.get_state(
+            state_names::group_record(group, GroupCopy::kDeletedRecord), record))) {
         logs_.erase(group);
         const std::lock_guard lock(mutex_);
         deleted_[group] = true;

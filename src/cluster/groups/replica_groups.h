@@ -116,11 +116,11 @@ class ReplicaGroups {
     /// The system replica has not been recovered, because the node started with an incomplete snapshot. Under
     /// create_mutex_.
     bool without_state_ = false;
-    StoredShardMap map_;  // under create_mutex_
+    StoredShardMap map_;                          // under create_mutex_
     std::map<std::uint64_t, RecoveredLog> logs_;  // of groups not yet created; under create_mutex_
 
     mutable std::mutex mutex_;
-    Replicas replicas_;             // under mutex_
+    Replicas replicas_;  // under mutex_
     /// The deleted groups, each with whether its data has been erased, so that its log is not needed. Under mutex_.
     std::map<std::uint64_t, bool> deleted_;
     RaftReplica* system_ = nullptr;

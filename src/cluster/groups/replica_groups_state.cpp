@@ -66,7 +66,8 @@ void ReplicaGroups::start_group_copies() {
                     copies->try_emplace(replica->group(), host, replica).first->second.step();
             }
             for (auto each = copies->begin(); each != copies->end();) {
-                const bool is_gone = each->second.is_deleted() && close(each->first, each->second).ok();
+                const bool is_gone =
+                    each->second.is_deleted() && close(each->first, each->second).ok();
                 each = is_gone ? copies->erase(each) : std::next(each);
             }
             return has_more;

@@ -17,8 +17,10 @@ std::chrono::nanoseconds ReplicaStepper::time_to_next_timer() {
     const std::lock_guard lock(turn_mutex_);
     if (!blocked_.empty()) return kTick;
     if (timers_.empty()) return std::chrono::seconds(1);
-    const std::int64_t tick = std::chrono::nanoseconds(kTick).count(), now = clock_.monotonic_nanos();
-    return std::chrono::nanoseconds(std::max(std::get<0>(*timers_.begin()), now) / tick * tick + tick - now);
+    const std::int64_t tick = std::chrono::nanoseconds(kTick).count(),
+                       now = clock_.monotonic_nanos();
+    return std::chrono::nanoseconds(std::max(std::get<0>(*timers_.begin()), now) / tick * tick +
+                                    tick - now);
 }
 
 void ReplicaStepper::add(RaftReplica& replica) {

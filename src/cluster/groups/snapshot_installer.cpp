@@ -9,7 +9,8 @@ SnapshotInstaller::SnapshotInstaller(SnapshotInstallerHost host, MvccStore& stor
       fetch_(std::move(fetch)),
       runtime_(runtime),
       on_fatal_(std::move(on_fatal)),
-      service_(runtime.scheduler.start_service({"takeover", {}, kLook}, [this] { return step(); })) {}
+      service_(
+          runtime.scheduler.start_service({"takeover", {}, kLook}, [this] { return step(); })) {}
 
 SnapshotInstaller::~SnapshotInstaller() {
     stop();

@@ -13,12 +13,12 @@ namespace aerolith {
 
 /// The state of one member of the cluster.
 struct NodeHealth {
-    bool is_reachable = true;  ///< connected, and neither quarantined nor proven faulty
-    bool is_caught_up = true;  ///< has applied nearly all of the system group's log
-    bool has_joined = true;    ///< is a voter or standby of the system group
-    bool is_leaving = false;   ///< is being decommissioned
+    bool is_reachable = true;   ///< connected, and neither quarantined nor proven faulty
+    bool is_caught_up = true;   ///< has applied nearly all of the system group's log
+    bool has_joined = true;     ///< is a voter or standby of the system group
+    bool is_leaving = false;    ///< is being decommissioned
     bool is_in_service = true;  ///< is neither draining, quarantined nor proven faulty
-    bool is_missing = false;  ///< has been silent for so long that its replicas are replaced
+    bool is_missing = false;    ///< has been silent for so long that its replicas are replaced
     NodeLabels labels{};
 };
 

@@ -8,7 +8,9 @@ ClusterManager::ClusterManager(NodeConfiguration configuration, ReplicaGroups& g
     : groups_(groups),
       membership_(std::move(configuration), groups, store, network, host),
       voters_(groups.system(), membership_, store, network,
-              [progress_of = host.progress_of](RaftNode node) { return progress_of(node).is_caught_up; }),
+              [progress_of = host.progress_of](RaftNode node) {
+                  return progress_of(node).is_caught_up;
+              }),
       removals_(groups.system(), membership_),
       leaders_(
           groups, store,

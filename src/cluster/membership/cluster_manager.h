@@ -16,7 +16,8 @@ class ClusterManager {
                    PeerNetwork& network, Clock& clock, const MembershipHost& host);
 
     /// Starts the background work. `after_round` runs on its thread, five times a second.
-    void start(Scheduler& scheduler, std::function<void()> after_round = [] {});
+    void start(
+        Scheduler& scheduler, std::function<void()> after_round = [] {});
     /// REQUIRES: the replicas and the network have been stopped, because the work can be waiting for them.
     void stop() { service_.reset(); }
 

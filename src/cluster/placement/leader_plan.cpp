@@ -10,7 +10,9 @@ std::optional<LeadershipTransfer> next_leadership_transfer(RaftNode self, RaftNo
                                                            std::span<const LedGroup> groups) {
     std::map<RaftNode, std::vector<const LedGroup*>> led;
     for (const LedGroup& group : groups) led[group.leader].push_back(&group);
-    const auto rank = [&](RaftNode node) { return std::pair(led[node].size(), node == system_leader); };
+    const auto rank = [&](RaftNode node) {
+        return std::pair(led[node].size(), node == system_leader);
+    };
     const std::size_t own = led[self].size();
     std::optional<LeadershipTransfer> sideways;
     std::map<RaftNode, LeadershipTransfer> first_steps{{self, {}}};

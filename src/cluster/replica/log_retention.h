@@ -14,7 +14,8 @@ namespace aerolith {
 /// replica's thread unless stated otherwise.
 class LogRetention {
   public:
-    explicit LogRetention(std::size_t limit_bytes) : limit_for_slow_members_(kMoreForSlowMembers * limit_bytes), limit_(limit_bytes) {}
+    explicit LogRetention(std::size_t limit_bytes)
+        : limit_for_slow_members_(kMoreForSlowMembers * limit_bytes), limit_(limit_bytes) {}
 
     /// Adds the entries, replacing any from index `first` on.
     void append(RaftIndex first, std::span<const RaftEntry> entries);

@@ -179,9 +179,11 @@ std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& k
     std::vector<std::string> keys{key};
     if (is_inner) {
         const auto& slices = assignment_.slices();
-        if (const std::size_t at = slice_from(key); at < slices.size() && slices[at].keys.start == key) {
+        if (const std::size_t at = slice_from(key);
+            at < slices.size() && slices[at].keys.start == key) {
             keys.clear();
-            for (const std::size_t i : assignment_.unit_of(at)) keys.push_back(slices[i].keys.start);
+            for (const std::size_t i : assignment_.unit_of(at))
+                keys.push_back(slices[i].keys.start);
         }
     }
     for (const std::string& each : keys) {

@@ -46,7 +46,8 @@ struct BalancedTables : GroupPlacement {
         const ShardAssignment assignment(*this);
         std::vector<RangeLoad> loads;
         for (const auto& slice : assignment.slices()) loads.push_back(load[slice.keys.start]);
-        return (GroupBalance(shards, assignment, loads, {100, 100, kShardLimit}).*method)(arguments...);
+        return (GroupBalance(shards, assignment, loads, {100, 100, kShardLimit}).*
+                method)(arguments...);
     }
     void rebalance() {
         for (int moves = 0;; ++moves) {

@@ -135,7 +135,8 @@ class ShardAssignment::Census {
     using Place = std::pair<std::uint64_t, std::string_view>;
 
     static Place place_of(const Slice& slice) {
-        return {slice.rule.family, std::string_view(slice.keys.start).substr(sizeof(std::uint32_t))};
+        return {slice.rule.family,
+                std::string_view(slice.keys.start).substr(sizeof(std::uint32_t))};
     }
 
     const ShardAssignment& assignment_;

@@ -9,7 +9,8 @@ namespace aerolith {
 bool partitions_keys(const std::vector<Shard>& shards) {
     std::string_view expected;
     for (const Shard& shard : shards) {
-        if (shard.start != expected || shard.end.empty() != (&shard == &shards.back())) return false;
+        if (shard.start != expected || shard.end.empty() != (&shard == &shards.back()))
+            return false;
         expected = shard.end;
     }
     return !shards.empty();

@@ -73,8 +73,9 @@ std::vector<Shard> without_index(std::vector<Shard> shards, std::uint32_t index)
     append_big(prefix, index);
     std::size_t at = shard_at(shards, prefix);
     const auto kept = shards.begin() + static_cast<std::ptrdiff_t>(at);
-    const auto end = std::find_if(kept + 1, shards.end(),
-                                  [&](const Shard& shard) { return !shard.start.starts_with(prefix); });
+    const auto end = std::find_if(kept + 1, shards.end(), [&](const Shard& shard) {
+        return !shard.start.starts_with(prefix);
+    });
     kept->end = std::prev(end)->end;
     shards.erase(kept + 1, end);
     if (shards[at].start != prefix) return shards;

@@ -13,7 +13,8 @@ struct ShardMapChange {
     std::vector<std::uint64_t> erased;
     void fields(auto& archive) { archive(put, erased); }
 
-    static ShardMapChange between(const std::vector<Shard>& before, const std::vector<Shard>& after);
+    static ShardMapChange between(const std::vector<Shard>& before,
+                                  const std::vector<Shard>& after);
     bool empty() const { return put.empty() && erased.empty(); }
     /// Writes the change to the store. REQUIRES: no earlier entry of the batch has changed the shard map.
     Status apply(ApplyContext& context) const;

@@ -52,7 +52,8 @@ TEST_CASE_FIXTURE(LoggedShardMap, "shard map: readers agree, however many change
     }
 }
 
-TEST_CASE_FIXTURE(LoggedShardMap, "shard map: a split logs the same bytes among any number of shards") {
+TEST_CASE_FIXTURE(LoggedShardMap,
+                  "shard map: a split logs the same bytes among any number of shards") {
     change(ShardStart::Group::kNew, {key(0), key(2)});
     const std::size_t among_few = change(ShardStart::Group::kNew, {key(1)});
     std::vector<std::string> keys;

@@ -1,7 +1,7 @@
 #include "session/database_copy/data_copier.h"
 
-#include "catalog/index_methods.h"
 #include "backup/cluster_contents.h"
+#include "catalog/index_methods.h"
 #include "catalog/value_bytes.h"
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/alter_table/table_rewrite.h"
@@ -45,7 +45,9 @@ Status DataCopier::add_table(const RelationDescriptor& old, const DatabaseSource
     for (const IndexId storage : old.storages()) ASSERT(numbers_.contains(storage));
     if (table->partition_key) return {};
     // The entries of other indexes contain commit timestamps.
-    const auto is_ordered = [](const IndexDescriptor& index) { return kind_of(index) == IndexKind::kOrdered; };
+    const auto is_ordered = [](const IndexDescriptor& index) {
+        return kind_of(index) == IndexKind::kOrdered;
+    };
     if (needs_translation(*table) ||
         (source.is_from_future() && !std::ranges::all_of(table->indexes, is_ordered)))
         return stage(old, table);

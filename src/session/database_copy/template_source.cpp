@@ -55,7 +55,8 @@ Status TemplateSource::read_entries(std::span<const KeySpan> spans, const EntryS
     bool has_ledger = false;
     for (const KeySpan& span : spans) {
         // The commit group of the blocks may be down, which must not stop the copy of a database without any.
-        if (!has_ledger && load_big<std::uint32_t>(span.start.data()) == kLedgerBlockIndex) continue;
+        if (!has_ledger && load_big<std::uint32_t>(span.start.data()) == kLedgerBlockIndex)
+            continue;
         TRY(scan_entries(session.transaction(), snapshot_, span, session.cancel_token(),
                          [&](std::string_view key, std::string_view row) -> Result<bool> {
                              has_ledger |= key.starts_with(kLedgerIndexPrefix);

@@ -42,7 +42,8 @@ Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit
         if (table->overflow != 0) toast_tables[index_prefix(table->overflow)] = table->overflow;
     const auto shards = storage.shard_map().shards();
     std::map<ShardId, std::uint64_t> sizes;
-    if (CommitGroups* groups = storage.cluster() ? storage.cluster()->transactions().groups() : nullptr)
+    if (CommitGroups* groups =
+            storage.cluster() ? storage.cluster()->transactions().groups() : nullptr)
         sizes = measure_remote_shards(*shards, *groups);
     for (const Shard& shard : *shards) {
         if (has_no_keys(shard)) continue;
@@ -57,7 +58,8 @@ Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit
         else
             keys.set_relation(row, shard.start);
         const auto size = sizes.find(shard.id);
-        row.set("bytes", size != sizes.end() ? size->second : storage.approximate_bytes(rows_of(shard)));
+        row.set("bytes",
+                size != sizes.end() ? size->second : storage.approximate_bytes(rows_of(shard)));
         TRY(row.emit());
     }
     return {};

@@ -36,11 +36,11 @@ void GroupActivation::start_service() {
     const auto interval = [this] {
         return std::chrono::milliseconds(requested_ > 0 || is_in_transition_ ? 100 : 60'000);
     };
-    service_ = host_.runtime.scheduler.start_service({"groups", {}, std::chrono::milliseconds(100), interval},
-                                                     [this] {
-                                                         (void)step();  // the next round retries
-                                                         return false;
-                                                     });
+    service_ = host_.runtime.scheduler.start_service(
+        {"groups", {}, std::chrono::milliseconds(100), interval}, [this] {
+            (void)step();  // the next round retries
+            return false;
+        });
 }
 
 void GroupActivation::stop() {

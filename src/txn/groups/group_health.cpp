@@ -58,8 +58,7 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
         GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
         const auto replica = host.find(group);
         // A group on all nodes is available whenever the system group is.
-        if (!replica || spec.has_ended() || (spec.members.empty() && spec.voters.empty()))
-            continue;
+        if (!replica || spec.has_ended() || (spec.members.empty() && spec.voters.empty())) continue;
         const RaftStatus status = replica->status();
         const std::set<RaftNode> seen = voters_of(status.configuration);
         // Without a leader, a former member knows only the configuration at which it left.

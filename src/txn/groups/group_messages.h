@@ -46,7 +46,7 @@ enum class GroupMessage : std::uint8_t {
     kReadOwnership = 44,
     kCorrectOwnership = 45,
     kReadReplica = 46,  ///< to any node; see unavailable_keys.h
-    kListCopies = 22,  ///< to any node, which answers with the set of groups whose rows it has
+    kListCopies = 22,   ///< to any node, which answers with the set of groups whose rows it has
 };
 
 /// The longest time that a request waits at a leader. The sender then repeats it, possibly at another leader.
@@ -277,8 +277,9 @@ struct MeasureKeys {
     void fields(auto& archive) { archive(spans, flushes); }
 
     struct Answer {
-        std::vector<std::optional<RangeLoad>> loads;  ///< nullopt for a span that the group does not own
-        std::vector<std::string> busy_keys;           ///< see WriteLoad::busy_keys()
+        std::vector<std::optional<RangeLoad>>
+            loads;                           ///< nullopt for a span that the group does not own
+        std::vector<std::string> busy_keys;  ///< see WriteLoad::busy_keys()
         void fields(auto& archive) { archive(loads, busy_keys); }
     };
 };

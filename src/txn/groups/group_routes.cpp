@@ -32,7 +32,8 @@ bool GroupRoutes::matches(const std::vector<Shard>& shards) const {
         end = end_of_run(shards, first);
         const KeySpan keys{shards[first].start, rows_of(shards[end - 1]).end};
         const Piece piece = first_piece(keys);
-        if (keys.start < keys.end && (piece.group != shards[first].group || piece.span.end != keys.end))
+        if (keys.start < keys.end &&
+            (piece.group != shards[first].group || piece.span.end != keys.end))
             return false;
     }
     return true;

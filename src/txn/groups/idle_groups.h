@@ -18,7 +18,8 @@ class IdleGroups {
   private:
     struct Observation {
         Timestamp since;
-        std::vector<std::uint64_t> handovers;  ///< HandoverClock::counts; empty until the group has been asked
+        std::vector<std::uint64_t>
+            handovers;  ///< HandoverClock::counts; empty until the group has been asked
     };
 
     std::map<std::uint64_t, Observation> idle_;

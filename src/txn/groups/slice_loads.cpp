@@ -80,7 +80,8 @@ std::set<std::size_t> SliceLoads::choose(bool is_exact) {
     for (const std::string& key : busy_keys_) {
         const auto found = std::ranges::partition_point(
             slices_, [&](const Slice& slice) { return slice.range.keys.end <= key; });
-        if (found != slices_.end()) chosen.insert(static_cast<std::size_t>(found - slices_.begin()));
+        if (found != slices_.end())
+            chosen.insert(static_cast<std::size_t>(found - slices_.begin()));
     }
     for (std::size_t i = 0; i < std::min(kInTurn, slices_.size()); ++i)
         chosen.insert(next_in_turn_++ % slices_.size());

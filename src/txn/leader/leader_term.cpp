@@ -13,7 +13,8 @@ namespace aerolith {
 namespace {
 
 /// A round of maintain_shards() takes time in proportion to the shards and indexes, and is followed by a longer pause.
-constexpr std::int64_t kPauseFactor = 20, kMinPauseNanos = 1'000'000'000, kMaxPauseNanos = 5'000'000'000;
+constexpr std::int64_t kPauseFactor = 20, kMinPauseNanos = 1'000'000'000,
+                       kMaxPauseNanos = 5'000'000'000;
 
 }  // namespace
 

@@ -30,7 +30,8 @@ static SetGroupPlacement activation_entry(GroupPlacement placement, std::uint32_
                       Shard{{last_id + i}, kSystemGroup + i, boundary, boundary});
     // Commits wait for this entry, so the limit on shards must not prevent it.
     const Result<std::vector<Shard>> spread = assign_shards(placement, {});
-    return {placement.directory, {}, ShardMapChange::between(before, spread.ok() ? *spread : shards)};
+    return {
+        placement.directory, {}, ShardMapChange::between(before, spread.ok() ? *spread : shards)};
 }
 
 Status LeaderTerm::recover_activation() {

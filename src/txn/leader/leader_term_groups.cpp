@@ -218,7 +218,8 @@ Result<bool> LeaderTerm::balance_by_size(const GroupPlacement& seen,
 }
 
 /// Returns the positions of the shards that have `bytes`, and of some that are moving and so were not measured.
-static std::set<std::size_t> find_large_shards(std::uint64_t bytes, const ShardAssignment& assignment,
+static std::set<std::size_t> find_large_shards(std::uint64_t bytes,
+                                               const ShardAssignment& assignment,
                                                const SliceLoads& loads) {
     constexpr std::size_t kMaxMoving = 256;
     std::set<std::size_t> large;
@@ -243,7 +244,8 @@ Status LeaderTerm::balance_commit_groups(std::int64_t now) {
     CancelToken never;
     slice_loads_.update(*parts_.rows->groups, assignment, false, never);
     // A long move must not hold this up.
-    const std::set<std::size_t> large = find_large_shards(parts_.shard_bytes, assignment, slice_loads_);
+    const std::set<std::size_t> large =
+        find_large_shards(parts_.shard_bytes, assignment, slice_loads_);
     split_large_shards(seen.shards, [&](std::size_t shard) { return large.contains(shard); });
     const std::vector<RangeLoad> loads = TRY(slice_loads_.all());
     if (*parts_.map.shards() != seen.shards) return {};

@@ -150,8 +150,7 @@ void DigestStory::write_rows(ReplicaNode& node) {
 
 void DigestStory::split(ReplicaNode& node) {
     // A change applies to the map that the leader has read, so no other may be under way.
-    if (node.replica().applied_index() != node.replica().status().last_index ||
-        *is_splitting_)
+    if (node.replica().applied_index() != node.replica().status().last_index || *is_splitting_)
         return;
     const std::vector<Shard> before = stored_shards(node.store());
     std::vector<Shard> shards = before;

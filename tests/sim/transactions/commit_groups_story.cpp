@@ -60,7 +60,8 @@ void CommitGroupsStory::propose() {
     if (world_.quiet) return;
     grow();
     if (focus_ == Focus::kNone) continue_archive();
-    if (shrinks_groups_ && changes_replicas_ && random_.below(60) == 0) change_replicas(1 + random_.below(count()));
+    if (shrinks_groups_ && changes_replicas_ && random_.below(60) == 0)
+        change_replicas(1 + random_.below(count()));
     // With a focus, the other nodes may not have joined yet.
     if (!is_split_ || (moves_ && random_.below(4) == 0))
         change_shards(focus_ != Focus::kNone ? 1 : 1 + random_.below(count()));

@@ -29,9 +29,9 @@ struct ListWorld {
     history::Value new_value() { return ++last_value; }
     std::size_t acknowledged = 0;
     std::map<std::string, int> errors;
-    bool splits = false;  ///< shards are split and merged
+    bool splits = false;                  ///< shards are split and merged
     std::uint64_t max_pause_millis = 40;  ///< between the transactions of a session
-    bool quiet = false;   ///< sessions exit after their current transaction
+    bool quiet = false;                   ///< sessions exit after their current transaction
     /// Sessions also lock and rewrite the table, prepare transactions, use sequences and read the past.
     bool uses_all_requests = false;
     /// Sessions also scan, write system keys, and guard some lists with other keys' locks.

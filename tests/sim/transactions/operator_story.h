@@ -30,7 +30,9 @@ class OperatorStory final : public CommitGroupsStory {
     bool is_believed(RaftNode id) const override { return members_.contains(id); }
     TransactionNode& member(RaftNode id) { return static_cast<TransactionNode&>(node(id)); }
     std::vector<RaftNode> running();
-    RaftNode any_of(const std::vector<RaftNode>& nodes) { return nodes[random_.below(nodes.size())]; }
+    RaftNode any_of(const std::vector<RaftNode>& nodes) {
+        return nodes[random_.below(nodes.size())];
+    }
     RaftNode any_member() { return any_of({members_.begin(), members_.end()}); }
     void note(const std::string& action);
 

@@ -86,11 +86,12 @@ PlacementMembers TransactionNode::placement_members() {
     LabelsOfNodes labels = read_labels(store()).value();
     for (const RaftMember& member : replica().status().configuration) {
         const NodeProgress progress = rows_->progress_of(member.id);
-        health.nodes[member.id] = {.is_reachable = member.id == id() || network_->connected(member.id),
-                                   .is_caught_up = progress.is_caught_up,
-                                   .has_joined = member.role != RaftRole::kSpare,
-                                   .is_missing = progress.is_missing,
-                                   .labels = labels[member.id]};
+        health.nodes[member.id] = {
+            .is_reachable = member.id == id() || network_->connected(member.id),
+            .is_caught_up = progress.is_caught_up,
+            .has_joined = member.role != RaftRole::kSpare,
+            .is_missing = progress.is_missing,
+            .labels = labels[member.id]};
     }
     return health.placement_members();
 }
