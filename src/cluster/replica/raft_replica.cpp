@@ -229,7 +229,7 @@ bool RaftReplica::leader_is_sending() const {
 void RaftReplica::disconnected(RaftNode node) {
     if (const RaftNode leader = status().leader; leader != node && leader != self()) return;
     enqueue([this, node] {
-        standbys_.invalidate(node);
+        idle_heartbeats_.invalidate(node);
         if (core_->status().leader == node) timers_.clear_leader_contact();
     });
 }
@@ -303,7 +303,8 @@ void RaftReplica::take_frame(RaftNode from, RaftFrame frame) {
                                std::holds_alternative<InstallSnapshot>(message.body);
         const RaftTerm term = message.term;
         pacing_.answered(message);
-        standbys_.note_received(message, frame.echo, gate_.signs() ? frame.certified : UINT64_MAX);
+        idle_heartbeats_.note_received(message, frame.echo,
+                                       gate_.signs() ? frame.certified : UINT64_MAX);
         const auto* result = std::get_if<AppendEntriesResult>(&message.body);
         // Only this thread writes status_, so reading it needs no lock.
         if (result && result->rejected == 0 && result->last_index > machine_.applied().index &&
@@ -464,7 +465,7 @@ void RaftReplica::publish() {
     // A voter drops a silent leader by starting an election, which a standby never does.
     if (is_system_standby(group(), status, self()) &&
         timers_.leader_contact_at() < now - nanos(options_.raft.election_timeout) -
-                                          standbys_.interval(status.configuration) &&
+                                          idle_heartbeats_.standby_interval(status.configuration) &&
         !leader_is_sending())
         status.leader = 0;
     const RaftTerm term = status.term;

@@ -8,6 +8,7 @@
 #include "cluster/replica/election_timers.h"
 #include "cluster/replica/evidence_exchange.h"
 #include "cluster/replica/heartbeat_repeater.h"
+#include "cluster/replica/idle_heartbeats.h"
 #include "cluster/replica/leadership.h"
 #include "cluster/replica/log_retention.h"
 #include "cluster/replica/proposal_queue.h"
@@ -16,7 +17,6 @@
 #include "cluster/replica/raft_proposals.h"
 #include "cluster/replica/raft_storage.h"
 #include "cluster/replica/snapshot_recovery.h"
-#include "cluster/replica/standby_heartbeats.h"
 #include "cluster/replica/stored_replica.h"
 #include "cluster/replica/thrifty_appends.h"
 #include "cluster/signing/signing_gate.h"
@@ -394,7 +394,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     RaftLease lease_;
     AppendPacing pacing_;
     ThriftyAppends thrifty_;
-    StandbyHeartbeats standbys_{options_.raft.heartbeat};
+    IdleHeartbeats idle_heartbeats_{options_.raft.heartbeat};
     RaftProposals proposals_;
     ProposalQueue waiting_{options_.raft.max_inflight_entries / 2, proposals_, announcer_};
     std::map<RaftNode, std::vector<RaftMessage>> outbox_;

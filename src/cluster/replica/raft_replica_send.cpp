@@ -11,8 +11,10 @@ void RaftReplica::keep_alive(const Send& send) {
     if (!is_stepped_ || silent < 3 * nanos(options_.raft.heartbeat) / 2 || silent > kBusyNanos)
         return;
     if (status_.state == RaftState::kLeader) return heartbeats_.repeat(now, send);
-    // An idle standby has nothing to respond to.
-    if (is_dormant() || (!is_voter(status_.configuration, self()) && inbox_.frames.empty())) return;
+    // An idle standby has nothing to respond to, and an idle voter only every second heartbeat.
+    const bool may_be_idle =
+        !is_voter(status_.configuration, self()) || silent < 3 * nanos(options_.raft.heartbeat);
+    if (is_dormant() || (may_be_idle && inbox_.frames.empty())) return;
     for (const RaftMember& member : status_.configuration)
         if (member.role == RaftRole::kVoter && member.id != self()) send(member.id, {});
 }

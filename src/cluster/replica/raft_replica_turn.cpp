@@ -31,10 +31,9 @@ void RaftReplica::tick() {
     RaftUpdate update = core_->tick();
     std::vector<RaftMessage> responses;
     const std::int64_t now = runtime_.clock.monotonic_nanos();
-    // The standbys of a commit group are about to be promoted or removed.
-    if (group() == kSystemGroup && core_->leads())
-        responses =
-            standbys_.withhold(update.messages, core_->status(), machine_.applied().index, now);
+    if (core_->leads())
+        responses = idle_heartbeats_.withhold(update.messages, core_->status(),
+                                              machine_.applied().index, now);
     take(std::move(update));
     if (responses.empty()) return;
     for (RaftMessage& response : responses) take(core_->receive(std::move(response)));

@@ -1,4 +1,4 @@
-#include "cluster/replica/standby_heartbeats.h"
+#include "cluster/replica/idle_heartbeats.h"
 
 #include <doctest/doctest.h>
 
@@ -6,10 +6,10 @@ namespace aerolith {
 namespace {
 
 /// Node 1 leads in term 7, node 2 votes, and node 3 is a standby. The log ends at index 20.
-struct StandbyFixture {
+struct HeartbeatFixture {
     static constexpr std::int64_t kMilli = 1'000'000;
 
-    StandbyFixture() {
+    HeartbeatFixture() {
         status.last_index = 20;
         status.configuration = {
             {1, RaftRole::kVoter}, {2, RaftRole::kVoter}, {3, RaftRole::kStandby}};
@@ -26,15 +26,22 @@ struct StandbyFixture {
     }
 
     RaftStatus status;
-    StandbyHeartbeats heartbeats{100};
+    IdleHeartbeats heartbeats{100};
 };
 
-TEST_CASE_FIXTURE(StandbyFixture, "only a standby that is up to date gets fewer heartbeats") {
-    for (const RaftNode node : {2, 3}) {
-        CHECK(sends(node, 1000));
-        respond(node, 1000);
-    }
-    CHECK(sends(2, 1100));
+TEST_CASE_FIXTURE(HeartbeatFixture, "an idle voter gets every second heartbeat while it responds") {
+    CHECK(sends(2, 1000));
+    respond(2, 1000);
+    CHECK(!sends(2, 1100));
+    CHECK(sends(2, 1200));
+    CHECK(sends(2, 1300));
+    respond(2, 1300);
+    CHECK(sends(2, 1400));
+}
+
+TEST_CASE_FIXTURE(HeartbeatFixture, "a standby that is up to date gets every fifth heartbeat") {
+    CHECK(sends(3, 1000));
+    respond(3, 1000);
     CHECK(!sends(3, 1100));
     CHECK(!sends(3, 1400));
     CHECK(sends(3, 1500));
@@ -54,7 +61,7 @@ TEST_CASE_FIXTURE(StandbyFixture, "only a standby that is up to date gets fewer 
     CHECK(sends(3, 1800));
 }
 
-TEST_CASE_FIXTURE(StandbyFixture, "a standby gets heartbeats until it can apply the whole log") {
+TEST_CASE_FIXTURE(HeartbeatFixture, "a standby gets heartbeats until it can apply the whole log") {
     CHECK(sends(3, 900, 19));
     respond(3, 900);
     CHECK(sends(3, 1000));

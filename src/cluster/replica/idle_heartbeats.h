@@ -7,16 +7,16 @@
 
 namespace aerolith {
 
-/// Thins out a leader's heartbeats to the standbys that have applied the whole log. They neither vote nor extend the
-/// lease, and without this the leader's idle traffic would grow with the cluster. The core still needs a response to
-/// each heartbeat, or it stops streaming entries. It gets a copy of the last one, as from a network that duplicates
-/// messages. Times are monotonic nanoseconds. Not thread-safe.
-class StandbyHeartbeats {
+/// Thins out a leader's heartbeats to the members that have applied the whole log. A voter gets every second one, which
+/// keeps the lease valid. The standbys of the system group get fewer still, so that the leader's idle traffic does not
+/// grow with the cluster. The core still needs a response to each heartbeat, or it stops streaming entries. It gets a
+/// copy of the last one, as from a network that duplicates messages. Times are monotonic nanoseconds. Not thread-safe.
+class IdleHeartbeats {
   public:
-    explicit StandbyHeartbeats(RaftMillis heartbeat) : heartbeat_(nanos(heartbeat)) {}
+    explicit IdleHeartbeats(RaftMillis heartbeat) : heartbeat_(nanos(heartbeat)) {}
 
     /// Returns the longest time between two heartbeats to a standby of a group with these members.
-    std::int64_t interval(const RaftConfiguration& members) const;
+    std::int64_t standby_interval(const RaftConfiguration& members) const;
 
     /// Removes the heartbeats that are not due from `messages`, and returns the responses to pass to the core instead.
     /// `applied` is the leader's applied index.
@@ -28,7 +28,7 @@ class StandbyHeartbeats {
     void invalidate(RaftNode node) { rounds_.erase(node); }
 
   private:
-    /// The heartbeats that tell one standby that the log is committed up to its end at `index`.
+    /// The heartbeats that tell one member that the log is committed up to its end at `index`.
     struct Round {
         RaftTerm term = 0;
         RaftIndex index = 0;
