@@ -41,6 +41,20 @@ def test_follower_reads_obey_the_maximum_staleness(cluster):
         equal(reader.fetchall(), [(value,)])
 
 
+def test_a_table_that_is_only_read_spreads_too(cluster):
+    cluster.sql("DROP TABLE item", "CREATE TABLE item (id int PRIMARY KEY)", "INSERT INTO item SELECT generate_series(1, 20)")
+    cluster.wait_for(PLACES, [(3, True)])
+    stores = cluster.value("SELECT array_agg(node) FROM aerolith.row_places WHERE relation = 'item'::regclass")
+    reader = next(node for number, node in enumerate(cluster.nodes, 1) if number not in stores)
+
+    def has_spread():
+        reader.sql("SET enable_seqscan = off", *(f"SELECT FROM item WHERE id = {key}" for key in range(1, 21)))
+        time.sleep(0.1)  # limits the load
+        return cluster.sql(PLACES) == [(6, True)]
+
+    wait_until(has_spread, "a split and a move")
+
+
 def test_many_small_tables_spread_by_size(cluster):
     cluster.sql("DROP TABLE item", """DO $$ BEGIN FOR i IN 1..40 LOOP
         EXECUTE format('CREATE TABLE small%s AS SELECT n, md5(random()::text) FROM generate_series(1, 1500) n', i);

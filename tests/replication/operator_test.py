@@ -69,8 +69,8 @@ class Operator:
             wait_until(node.answers, "the new node")
             self.members[len(self.cluster.nodes)] = node
 
-    def decommission(self):
-        number = self.random.choice(list(self.members))
+    def decommission(self, number=None):
+        number = number or self.random.choice(list(self.members))
         while "Repeat the command" in (output := self.command("decommission", "--node", number)):
             pass
         if "delete its data directory" in output:
@@ -84,14 +84,33 @@ class Operator:
             self.members[number].stop()
             self.await_absence(number)
 
+    def tolerance(self):
+        found = re.search(r"stays available if no more than (\d+)", self.command("status"))
+        return int(found[1]) if found else 0
+
+    def kill(self, count):
+        victims = self.random.sample(self.running(), count)
+        print("  kill", victims, flush=True)
+        for number in victims:
+            self.members[number].kill()
+        for number in victims:
+            self.await_absence(number)
+        return victims
+
     def crash(self):
-        if tolerance := re.search(r"stays available if no more than (\d+)", self.command("status")):
-            victims = self.random.sample(self.running(), int(tolerance[1]))
-            print("  kill", victims, flush=True)
-            for number in victims:
-                self.members[number].kill()
-            for number in victims:
-                self.await_absence(number)
+        self.kill(self.tolerance())
+
+    def outage(self):
+        """Two nodes fail, which can stop a group. The operator tries to remove one, and then the other loses its disk."""
+        if len(self.running()) < max(len(self.members), 5) or not self.tolerance():
+            return
+        intact, lost = self.kill(2)
+        self.decommission(intact)
+        if not self.members[lost].process:
+            print("  lose", lost, flush=True)
+            shutil.rmtree(self.members.pop(lost).data)
+            self.start()
+            wait_until(lambda: "has left the cluster" in self.command("decommission", "--node", lost), f"the removal of {lost}")
 
     def start(self):
         for node in self.members.values():
@@ -130,7 +149,7 @@ def test_an_obedient_operator_loses_nothing(cluster):
     writer = threading.Thread(target=operator.write, daemon=True)
     writer.start()
     actions = [operator.add, operator.add, operator.decommission, operator.decommission, operator.stop, operator.crash,
-               operator.start]
+               operator.outage, operator.start]
     for step in itertools.takewhile(lambda step: step < STEPS or time.monotonic() < end, itertools.count()):
         action = operator.random.choice(actions)
         print(step, action.__name__, "with", operator.running(), "of", list(operator.members), flush=True)
