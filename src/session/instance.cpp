@@ -10,6 +10,7 @@
 #include "common/fast_paths.h"
 #include "ddl/alter_table/row_copy.h"
 #include "ddl/catalog/catalog_store.h"
+#include "ddl/catalog/used_storages.h"
 #include "functions/registry.h"
 #include "jobs/job_scheduler.h"
 #include "replication/stream/stream_host.h"
@@ -164,7 +165,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     auto parts = std::make_unique<Parts>();
     options.storage.catalog = {
         [catalogs = &parts->catalogs](const auto* keys) { catalogs->begin_change(keys); },
-        [catalogs = &parts->catalogs] { catalogs->end_change(); }};
+        [catalogs = &parts->catalogs] { catalogs->end_change(); }, read_used_storages};
     // Installing a snapshot removes rows. A statement that may have missed rows must not report success: see
     // SessionImpl::check_end().
     options.storage.before_install = [parts = parts.get()] {

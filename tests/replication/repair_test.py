@@ -33,6 +33,10 @@ class DamagedCluster(Cluster):
                       "CREATE TABLE note (id int PRIMARY KEY, topic int, tags int[])",
                       "CREATE INDEX by_topic ON note (topic)", "CREATE INDEX by_tags ON note USING gin (tags)",
                       "ALTER TABLE note SPLIT AT VALUES (1)", "CREATE ROLE plain")
+        self.altered = self.observer.create_database("altered")
+        self.altered.sql("CREATE TABLE rewritten AS SELECT 1 AS id", "CREATE TABLE required (id int PRIMARY KEY, n int)",
+                        "INSERT INTO required VALUES (1, NULL), (2, 2), (3, -3)", "CREATE TABLE keyless AS TABLE required",
+                        "CREATE MATERIALIZED VIEW total WITH (incremental) AS SELECT sum(n) FROM required")
         self.shop.wait_for("""SELECT relation::text, array_agg(consensus_group ORDER BY start_key) FROM aerolith.shards
             WHERE relation IN ('child'::regclass, 'note'::regclass) GROUP BY 1 ORDER BY 1""", [("child", [3, 2]), ("note", [3, 2])])
         self.shop.wait_for("SELECT array_agg(consensus_group) FROM aerolith.relation_groups WHERE relation = 'by_topic'::regclass", [([3],)])
@@ -51,6 +55,8 @@ def test_a_healthy_cluster_is_not_repaired(cluster):
     cluster.shop.fails("42501", "SET ROLE plain", "SELECT aerolith.repair_groups('{9}')")
     cluster.shop.fails("42501", "SET ROLE plain", "SELECT aerolith.check_relation('parent')")
     cluster.shop.fails("22023", "SELECT aerolith.repair_groups('{}')")
+    cluster.shop.fails("54000", "BEGIN", "CREATE TABLE long (id text PRIMARY KEY)",
+                       "ALTER TABLE long SPLIT AT VALUES (repeat('x', 2000))")
 
 
 def test_the_survivor_misses_commits_and_two_nodes_are_lost(cluster):
@@ -60,6 +66,9 @@ def test_the_survivor_misses_commits_and_two_nodes_are_lost(cluster):
     cluster.observer.wait_for(f"SELECT connected FROM aerolith.nodes WHERE node = {cluster.survivor}", False)
     assert "loses no rows" in repair(cluster.observer, cluster.survivor, status=1)
     cluster.insert(101, 110)
+    cluster.altered.sql("ALTER TABLE rewritten ALTER id TYPE bigint", "UPDATE required SET n = id", "UPDATE keyless SET n = id",
+                        "ALTER TABLE required ALTER n SET NOT NULL, ADD CHECK (n > 0)", "ALTER TABLE keyless ADD CHECK (n > 0)",
+                        "ALTER DATABASE altered SET role = plain", "ALTER DATABASE altered SET default_transaction_read_only = on")
     for number in cluster.lost:
         cluster.nodes[number - 1].kill()
     survivor.start(wait=False)
@@ -88,8 +97,12 @@ def test_the_repair_reports_what_is_missing(cluster):
     report = repair(cluster.observer, *cluster.lost, status=1)
     print(report)
     for line in ("Database shop", "table parent may lack", "index by_topic was rebuilt", "index by_tags was rebuilt",
-                 "PROBLEM with foreign key child_parent_fkey of public.child", "has left 1 problem"):
+                 "PROBLEM with foreign key child_parent_fkey of public.child", "has left 3 problems",
+                 "table rewritten may lack rows of any age", "The invalid rows are (id) = (1), (3).", "rows are (ctid) = ((",
+                 "view public.total is being recomputed"):
         assert line.replace("table ", "table public.").replace("index ", "index public.") in report, line
+    cluster.altered.sql("SET role = none", "SET default_transaction_read_only = off", "UPDATE required SET n = id",
+                        "DELETE FROM keyless WHERE n < 0")
     equal(cluster.shop.sql("SELECT (SELECT count(*) FROM parent), count(*) FROM child"), [(100, 110)])
     equal(cluster.shop.value("SET enable_seqscan = off", "SELECT count(*) FROM note WHERE topic > 90"), 10)
     cluster.shop.sql("INSERT INTO parent SELECT generate_series(101, 110)")

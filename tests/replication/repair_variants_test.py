@@ -37,6 +37,26 @@ def test_an_empty_group():
     cluster.kill()
 
 
+def test_all_nodes_of_the_group_with_the_spare_indexes():
+    cluster, voters = start(6)
+    cluster.wait_for("SELECT count(*) FROM aerolith.shards WHERE consensus_group = 3", 1)
+    cluster.sql("CREATE TABLE kept AS SELECT 1 AS id", "CREATE TABLE t (id int PRIMARY KEY) WITH (sharding = hash, shards = 2)")
+    lose(cluster, voters[3])
+    leader = cluster.leader()
+    assert "drop the tables" in run(*command(leader, voters[3]), status=1)
+    leader.sql("DROP TABLE t")
+    leader.wait_for("SELECT state FROM aerolith.group_health WHERE consensus_group = 3", "vacant")
+    for node in voters[3]:
+        leader.sql(f"ALTER NODE {node} REMOVE")
+    for _ in range(3):
+        cluster.add_node("--timeout-scale=3")
+    leader.wait_for("""SELECT count(*) FROM aerolith.shards JOIN aerolith.group_health USING (consensus_group)
+        WHERE consensus_group > 3 AND state = 'healthy' AND start_key = '\\x40000000'""", 1)
+    leader.wait_for("SELECT count(*) FROM aerolith.jobs WHERE kind = 'shard move' AND state = 'running'", 0)
+    equal(leader.value("TABLE kept"), 1)
+    cluster.kill()
+
+
 def test_two_groups_while_the_leader_restarts():
     cluster, voters = start(9)
     cluster.sql("CREATE TABLE t (id int PRIMARY KEY) WITH (sharding = 'hash', shards = 3)",

@@ -76,6 +76,7 @@ Result<ClusterHealth> ClusterMembership::health() const {
         if (spec.state == GroupSpec::State::kActive) group.replicas = spec.policy.replicas;
         group.is_vacant = spec.is_vacant;
         observe_voters(group, spec.witness, health, progress);
+        if (group.is_down()) group.leader = 0;  // an announcement may still name one
         health.groups.push_back(std::move(group));
     }
     return health;

@@ -29,11 +29,16 @@ class OwnershipCorrector {
         return std::nullopt;
     }
 
-    /// Gives the group keys whose adoption one of the repaired groups has missed.
-    std::optional<OwnershipCorrection> adopt_unowned_keys(std::uint64_t group) const {
+    SpanSet unowned_keys() const {
         SpanSet unowned;
         unowned.add(data_keys());
-        for (const auto& [other, state] : groups_) unowned.remove(claims_of(other));
+        for (const auto& [group, state] : groups_) unowned.remove(claims_of(group));
+        return unowned;
+    }
+
+    /// Gives the group keys whose adoption one of the repaired groups has missed.
+    std::optional<OwnershipCorrection> adopt_unowned_keys(std::uint64_t group) const {
+        const SpanSet unowned = unowned_keys();
         if (unowned.empty()) return std::nullopt;
         OwnershipCorrection step{group, groups_.at(group), *unowned.begin()};
         step.next.owned.add(step.adopted);
@@ -81,6 +86,10 @@ class OwnershipCorrector {
 };
 
 }  // namespace
+
+SpanSet unowned_keys(const std::map<std::uint64_t, GroupOwnership>& groups) {
+    return OwnershipCorrector(groups, {}).unowned_keys();
+}
 
 // The clocks change last, because they decide between conflicting claims.
 std::optional<OwnershipCorrection> next_ownership_correction(

@@ -12,6 +12,9 @@ struct OwnershipCorrection {
     SpanField erased{};   ///< keys that have a later owner
 };
 
+/// Returns the keys that none of `groups` has or is handing over. `groups` has the states of all running groups at one instant.
+SpanSet unowned_keys(const std::map<std::uint64_t, GroupOwnership>& groups);
+
 /// Returns the next step towards a state in which every key has exactly one owner, or nullopt if that is reached.
 /// `groups` has the states of all running groups at one instant. Only the `repaired` ones change.
 std::optional<OwnershipCorrection> next_ownership_correction(

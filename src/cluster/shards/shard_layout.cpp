@@ -161,6 +161,9 @@ std::vector<std::string> colocated_split_keys(const std::vector<Shard>& shards,
 Result<std::vector<Shard>> place_shards(std::vector<Shard> shards,
                                         std::span<const ShardStart> starts, bool is_automatic,
                                         const std::set<std::uint64_t>& down) {
+    std::vector<ShardStart> shortened(starts.begin(), starts.end());
+    for (ShardStart& start : shortened) start.key = start.key.substr(0, kMaxBoundaryBytes);
+    starts = shortened;
     ShardPlacer placer(std::move(shards), is_automatic, down);
     for (; !starts.empty(); starts = starts.subspan(1)) TRY(placer.place(starts));
     return placer.take();

@@ -26,6 +26,9 @@ struct ShardStart {
 /// in one group costs one handover and one route, however many shards it has.
 inline constexpr std::size_t kMaxRunsPerGroup = 32;
 
+/// Every node keeps the shard map in memory, so a longer boundary is replaced by its prefix.
+inline constexpr std::size_t kMaxBoundaryBytes = 1024;
+
 /// Returns `shards` with `starts` applied in order. Without commit groups, all shards stay in the system group. The
 /// emptiest group is not among those that are `down`, has the fewest shards of the index, and then the fewest overall.
 /// Shards that were automatically split off a shard move with it, unless `is_automatic` marks this change as automatic

@@ -100,5 +100,12 @@ TEST_CASE("what was cut off a shard for its size goes where that goes") {
     CHECK(group_at(shards, third) == 4);
 }
 
+TEST_CASE("a long boundary is replaced by its prefix") {
+    const std::string key = "\1" + std::string(3 * kMaxBoundaryBytes, 'x');
+    const ShardStart start{ShardStart::Group::kNew, key, {}};
+    CHECK(place_shards(one_table(), {&start, 1}, true).value().back().start ==
+          key.substr(0, kMaxBoundaryBytes));
+}
+
 }  // namespace
 }  // namespace aerolith

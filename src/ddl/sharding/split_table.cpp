@@ -25,8 +25,18 @@ Status TableAlteration::split(const std::vector<std::string>& boundaries) {
     // Add a boundary at the end of the table, so that its last shard holds no other table's keys.
     const std::string behind = index_prefix(table_->storage + 1);
     std::vector<ShardStart> starts{{ShardStart::Group::kSame, behind, {}}};
-    for (const std::string& boundary : boundaries)
-        starts.push_back({ShardStart::Group::kNew, boundary, {}});
+    // One entry of the system group's log holds them all, and delays the commits behind it.
+    constexpr std::size_t kMaxBytes = 4u << 20;
+    std::size_t bytes = 0;
+    for (const std::string_view boundary : boundaries) {
+        starts.push_back({ShardStart::Group::kNew, boundary.substr(0, kMaxBoundaryBytes), {}});
+        bytes += starts.back().key.size();
+    }
+    if (bytes > kMaxBytes)
+        return error(SqlState::kProgramLimitExceeded,
+                     "the split points of table \"{}\" take {} bytes, maximum size is {}",
+                     table_->name, bytes, kMaxBytes)
+            .hint("Split the table with several statements.");
     return run_as_job("shard split", table_->name, [&](Job&) {
         return context_.storage().cluster()->transactions().place_shards(starts,
                                                                          context_.cancel_token());
@@ -97,6 +107,12 @@ Result<std::string> TableAlteration::boundary(const ast::ExprList& values) {
                          "SPLIT AT value for column \"{}\" must not be null", column.name)
                 .at(values[i]->location);
         append_key_column({KeyNulls::kNotNull, false}, column.type.oid, false, result.datum(), key);
+        if (key.size() > kMaxBoundaryBytes)
+            return error(SqlState::kProgramLimitExceeded,
+                         "SPLIT AT key requires {} bytes, maximum size is {}", key.size(),
+                         kMaxBoundaryBytes)
+                .hint("Split at a prefix of the value.")
+                .at(values[i]->location);
     }
     return key;
 }

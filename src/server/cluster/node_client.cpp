@@ -25,9 +25,11 @@ Error failure_of(PGconn* connection, const PGresult* result) {
 
 Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
     const std::string port = std::to_string(options.port);
-    // A database's owner can set a search path with objects that would run as this user.
-    const std::string settings = std::string("-c search_path=pg_catalog,pg_temp") +
-                                 (options.reads_locally ? " -c read_from=local" : "");
+    // A database's owner can set a search path with objects that would run as this user, and make any query fail.
+    const std::string settings =
+        std::string("-c search_path=pg_catalog,pg_temp -c role=none -c statement_timeout=0 ") +
+        "-c transaction_timeout=0 -c idle_session_timeout=0 -c default_transaction_deferrable=off" +
+        (options.reads_locally ? " -c read_from=local" : "");
     const char* const names[] = {
         "host",    "port", "user", "dbname", "application_name", "connect_timeout",
         "options", nullptr};
@@ -36,7 +38,12 @@ Result<NodeClient> NodeClient::connect(const NodeClientOptions& options) {
         "aerolith cluster",   "15",         settings.c_str(),     nullptr};
     NodeClient client(PQconnectdbParams(names, values, 0));
     PGconn* connection = client.connection_.get();
-    if (PQstatus(connection) == CONNECTION_OK) return client;
+    if (PQstatus(connection) == CONNECTION_OK) {
+        TRY(
+            client.query("SELECT set_config(name, boot_val, false) FROM pg_settings "
+                         "WHERE source = 'database' AND context = 'user'"));
+        return client;
+    }
     return Error(SqlState::kConnectionFailure, without_line_end(PQerrorMessage(connection)))
         .hint(
             "Pass the node's client address and port with --host and --port. If a password is "

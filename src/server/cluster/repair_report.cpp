@@ -24,6 +24,8 @@ constexpr const char* kForeignKeysQuery = R"(
     WHERE contype = 'f' AND convalidated AND relkind = 'r' AND EXISTS (
         SELECT FROM affected WHERE id IN (conrelid, confrelid) OR confrelid IN (SELECT pg_partition_ancestors(id)))
     ORDER BY 1, 2)";
+constexpr const char* kViewsQuery =
+    "SELECT view FROM aerolith.incremental_views WHERE EXISTS (SELECT FROM affected) ORDER BY 1";
 
 /// Reports the effects of a repair on one database.
 class DatabaseCheck {
@@ -33,11 +35,16 @@ class DatabaseCheck {
 
     /// Returns the number of problems that the operator has to solve.
     Result<std::size_t> run() {
+        // A prepared transaction keeps its locks until the operator ends it.
+        TRY(client_.query("SET lock_timeout = '10s'"));
         for (const auto& row : TRY(list(kTablesQuery))) report_table(row[0], row[1] == "t", row[2]);
         for (const auto& row : TRY(list(kIndexesQuery))) check_index(row[0], row[1] == "t");
         for (const auto& row : TRY(list(kForeignKeysQuery)))
             passes("SELECT aerolith.check_foreign_key($1, $2)", row,
                    fmt::format("foreign key {} of {}", row[1], row[0]));
+        for (const auto& row : TRY(list(kViewsQuery)))
+            if (passes("REFRESH MATERIALIZED VIEW " + row[0], {}, "view " + row[0]))
+                print(fmt::format("incremental view {} is being recomputed", row[0]));
         return problems_;
     }
 
@@ -58,8 +65,9 @@ class DatabaseCheck {
         if (checked.ok()) return true;
         ++problems_;
         print(fmt::format("PROBLEM with {}: {}", object, checked.error().message()));
-        if (const std::string& detail = checked.error().diagnostic().detail; !detail.empty())
-            print("  " + detail);
+        const Diagnostic& diagnostic = checked.error().diagnostic();
+        for (const std::string& line : {diagnostic.detail, diagnostic.hint})
+            if (!line.empty()) print("  " + line);
         return false;
     }
 
@@ -67,7 +75,7 @@ class DatabaseCheck {
                       const std::string& complete_through) {
         if (has_lost_ranges)
             print(fmt::format(
-                "table {} may lack rows of any age, which had just moved to the lost nodes",
+                "table {} may lack rows of any age, which had just been moved or rewritten",
                 table));
         else if (complete_through.empty())
             print(fmt::format(
@@ -122,7 +130,9 @@ Status repair_cluster(const NodeClientOptions& options, const std::vector<std::u
     if (problems == 0) return {};
     return error(SqlState::kDataCorrupted, "the repair has left {} problem{}", problems,
                  problems == 1 ? "" : "s")
-        .hint("Correct or delete the rows that are named above, and repeat the command.");
+        .hint(
+            "Correct or delete the rows that are named above. After a lock timeout, end the "
+            "transactions that pg_locks and pg_prepared_xacts show. Then repeat the command.");
 }
 
 }  // namespace aerolith

@@ -1,11 +1,16 @@
 // Verifies indexes and foreign keys, for the amcheck extension and after a repair. For a B-tree index, it compares
 // order-independent checksums of the stored and the expected entries, and so needs neither a sort nor memory.
+#include <fmt/ranges.h>
+
+#include "catalog/system_columns.h"
 #include "catalog/toast_tables.h"
 #include "ddl/access/scoped_role_switch.h"
+#include "ddl/alter_table/altered_rows.h"
 #include "ddl/alter_table/table_rewrite.h"
 #include "ddl/tables/referencing.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/rows/index_writer.h"
+#include "executor/rows/table_writer.h"
 #include "session/backend/backend.h"
 #include "session/catalog_functions/list.h"
 #include "types/type_parts.h"
@@ -107,12 +112,96 @@ Result<RelationPtr> table_to_check(Oid oid, Backend& session) {
                  session.eval().relation_name(oid));
 }
 
+/// Finds the rows of a table that lack a large value, or violate a NOT NULL or CHECK constraint.
+class RowVerifier {
+  public:
+    RowVerifier(RelationPtr table, Backend& session)
+        : table_(std::move(table)), format_(table_), session_(session), newest_(session) {}
+
+    /// Returns the error of the first such row, with the keys of the first few.
+    Status run() {
+        RelationDescriptor unconstrained = *table_;
+        unconstrained.constraints.clear();
+        for (ColumnDescriptor& column : unconstrained.columns) column.not_null = false;
+        rules_ = TRY(
+            AlteredRows::make(std::make_shared<const RelationDescriptor>(std::move(unconstrained)),
+                              table_, {}, session_));
+        const auto cursor = TRY(session_.transaction().scan(
+            newest_.snapshot(), KeySpan::of_prefix(index_prefix(table_->storage))));
+        KeyValueBatch batch;
+        do {
+            TRY(session_.eval().check_interrupts());
+            TRY(cursor->next(batch, kVectorSize));
+            if (!batch.empty() && !verify(batch).ok()) TRY(find_invalid_rows(batch));
+        } while (!batch.empty() && keys_.size() < kMaxNamed);
+        if (!failure_) return {};
+        std::vector<std::string> names;
+        for (const std::int16_t column : table_->key_columns)
+            names.push_back(table_->column(column).name);
+        if (names.empty()) names.emplace_back("ctid");
+        return std::move(*failure_)
+            .detail(fmt::format("The invalid rows {} ({}) = {}.",
+                                keys_.size() < kMaxNamed ? "are" : "include",
+                                fmt::join(names, ", "), fmt::join(keys_, ", ")))
+            .hint(
+                "Update or delete these rows. If a large value is missing, first drop the "
+                "incremental views and disable the triggers that read it.");
+    }
+
+  private:
+    static constexpr std::size_t kMaxNamed = 100;
+
+    Status verify(const KeyValueBatch& rows) {
+        return decode_live(
+            format_, rows, newest_.snapshot(), session_.transaction(),
+            [&](const Chunk& chunk, const std::string_view*) { return rules_->check(chunk); });
+    }
+
+    Status find_invalid_rows(const KeyValueBatch& batch) {
+        for (std::size_t i = 0; i < batch.size() && keys_.size() < kMaxNamed; ++i) {
+            KeyValueBatch row;
+            row.add(batch.key(i), batch.value(i));
+            row.finish();
+            Status verified = verify(row);
+            if (verified.ok()) continue;
+            const SqlState state = verified.error().state();
+            if (state != SqlState::kDataCorrupted && state != SqlState::kNotNullViolation &&
+                state != SqlState::kCheckViolation)
+                return verified;
+            if (!failure_) failure_.emplace(verified.take_error());
+            keys_.push_back(TRY(key_of(row)));
+        }
+        return {};
+    }
+
+    Result<std::string> key_of(const KeyValueBatch& row) {
+        std::vector<std::int16_t> columns = table_->key_columns;
+        std::vector<Type> types;
+        for (const std::int16_t column : columns) types.push_back(table_->column(column).type);
+        if (columns.empty()) {
+            columns = {kCtidColumn};
+            types = {{type_oid::kTid}};
+        }
+        Chunk key;
+        TRY(format_.decode(row.keys(), row.values(), 1, columns, types, key));
+        return failing_row(key, 0, session_.eval().format());
+    }
+
+    const RelationPtr table_;
+    const TableFormat format_;
+    Backend& session_;
+    const LatestRowsSnapshot newest_;
+    std::unique_ptr<AlteredRows> rules_;
+    std::optional<Error> failure_;
+    std::vector<std::string> keys_;
+};
+
 Result<Value> check_relation(Backend& session, const std::vector<Value>& arguments) {
     if (!session.catalog().relation(oid_at(arguments, 0)))
         return bt_index_check(session, arguments);
     const RelationPtr table = TRY(table_to_check(oid_at(arguments, 0), session));
     const ScopedRoleSwitch owner(table->owner, session);
-    TRY(scan_rows(table, session, [](const Chunk&, const std::string_view*) { return Status(); }));
+    TRY(RowVerifier(table, session).run());
     return Value::of<std::string_view>({type_oid::kVoid}, "");
 }
 

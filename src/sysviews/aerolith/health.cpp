@@ -2,6 +2,7 @@
 
 #include "cluster/commands/set_group_repairs.h"
 #include "cluster/health/cluster_health.h"
+#include "session/backend/backend.h"
 #include "session/system_view_context.h"
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
@@ -82,6 +83,16 @@ Status produce_relation_groups(SystemViewContext& context, const VirtualTable::E
     return {};
 }
 
+/// A rewrite stores all rows again, so old rows are lost with its commit.
+static Result<bool> may_be_rewritten_after(Oid oid, Timestamp since, SystemViewContext& context) {
+    const RelationPtr table = context.session.catalog().relation(oid);
+    if (!table || table->storage == oid) return false;
+    const std::string key = CatalogStore(context.backend.transaction(), context.session.database())
+                                .descriptor_key(ObjectClass::kRelation, oid);
+    RowBuffer descriptor;
+    return TRY(context.session.storage().store().latest(key, descriptor)).commit > since;
+}
+
 Status produce_repaired_relations(SystemViewContext& context, const VirtualTable::Emit& emit) {
     RowBuilder row("aerolith", "repaired_relations", emit);
     const std::map<std::string, Oid> relations = relations_and_ledgers_by_prefix(context.session);
@@ -90,7 +101,9 @@ Status produce_repaired_relations(SystemViewContext& context, const VirtualTable
         for (const auto& [prefix, relation] : relations) {
             const KeySpan keys = KeySpan::of_prefix(prefix);
             if (repair.keys.first_within(keys))
-                has_lost_ranges[relation] |= repair.missing_keys.first_within(keys).has_value();
+                has_lost_ranges[relation] |=
+                    repair.missing_keys.first_within(keys) ||
+                    TRY(may_be_rewritten_after(relation, repair.complete_through, context));
         }
         for (const auto& [relation, is_lost] : has_lost_ranges) {
             if (repair.complete_through != Timestamp())

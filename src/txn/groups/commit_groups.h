@@ -36,6 +36,7 @@ struct CommitGroupsHost {
     std::uint64_t shard_writes = 0;  ///< see ClusterTransactionsOptions
     CommitManager* byzantine =
         nullptr;  ///< replaces `commits` in byzantine mode, and is otherwise nullptr
+    CatalogHooks catalog{};
 
     CommitManager& system_commits() const { return byzantine ? *byzantine : commits; }
     /// Returns a timestamp that includes every acknowledged commit, and is visible on this node.

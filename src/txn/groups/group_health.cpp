@@ -2,8 +2,10 @@
 
 #include "cluster/commands/set_group_repairs.h"
 #include "cluster/raft/raft_configuration.h"
+#include "cluster/shards/ownership_repair.h"
 #include "txn/cleanup/dropped_indexes.h"
 #include "txn/groups/commit_groups.h"
+#include "txn/groups/group_repair.h"
 
 namespace aerolith {
 
@@ -86,11 +88,24 @@ Result<std::set<GroupId>> find_down_groups(const CommitGroupsHost& host) {
     return down;
 }
 
-Result<bool> has_keys_in_use(MvccStore& store, const GroupPlacement& placement, GroupId group) {
-    const SpanSet purged = TRY(read_purged_keys(store));
+// Tables from before the activation of the groups have no rules, and those that are being created no catalog rows.
+Result<SpanSet> read_unused_keys(const CommitGroupsHost& host, const GroupPlacement& placement) {
+    SpanSet unused = TRY(read_purged_keys(host.store));
+    if (host.byzantine || !host.catalog.used_indexes) return unused;
+    std::set<std::uint32_t> used = TRY(host.catalog.used_indexes(host.store));
+    used.insert(placement.dropped.begin(), placement.dropped.end());
+    for (const auto& [index, rule] : placement.rules) used.insert(index);
+    SpanSet gaps;
+    gaps.add(data_keys());
+    for (const std::uint32_t index : used) gaps.remove(keys_of_index(index));
+    unused.add_all(gaps);
+    return unused;
+}
+
+bool has_keys_in_use(const GroupPlacement& placement, GroupId group, const SpanSet& unused) {
     const ShardAssignment assignment(placement);
     return std::ranges::any_of(assignment.slices(), [&](const ShardAssignment::Slice& slice) {
-        return slice.group == group && !purged.covers(slice.keys);
+        return slice.group == group && !unused.covers(slice.keys);
     });
 }
 
@@ -103,6 +118,28 @@ static void adopt_purged_keys(CommitGroups& groups, GroupId lost, const KeySpan&
     request.clock.raise(lost, groups.host().system.visible().value);
     request.rows.span = {keys};
     (void)groups.client().call_all(requests, cancel);  // the next survey retries
+}
+
+/// Gives the first group the keys of lost groups. They can get rows later, and so must never have two
+/// owners. Dropped indexes wait for their purge, or UNDROP would find them empty.
+static Status adopt_orphaned_keys(CommitGroups& groups, const GroupPlacement& placement,
+                                  CancelToken& cancel) {
+    for (;;) {
+        const std::uint64_t handovers = groups.host().system.visible().value;
+        const auto states = TRY(collect_ownership(groups, placement.directory, cancel));
+        SpanSet orphaned = unowned_keys(states);
+        for (const std::uint32_t index : placement.dropped) orphaned.remove(keys_of_index(index));
+        if (orphaned.empty()) return {};
+        const GroupOwnership& first = states.at(kFirstCommitGroup);
+        CorrectOwnership request{{first}, {first}, *orphaned.begin(), {}};
+        request.next.state.owned.add(request.adopted);
+        for (GroupId group = kFirstCommitGroup; placement.directory.find(group); ++group)
+            if (placement.directory.is_lost(group))
+                request.next.state.clock.raise(group, handovers);
+        auto answers =
+            groups.client().call_all<CorrectOwnership>({{kFirstCommitGroup, request}}, cancel);
+        if (!TRY(std::move(answers.at(kFirstCommitGroup)))) return {};
+    }
 }
 
 Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement& placement,
@@ -144,23 +181,29 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
                                 [&](RaftNode node) { return repair.lost.contains(node); }))
             reviving.insert(repair.group);
     GroupId lost = 0;
+    SpanSet unused = purged;
+    if (!unclaimed.empty()) unused = TRY(read_unused_keys(groups.host(), placement));
+    dropped.add_all(unused);
     for (GroupId group = kFirstCommitGroup + 1; directory.find(group); ++group) {
         GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
         if (spec.has_ended()) {
             if (spec.state == State::kLost) lost = group;
             ++settled;
         } else if (spec.is_down) {
-            spec.is_vacant = are_dropped(unclaimed) &&
-                             !TRY(has_keys_in_use(groups.host().store, placement, group));
+            spec.is_vacant = are_dropped(unclaimed) && !has_keys_in_use(placement, group, unused);
             if (spec.is_vacant && !has_majority_among(spec.voters, nodes) &&
                 !reviving.contains(group))
                 spec.state = State::kLost;
         }
     }
-    if (lost != 0 && settled == directory.groups.size())
-        for (const KeySpan& span : unclaimed)
-            if (const auto keys = purged.first_within(span))
-                adopt_purged_keys(groups, lost, *keys, cancel);
+    if (lost == 0 || settled < directory.groups.size() || unclaimed.empty()) return directory;
+    if (!groups.host().byzantine) {
+        (void)adopt_orphaned_keys(groups, placement, cancel);  // the next survey retries
+        return directory;
+    }
+    for (const KeySpan& span : unclaimed)
+        if (const auto keys = purged.first_within(span))
+            adopt_purged_keys(groups, lost, *keys, cancel);
     return directory;
 }
 

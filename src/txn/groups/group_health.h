@@ -17,9 +17,12 @@ std::set<std::uint64_t> groups_with_local_rows(const CommitGroupsHost& host);
 /// Returns the keys of the indexes whose rows have been purged.
 Result<SpanSet> read_purged_keys(MvccStore& store);
 
-/// Returns whether the shard map gives the group any keys other than those of dropped or purged indexes.
-Result<bool> has_keys_in_use(MvccStore& store, const GroupPlacement& placement,
-                             std::uint64_t group);
+/// Returns the keys that are neither those of an index in use, nor of a dropped one that is not purged yet. In byzantine
+/// mode, these are only the keys of purged indexes, because the other nodes must be able to verify their adoption.
+Result<SpanSet> read_unused_keys(const CommitGroupsHost& host, const GroupPlacement& placement);
+
+/// Returns whether the shard map gives the group any keys other than `unused` and those of dropped indexes.
+bool has_keys_in_use(const GroupPlacement& placement, std::uint64_t group, const SpanSet& unused);
 
 /// Returns ascending spans that cover all changes of `keys` after `since`. If a group is down, they omit the indexes that
 /// were dropped by then, and each index that was dropped later is a span of its own.
@@ -34,7 +37,7 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
 Result<std::set<std::uint64_t>> find_down_groups(const CommitGroupsHost& host);
 
 /// Asks the groups for their keys, and returns the directory with the groups that are now idle, vacant or lost. Gives
-/// the purged keys of lost groups to the first group.
+/// the unused keys of lost groups to the first group.
 Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement& placement,
                                      const std::set<RaftNode>& nodes, CancelToken& cancel);
 

@@ -145,7 +145,8 @@ Result<std::string> CommitGroups::serve_repair(GroupMessage kind, GroupId group,
     }
     std::shared_ptr<GroupLeader> own;
     if (repair && replica->leadership().term >= repair->term) own = leader_in_repair(group);
-    if (!repair && kind == ReadOwnership::kKind) own = leader(group);
+    if (!repair && (kind == ReadOwnership::kKind || group == kFirstCommitGroup))
+        own = leader(group);
     if (!own) return no_leader_error();
     if (kind == ReadOwnership::kKind)
         return encode_group_fields(TRY(own->serve(ReadOwnership(), cancel)));

@@ -134,7 +134,7 @@ class RepairPlanner {
         if (group == kFirstCommitGroup)
             return refusal(reason).hint(
                 "Start one of its nodes, or restore a backup into a new cluster.");
-        if (TRY(has_keys_in_use(host_.store, placement_, group)))
+        if (has_keys_in_use(placement_, group, TRY(read_unused_keys(host_, placement_))))
             return refusal(reason).hint(
                 "Start one of its nodes, or drop the tables that aerolith.relation_groups lists "
                 "for this group.");

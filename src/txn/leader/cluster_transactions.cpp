@@ -77,7 +77,8 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                              commits_,
                              *options.map,
                              shard_writes_or(options, kGroupShardWrites),
-                             byzantine_.get()},
+                             byzantine_.get(),
+                             options.catalog},
             options.commit_groups, std::move(options.on_activation));
         follow_activation();
     }

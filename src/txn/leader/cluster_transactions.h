@@ -39,6 +39,7 @@ struct ClusterTransactionsOptions {
     /// If not 0, activates commit groups at once, and keeps at least this many.
     std::uint32_t commit_groups = 0;
     FindReplica find_replica;  ///< required with commit groups
+    CatalogHooks catalog;
     GroupGuard disabled_guard = GroupGuard::kNone;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
     /// Called once, when this node starts to use commit groups; it must pass them to NodeRows. If it is empty,

@@ -258,6 +258,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
         if (options_.report) options_.report(Severity::kLog, "commit groups are active");
     };
     transactions.find_replica = [this](std::uint64_t group) { return groups_->find(group); };
+    transactions.catalog = options_.catalog;
     transactions.spill = options_.spill;
     if (configuration_.replication.mode == ReplicationMode::kByzantine)
         transactions.byzantine = &replica();
