@@ -125,7 +125,7 @@ def test_slow_queries(node):
                   RETURN true; END$$""", "CREATE POLICY gate ON shared AS RESTRICTIVE USING (gate(id))")
     holder = node.connect()
     slow = [Watch(node.client(token=member_token(f"slow{n}")), "shared") for n in range(4)]
-    waiting = "SELECT least(count(*), 4) FROM pg_locks WHERE NOT granted"
+    waiting = "SELECT count(*) FROM pg_locks WHERE NOT granted"
     holder.cursor().execute("SELECT pg_advisory_lock(1)")
     node.sql(insert("shared", "a", owner="all"))
     node.wait_for(waiting, 4)

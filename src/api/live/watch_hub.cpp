@@ -232,6 +232,7 @@ WatchHub::Demands WatchHub::demands_of(const Group& group, bool is_lagging,
     const std::int64_t now = system_clock().monotonic_nanos();
     Demands demands;
     for (const auto& watcher : group.watchers) {
+        if (group.in_service.contains(watcher.get())) continue;
         const std::optional<Watcher::Demand> demand = watcher->demand(now);
         if (!demand || (demand->position < extent.start) != is_lagging) continue;
         if (demand->is_progress_due || demand->position < extent.newest)
@@ -248,6 +249,7 @@ void WatchHub::run_lane(LaneKey key) {
         const std::shared_ptr<Group> group = std::move(lane.queue.front());
         lane.queue.pop_front();
         Demands demands = demands_of(*group, key.is_lagging, SIZE_MAX);
+        for (const auto& [position, watcher] : demands) group->in_service.insert(watcher.get());
         lock.unlock();
         std::ranges::sort(demands, {}, &Demands::value_type::first);
         for (std::span rest(demands); !rest.empty();) {
@@ -260,6 +262,7 @@ void WatchHub::run_lane(LaneKey key) {
             if (Fiber::current()->slice_used()) Fiber::current()->yield();
         }
         lock.lock();
+        for (const auto& [position, watcher] : demands) group->in_service.erase(watcher.get());
         group->is_scheduled[key.is_lagging] = false;
         notify();
     }

@@ -27,6 +27,8 @@ class WatchHub : public std::enable_shared_from_this<WatchHub> {
         WatchQuery query;
         Oid role = kInvalidOid;
         std::set<std::shared_ptr<Watcher>> watchers = {};
+        /// The watchers that a lane is serving. One that starts to lag meanwhile must not occupy a second lane.
+        std::set<const Watcher*> in_service = {};
         bool is_scheduled[2] = {};  // by LaneKey::is_lagging
         Deadline slow_until{0};
     };
