@@ -24,6 +24,8 @@ struct StatementUse {
     mutable std::atomic<WaitEvent> wait_event{WaitEvent::kNone};
     /// The pg_database.encoding of the statement's database; UTF8 by default. Set before the statement starts workers.
     mutable std::uint8_t encoding = 6;
+    /// How often the session has waited for replies of other nodes. Requests that are sent together count once.
+    mutable std::atomic<std::uint64_t> round_trips{0};
 };
 
 /// Accounts a fiber's allocations to a statement, and aborts the statement at an allocation if it has been cancelled or
@@ -108,6 +110,12 @@ class StatementMeter {
     std::int64_t fails_every_ = 0;  // in bytes; see fail_every()
     std::uint64_t random_ = 88172645463325252;
 };
+
+/// Returns StatementUse::round_trips of the running statement, or 0 if there is none.
+inline std::uint64_t session_round_trips() {
+    const StatementUse* use = StatementMeter::running_use();
+    return use ? use->round_trips.load(std::memory_order_relaxed) : 0;
+}
 
 /// Returns the 53200 error for a failed request of `size` bytes.
 Error out_of_memory(std::size_t size);

@@ -65,7 +65,6 @@ class FragmentService;
 class HashJoinTable;
 class PartitionSource;
 class PendingListMerger;
-class PrefetchedRows;
 class RuntimeFilter;
 class TransactionCounts;
 class VectorCache;
@@ -175,7 +174,9 @@ struct WorkerState {
     const KeySpan* scan_range = nullptr;
     /// In a parallel worker: the number of its current scan range or join partition.
     std::size_t partition = 0;
-    const PrefetchedRows* prefetched = nullptr;  // rows a join has fetched for its inner side
+    ReadBatcher batcher;  // see ExecContext::reads()
+    /// Set in the dry run of a CorrelatedLoop: the batcher of the tree that the loop belongs to.
+    ReadBatcher* dry_run_for = nullptr;
     /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets
     /// `needs_slices` and fails. The caller then evaluates it again on fewer rows.
     bool takes_slices = false;
@@ -195,6 +196,10 @@ struct ExecContext {
     ExecSettings settings;
     StatementState statement;
     WorkerState worker;
+
+    /// Returns the batcher to pass to the transaction for reads at `snapshot`.
+    ReadBatcher& reads() { return worker.dry_run_for ? *worker.dry_run_for : worker.batcher; }
+    bool is_dry_run() const { return worker.dry_run_for != nullptr; }
 
     /// Sets the extra lines that EXPLAIN ANALYZE prints for `node`. REQUIRES: `worker.statistics` is not null.
     void note(const PhysicalNode& node, std::vector<std::string> lines) {

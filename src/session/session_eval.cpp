@@ -178,7 +178,8 @@ Result<RelationPtr> SessionEval::sequence(Oid oid) {
 
 Result<RelationPtr> SessionEval::locked_sequence(Oid oid) {
     TRY(sequence(oid));
-    TRY(session_.transaction().lock_relation(oid, RelationLockMode::kRowExclusive));
+    const Transaction::RelationToLock lock{oid, RelationLockMode::kRowExclusive};
+    TRY(session_.transaction().hold_relations({&lock, 1}));
     RelationPtr relation = TRY(session_.catalog_state().newest_relation(oid));
     if (!relation)
         return error(SqlState::kUndefinedTable, "relation with OID {} does not exist", oid);

@@ -52,6 +52,7 @@ Result<Snapshot> Transaction::begin_recent_statement() {
 
 Result<Snapshot> Transaction::start_statement(bool recent, std::optional<Timestamp> newest) {
     ++command_;
+    may_miss_commits_ = false;
     if (!snapshot_fixed_) TRY(take_snapshot(recent, newest));
     // Without its locks, a table may have been rewritten, and the new version lacks this transaction's writes.
     if (write_set_) TRY(manager_.locks_.check_not_lost(session_.locks_, session_.cancel_));
@@ -179,48 +180,45 @@ void Transaction::unpin(const Snapshot& snapshot) {
     if (active_) (void)publish_oldest_snapshot();
 }
 
-Status Transaction::prefetch_remote_rows(const Snapshot& snapshot, std::vector<std::string> keys,
-                                         PrefetchedRows& ahead) {
-    if (!keys.empty()) TRY(check_kept(snapshot, keys.front()));
-    return manager_.rows_.prefetch_remote_rows(std::move(keys), snapshot.timestamp, ahead,
-                                               session_.cancel_);
-}
-
 Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, RowBuffer& out,
-                              const PrefetchedRows* ahead) {
+                              ReadBatcher* batcher, std::span<const std::string_view> next_keys) {
     TRY(check_kept(snapshot, key));
-    if (read_spans_) read_spans_->add_key(key);
+    if (read_spans_ && !(batcher && batcher->is_dry_run())) read_spans_->add_key(key);
     if (write_set_) {
         if (const auto own = TRY(write_set_->find(key, snapshot.visible_before, out)))
             return !own->deleted;
     }
-    if (!ahead) ahead = point_row_.get();
-    if (const auto* known = ahead ? ahead->find(key, snapshot.timestamp) : nullptr) {
-        if (known->has_value()) out.assign(**known);
-        return known->has_value();
+    if (point_row_.at == snapshot.timestamp && point_row_.key == key) {
+        if (point_row_.row) out.assign(*point_row_.row);
+        return point_row_.row.has_value();
     }
-    if (const auto* locked = locked_rows_ ? locked_rows_->find(key, snapshot.timestamp) : nullptr;
+    if (const auto* locked = find_locked(key, snapshot.timestamp);
         locked && !basis_ && locked->found && locked->commit <= snapshot.timestamp) {
         if (!locked->deleted) out.assign(locked->row);
         return !locked->deleted;
     }
-    return manager_.rows_.get(key, snapshot.timestamp, out, session_.cancel_);
+    return manager_.rows_.get(key, snapshot.timestamp, out, session_.cancel_, batcher, next_keys);
 }
 
 Result<std::unique_ptr<ScanCursor>> Transaction::scan(const Snapshot& snapshot, KeySpan span,
-                                                      Direction direction) {
+                                                      Direction direction, const ScanHints& hints) {
     TRY(check_kept(snapshot, span.start));
     std::unique_ptr<ScanCursor> cursor =
-        manager_.rows_.scan(span, snapshot.timestamp, direction, session_.cancel_);
+        manager_.rows_.scan(span, snapshot.timestamp, direction, session_.cancel_, hints);
     if (write_set_) {
         cursor = std::make_unique<MergedCursor>(std::move(cursor), *write_set_, span, direction,
                                                 snapshot.visible_before);
     }
-    if (read_spans_) {
+    if (read_spans_ && !(hints.batcher && hints.batcher->is_dry_run())) {
         cursor = std::make_unique<TrackingCursor>(std::move(cursor), *read_spans_, std::move(span),
                                                   direction);
     }
     return cursor;
+}
+
+const PrefetchedVersions::Version* Transaction::find_locked(std::string_view key,
+                                                            Timestamp snapshot) const {
+    return group_locks_ ? group_locks_->rows().find(key, snapshot) : nullptr;
 }
 
 Status Transaction::note_read(const Snapshot& snapshot, const KeySpan& span) {
@@ -277,19 +275,22 @@ void Transaction::end_guarded_reads(bool guarded) {
 }
 
 Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out) {
-    return own_or_committed(
-        key, out, locked_rows_ ? locked_rows_->find(key, LockedRowCache::kForever) : nullptr);
+    return own_or_committed(key, out, find_locked(key, LockedRowCache::kForever));
 }
 
 PrefetchedVersions Transaction::prefetch_latest(std::span<const std::string_view> keys) {
-    return manager_.rows_.prefetch_latest(keys, history_needed(), session_.cancel_);
+    if (!has_commit_groups()) return {};
+    std::vector<std::string_view> unknown;
+    for (const std::string_view key : keys)
+        if (!find_locked(key, LockedRowCache::kForever)) unknown.push_back(key);
+    return manager_.rows_.prefetch_latest(unknown, history_needed(), session_.cancel_);
 }
 
 Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out,
                                           const PrefetchedVersions& prefetched) {
     const PrefetchedVersions::Version* known = prefetched.find(key);
     // A prefetched row can be older than the version that its lock has noted.
-    if (basis_ && known && known->found && !known->deleted) return latest(key, out);
+    if (!known || (basis_ && known->found && !known->deleted)) return latest(key, out);
     return own_or_committed(key, out, known);
 }
 
@@ -325,8 +326,7 @@ Result<LatestVersion> Transaction::follow(const Snapshot& snapshot, std::string_
         return latest(key, out);
     MvccStore::Version committed;
     // The cache has no key that was reused after the transaction's snapshot.
-    if (const auto* locked =
-            locked_rows_ ? locked_rows_->find(key, LockedRowCache::kForever) : nullptr;
+    if (const auto* locked = find_locked(key, LockedRowCache::kForever);
         locked && snapshot.timestamp >= snapshot_.timestamp) {
         committed = {locked->found, locked->deleted, locked->commit};
         out.assign(locked->row);
@@ -377,8 +377,7 @@ Result<bool> Transaction::changed_since(const Snapshot& snapshot, std::string_vi
         version != Timestamp())
         return version > snapshot.timestamp;
     // A key without a version may have been read from a replica whose history begins after `snapshot`.
-    if (const auto* locked = locked_rows_ ? locked_rows_->find(key, snapshot.timestamp) : nullptr;
-        locked && locked->found)
+    if (const auto* locked = find_locked(key, snapshot.timestamp); locked && locked->found)
         return locked->commit > snapshot.timestamp;
     RowBuffer row;
     MvccStore::Version committed =
@@ -496,11 +495,7 @@ void Transaction::rollback_to(SavepointId savepoint) {
     auto mark = find_savepoint(savepoint);
     if (write_set_) write_set_->undo_after(mark->undo_position);
     manager_.locks_.release_after(session_.locks_, mark->lock_position);
-    if (group_locks_) {
-        group_locks_->release_after(mark->group_lock_position);
-        locked_rows_.reset();
-    }
-    if (locked_rows_) locked_rows_->on_release_after(mark->lock_position);
+    if (group_locks_) group_locks_->release_after(mark->group_lock_position);
     if (basis_) basis_->undo_after(mark->basis_position);
     if (change_log_) change_log_->undo_after(mark->changes);
     if (ledger_log_) ledger_log_->undo_after(mark->ledger);
@@ -558,8 +553,7 @@ void Transaction::finish() {
     ledger_log_.reset();
     read_spans_.reset();
     reads_before_.reset();
-    point_row_.reset();
-    locked_rows_.reset();
+    point_row_ = {};
     if (basis_) basis_ = std::make_unique<CommitBasis>();
     memory_.release();
 }

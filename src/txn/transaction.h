@@ -15,6 +15,7 @@
 #include "storage/timestamp.h"
 #include "txn/locks/lock_modes.h"
 #include "txn/rows/prefetched_versions.h"
+#include "txn/rows/read_batcher.h"
 #include "txn/writes/change_log.h"
 #include "txn/writes/sorted_run.h"
 #include "txn/writes/write_memory.h"
@@ -75,7 +76,6 @@ struct LatestVersion {
 class CommitBasis;
 class CommitGroups;
 class GroupLocks;
-class LockedRowCache;
 struct LockName;
 struct PreparedHold;
 struct PreparedTransaction;
@@ -86,7 +86,6 @@ class CommittedRows;
 class TransactionManager;
 class WriteSet;
 class ReadSpans;
-class PrefetchedRows;
 struct SegmentPiece;
 struct SegmentRequest;
 
@@ -131,6 +130,11 @@ class Transaction {
     /// and a snapshot, which may miss recent commits of other rows. With `lock`, also acts as lock_if_unchanged().
     /// REQUIRES: lock_relations_locally() has returned true for this statement.
     Result<Snapshot> begin_point_statement(std::string_view key, std::optional<RowLockMode> lock);
+    /// Like begin_point_statement(), for a statement that reads no row at its snapshot. Sends no message.
+    Result<Snapshot> begin_insert_statement();
+    /// Returns a timestamp that includes all commits acknowledged before the statement began, and all that are visible
+    /// on this node. Contacts the oracle if the statement has not done so.
+    Result<Timestamp> current_timestamp();
     /// Makes the writes so far visible to the rest of the statement, such as a function's next query, like PostgreSQL's
     /// CommandCounterIncrement(). Returns the updated snapshot.
     Snapshot advance_command();
@@ -154,16 +158,15 @@ class Transaction {
     void unpin(const Snapshot& snapshot);
 
     // --- Reads
-    /// Reads the row at `key` in the snapshot into `out`, and returns whether it exists. `ahead` may hold rows
-    /// prefetched by prefetch_remote_rows().
+    /// Reads the row at `key` in the snapshot into `out`, and returns whether it exists. With a `batcher`, a request to
+    /// another node also reads `next_keys`, the keys of the same index that the caller reads next.
     Result<bool> get(const Snapshot& snapshot, std::string_view key, RowBuffer& out,
-                     const PrefetchedRows* ahead = nullptr);
-    /// Prefetches into `ahead`, in one batch, those of `keys` that are stored on other nodes, for later calls of get().
-    Status prefetch_remote_rows(const Snapshot& snapshot, std::vector<std::string> keys,
-                                PrefetchedRows& ahead);
+                     ReadBatcher* batcher = nullptr,
+                     std::span<const std::string_view> next_keys = {});
     /// Returns a cursor over the rows of `span` that are visible in the snapshot, including this transaction's writes.
     Result<std::unique_ptr<ScanCursor>> scan(const Snapshot& snapshot, KeySpan span,
-                                             Direction direction = Direction::kForward);
+                                             Direction direction = Direction::kForward,
+                                             const ScanHints& hints = {});
     /// Records that the committed rows of `span` are read from a cache, for SERIALIZABLE validation. Fails with 72000
     /// like scan().
     Status note_read(const Snapshot& snapshot, const KeySpan& span);
@@ -281,8 +284,8 @@ class Transaction {
     /// Returns whether locks may be managed by another node, so that lock_ahead() saves round trips.
     bool locks_are_remote() const;
     /// Locks, in one batch, rows for which lock_row() is about to be called. Does not wait: it stops at the first row
-    /// that is unavailable. Returns the number of rows locked. It also caches those that are stored on other nodes, for
-    /// get(), latest() and changed_since().
+    /// that is unavailable. Returns the number of rows locked. As with lock_row(), the reply of a commit group includes
+    /// the rows, for get(), latest() and changed_since().
     /// REQUIRES: a lock on an index entry that turns out to exist is rolled back. Such an entry can be deleted by a
     /// transaction that locks only its row.
     std::size_t lock_ahead(std::span<const RowToLock> rows);
@@ -313,6 +316,9 @@ class Transaction {
     /// Like lock_relations(), but sends no message. A result of true also means that this node has applied every
     /// committed change of the catalog. Otherwise nothing is locked. Needs commit groups and READ COMMITTED to succeed.
     Result<bool> lock_relations_locally(std::span<const RelationToLock> relations);
+    /// Like lock_relations(), for a caller that needs a current catalog but no snapshot. Usually sends no message if the
+    /// cluster has commit groups.
+    Status hold_relations(std::span<const RelationToLock> relations);
     /// Locks a relation as LockManager::acquire_without_snapshot() does.
     Status lock_relation_without_snapshot(Oid relation, RelationLockMode mode);
     /// Locks an object other than a row or relation, identified by two numbers of the caller's choice.
@@ -397,12 +403,17 @@ class Transaction {
     /// Returns the snapshot for begin_point_statement(), or nullopt if the oracle has to supply one.
     Result<std::optional<Timestamp>> point_snapshot(std::string_view key,
                                                     std::optional<RowLockMode> lock);
+    Result<bool> lock_under_catalog_lease(std::span<const RelationToLock> relations);
+    Result<Snapshot> begin_without_oracle(Timestamp timestamp);
     /// Ends the CatalogLease of every node, and prevents new ones until the transaction ends.
     Status recall_catalog_leases();
     bool locked_for_update(std::string_view key) const;
     /// Records the newest version of a row that was just locked, for the commit checks of byzantine mode (CommitBasis).
     Status note_locked_row(std::string_view key);
+    /// Reads, in one batch, those of the locked rows that the replies of their groups have not included.
     void cache_locked_rows(std::span<const RowToLock> rows);
+    /// Implements LockedRowCache::find() for the locks of this transaction.
+    const PrefetchedVersions::Version* find_locked(std::string_view key, Timestamp snapshot) const;
     /// Implements latest(). Reads the committed version only if `known` is nullptr.
     Result<LatestVersion> own_or_committed(std::string_view key, RowBuffer& out,
                                            const PrefetchedVersions::Version* known);
@@ -442,7 +453,8 @@ class Transaction {
     bool active_ = true;
     bool has_snapshot_ = false;
     bool snapshot_fixed_ = false;
-    bool reads_retained_ = false;  // reads at a timestamp below the default GC horizon
+    bool may_miss_commits_ = false;  // the statement has skipped the oracle
+    bool reads_retained_ = false;    // reads at a timestamp below the default GC horizon
     std::optional<Timestamp> serializable_since_;
     std::int64_t start_wall_micros_ = 0;
     WriteMemory::Share memory_;
@@ -458,8 +470,6 @@ class Transaction {
     const PreparedHold* prepares_ = nullptr;
     std::string ends_prepared_;
 
-    std::unique_ptr<LockedRowCache> locked_rows_;  // null until a remote row is locked in a batch
-
     /// The last result of records_changes(), valid while the table's lock is held.
     struct Recording {
         Oid table = kInvalidOid;
@@ -472,7 +482,12 @@ class Transaction {
     std::unique_ptr<GroupLocks> group_locks_;  // see group_locks()
     std::unique_ptr<SsiTransaction> ssi_;      // refers to the read set; null unless SSI tracks it
     bool has_contradicted_reads_ = false;      // see check_duplicate()
-    std::unique_ptr<PrefetchedRows> point_row_;  // read by begin_point_statement()
+    /// The row that begin_point_statement() has read.
+    struct PointRow {
+        std::string key;
+        Timestamp at;
+        std::optional<std::string> row;
+    } point_row_;
 };
 
 }  // namespace aerolith

@@ -59,14 +59,14 @@ Status Transaction::before_row_locks() {
 Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode,
                                           WaitPolicy policy) {
     TRY(before_row_locks());
-    if (locked_rows_ && mode > RowLockMode::kKeyShare) locked_rows_->on_stronger_lock(key);
     const auto noted = [&](LockOutcome outcome) -> Result<LockOutcome> {
         if (basis_ && mode >= RowLockMode::kShare && outcome != LockOutcome::kNotAvailable)
             TRY(note_locked_row(key));
         return outcome;
     };
     if (!needs_system_lock(key))
-        return noted(TRY(group_locks().acquire({std::string(key), mode, {}}, policy)));
+        return noted(
+            TRY(group_locks().acquire({std::string(key), mode, {}}, policy, history_needed())));
     const LockOutcome outcome =
         TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
                                     static_cast<std::uint8_t>(mode), policy, session_.cancel_));
@@ -74,7 +74,8 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
         group_locks().holds(key, mode))
         return noted(outcome);
     TRY(await_earlier_holders());
-    const LockOutcome in_group = TRY(group_locks().acquire({std::string(key), mode, {}}, policy));
+    const LockOutcome in_group =
+        TRY(group_locks().acquire({std::string(key), mode, {}}, policy, history_needed()));
     return noted(in_group == LockOutcome::kAcquired ? outcome : in_group);
 }
 
@@ -83,7 +84,7 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
 Status Transaction::note_locked_row(std::string_view key) {
     if (TRY(basis_->has_row(key))) return {};
     RowBuffer row;
-    const auto* cached = locked_rows_ ? locked_rows_->find(key, LockedRowCache::kForever) : nullptr;
+    const auto* cached = find_locked(key, LockedRowCache::kForever);
     const MvccStore::Version newest =
         cached ? MvccStore::Version{cached->found, cached->deleted, cached->commit}
                : TRY(manager_.rows_.latest(key, Timestamp{UINT64_MAX}, row, session_.cancel_));
@@ -109,15 +110,7 @@ Status Transaction::lock_if_unchanged(const Snapshot& snapshot, std::string_view
                                       RowLockMode mode) {
     if (basis_ || needs_system_lock(key)) return {};
     TRY(before_row_locks());
-    std::optional<std::string> row =
-        TRY(group_locks().acquire_and_read({std::string(key), mode, {}}, snapshot.timestamp));
-    if (!row) return {};
-    LockedRowCache::Batch batch{{}, session_.locks_.position(), LockedRowCache::kForever};
-    batch.versions.add(std::string(key),
-                       {true, false, group_locks_->locked_version(key), std::move(*row)});
-    if (!locked_rows_) locked_rows_ = std::make_unique<LockedRowCache>();
-    locked_rows_->add(std::move(batch));
-    return {};
+    return group_locks().acquire_if_unchanged({std::string(key), mode, {}}, snapshot.timestamp);
 }
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
@@ -128,10 +121,7 @@ std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
         for (const RowToLock& row : rows)
             locks.push_back({LockManager::row_tag(row.key), static_cast<std::uint8_t>(row.mode)});
         rows = rows.first(manager_.locks_.lock_ahead(session_.locks_, locks, session_.cancel_));
-        if (!has_commit_groups()) {
-            cache_locked_rows(rows);
-            return rows.size();
-        }
+        if (!has_commit_groups()) return rows.size();
         if (!await_earlier_holders().ok()) return 0;
     }
     std::vector<KeyLock> wanted;
@@ -139,22 +129,28 @@ std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
         if (!GroupLayout::is_data(row.key)) break;
         wanted.push_back({std::string(row.key), row.mode, {}});
     }
-    const std::size_t locked = group_locks().acquire_available(wanted);
-    if (locked > 1) cache_locked_rows(rows.first(locked));
+    const std::size_t locked = group_locks().acquire_available(wanted, history_needed());
+    cache_locked_rows(rows.first(locked));
     return locked;
 }
 
 void Transaction::cache_locked_rows(std::span<const RowToLock> rows) {
-    LockedRowCache::Batch batch{{}, session_.locks_.position(), LockedRowCache::kForever};
-    if (std::ranges::count(rows, RowLockMode::kKeyShare, &RowToLock::mode) > 0)
-        batch.valid_through = visible();
+    const Timestamp before = visible();
+    std::vector<RowToLock> unknown;
     std::vector<std::string_view> keys;
-    keys.reserve(rows.size());
-    for (const RowToLock& row : rows) keys.push_back(row.key);
-    batch.versions = prefetch_latest(keys);
-    if (batch.versions.bytes() == 0) return;
-    if (!locked_rows_) locked_rows_ = std::make_unique<LockedRowCache>();
-    locked_rows_->add(std::move(batch));
+    for (const RowToLock& row : rows) {
+        const bool permits_updates = row.mode == RowLockMode::kKeyShare;
+        if (find_locked(row.key, permits_updates ? snapshot_.timestamp : LockedRowCache::kForever))
+            continue;
+        unknown.push_back(row);
+        keys.push_back(row.key);
+    }
+    if (keys.size() < 2) return;
+    const PrefetchedVersions versions = prefetch_latest(keys);
+    for (const auto& [key, mode] : unknown)
+        if (const PrefetchedVersions::Version* version = versions.find(key))
+            group_locks_->rows().add(
+                key, *version, mode == RowLockMode::kKeyShare ? before : LockedRowCache::kForever);
 }
 
 bool Transaction::claim_rows(std::span<const std::string_view> keys) {
@@ -171,7 +167,7 @@ bool Transaction::claim_rows(std::span<const std::string_view> keys) {
     std::vector<KeyLock> wanted;
     for (const std::string_view key : keys)
         wanted.push_back({std::string(key), RowLockMode::kUpdate, {}});
-    return group_locks().acquire_available(wanted) == keys.size();
+    return group_locks().acquire_available(wanted, history_needed()) == keys.size();
 }
 
 Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mode,

@@ -1,7 +1,7 @@
 // Statements that need no call to the system group; see docs/internals/point-statements.md.
 #include "common/scoped_value.h"
+#include "txn/commit/commit_manager.h"
 #include "txn/groups/group_locks.h"
-#include "txn/rows/prefetched_rows.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"
@@ -9,8 +9,17 @@
 namespace aerolith {
 
 Result<bool> Transaction::lock_relations_locally(std::span<const RelationToLock> relations) {
-    if (!has_commit_groups() || basis_ || isolation() != IsolationLevel::kReadCommitted)
-        return false;
+    return isolation() == IsolationLevel::kReadCommitted &&
+           TRY(lock_under_catalog_lease(relations));
+}
+
+Status Transaction::hold_relations(std::span<const RelationToLock> relations) {
+    if (!TRY(lock_under_catalog_lease(relations))) TRY(lock_relations(relations));
+    return {};
+}
+
+Result<bool> Transaction::lock_under_catalog_lease(std::span<const RelationToLock> relations) {
+    if (!has_commit_groups() || basis_) return false;
     std::vector<LockManager::Wanted> locks;
     locks.reserve(relations.size());
     for (const auto& [relation, mode] : relations)
@@ -30,9 +39,24 @@ Status Transaction::recall_catalog_leases() {
 Result<Snapshot> Transaction::begin_point_statement(std::string_view key,
                                                     std::optional<RowLockMode> lock) {
     const std::optional<Timestamp> snapshot = TRY(point_snapshot(key, lock));
-    if (snapshot)
-        manager_.rows_.groups()->point_statements().fetch_add(1, std::memory_order_relaxed);
-    return begin_statement(snapshot);
+    return snapshot ? begin_without_oracle(*snapshot) : begin_statement();
+}
+
+Result<Snapshot> Transaction::begin_insert_statement() {
+    return begin_without_oracle(visible());
+}
+
+Result<Snapshot> Transaction::begin_without_oracle(Timestamp timestamp) {
+    manager_.rows_.groups()->point_statements().fetch_add(1, std::memory_order_relaxed);
+    const Snapshot snapshot = TRY(begin_statement(timestamp));
+    may_miss_commits_ = true;
+    return snapshot;
+}
+
+Result<Timestamp> Transaction::current_timestamp() {
+    if (may_miss_commits_) TRY(manager_.commits_.snapshot(session_.cancel_));
+    may_miss_commits_ = false;
+    return visible();
 }
 
 Result<std::optional<Timestamp>> Transaction::point_snapshot(std::string_view key,
@@ -44,6 +68,7 @@ Result<std::optional<Timestamp>> Transaction::point_snapshot(std::string_view ke
         TRY(lock_if_unchanged({{UINT64_MAX}, 0}, key, *lock));
         if (has_locked(key)) return std::optional(visible());
     }
+    if (find_locked(key, LockedRowCache::kForever)) return std::optional(visible());
     if (RowBuffer own; write_set_ && TRY(write_set_->find(key, UINT32_MAX, own)))
         return std::optional(visible());
 
@@ -54,9 +79,7 @@ Result<std::optional<Timestamp>> Transaction::point_snapshot(std::string_view ke
     ReadCurrentRow::Answer& answer = answers.at(group);
     if (!answer.snapshot) return none;
     TRY(groups.host().system.reach(*answer.snapshot, session_.cancel_));
-    if (!point_row_) point_row_ = std::make_unique<PrefetchedRows>();
-    point_row_->clear(answer.snapshot->timestamp);
-    point_row_->add(std::string(key), std::move(answer.row));
+    point_row_ = {std::string(key), answer.snapshot->timestamp, std::move(answer.row)};
     return std::optional(answer.snapshot->timestamp);
 }
 

@@ -3,6 +3,7 @@ import itertools
 import json
 import re
 
+from round_trips import *  # its tests run first
 from servers import BINARY, WORK, Cluster, Node, equal, run, run_tests, wait_until
 
 ROWS = 1200
@@ -60,7 +61,7 @@ def test_maintenance_sees_the_rows_that_a_member_has_just_written(cluster, membe
 
 
 def test_statements_make_no_call_for_each_row(cluster, member, outsider):
-    outsider.sql("CREATE TABLE child (id int PRIMARY KEY, item int REFERENCES item, u int UNIQUE)",
+    outsider.sql("CREATE TABLE child (id int PRIMARY KEY, item int REFERENCES item DEFERRABLE, u int UNIQUE)",
                  "INSERT INTO child SELECT id, id, id FROM item", "ANALYZE child, item")
     for statement in [
         "INSERT INTO child SELECT -id, id, -id FROM item",
@@ -71,11 +72,13 @@ def test_statements_make_no_call_for_each_row(cluster, member, outsider):
         "DELETE FROM child",
         "SELECT FROM item FOR UPDATE",
         "SELECT sum(n) FROM item JOIN child ON u = n",
+        "SET CONSTRAINTS ALL DEFERRED; INSERT INTO child SELECT -id, id, -id FROM item; SET CONSTRAINTS ALL IMMEDIATE",
+        "CREATE UNIQUE INDEX CONCURRENTLY ON child (item)",
     ]:
         # Heartbeats add frames in proportion to the duration, so the best of several runs counts.
         for attempt in itertools.count():
             before = metric(cluster, outsider, "peer_frames_sent")
-            outsider.sql("BEGIN", statement, "ROLLBACK")
+            outsider.sql(*([statement] if "CONCURRENTLY" in statement else ["BEGIN", statement, "ROLLBACK"]))
             frames = metric(cluster, outsider, "peer_frames_sent") - before
             if frames < ROWS * 0.8:
                 break

@@ -48,14 +48,19 @@ def test_which_statements_qualify(cluster):
         node.wait_for("SELECT count(*) - count(leader), count(DISTINCT leader) FROM aerolith.raft_groups", [(0, 3)])
     cluster.sql("CREATE TABLE item (id int PRIMARY KEY, n int CHECK (n >= 0), at timestamp, body text)",
                 "ALTER TABLE item SPLIT AT VALUES (2)", "INSERT INTO item SELECT generate_series(1, 100), 0",
-                "CREATE FUNCTION total() RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN sum(n) FROM item; END'")
+                "CREATE FUNCTION total() RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN sum(n) FROM item; END'",
+                "CREATE DOMAIN low AS int CHECK (VALUE > total()); CREATE TYPE pair AS (a low, b int)",
+                "CREATE TABLE counted (id serial PRIMARY KEY, many low[], pair pair)")
     session = Session(cluster, "PREPARE by_key AS SELECT * FROM item WHERE id = $1")
     for statement in [READ, READ + " LIMIT 1", READ + " FOR UPDATE", "EXECUTE by_key(2)", "DELETE FROM item WHERE id = 9",
                       "UPDATE item SET n = n * 1, at = current_timestamp WHERE id = 1 RETURNING n"]:
         session.await_lease(statement)
     for statement in [READ + " OR id = 2", READ + " AND n = (SELECT n FROM item WHERE id = 2)", READ + " AND n = total()",
                       "SELECT query_to_xml('TABLE item', true, true, '') FROM item WHERE id = 1",
+                      *(f"INSERT INTO counted ({column}) VALUES ({value})"
+                        for column, value in [("many", "'{1}'"), ("many", "ARRAY[1]"), ("pair", "'(1,2)'"), ("pair.a", 1)]),
                       f"BEGIN ISOLATION LEVEL REPEATABLE READ; {READ}; COMMIT"]:
+        session.await_lease("SELECT FROM counted WHERE id = 1")
         session.await_lease()
         assert not session.is_point(statement), statement
 
@@ -76,6 +81,31 @@ def test_acknowledged_writes_are_visible(cluster):
     equal(session.run(READ), [(1,)])
     session.other.fails("55P03", "BEGIN; LOCK item NOWAIT")
     session.run("COMMIT")
+
+
+def test_constraints_see_acknowledged_writes(cluster):
+    cluster.sql("CREATE TABLE shelf (id int PRIMARY KEY, code int UNIQUE)",
+                """CREATE TABLE box (id serial PRIMARY KEY, shelf int REFERENCES shelf ON DELETE CASCADE,
+                                     code int REFERENCES shelf (code))""")
+    session = Session(cluster)
+    writer = session.other.connect().cursor()
+    for n in range(1, 31, 3):
+        session.await_lease("INSERT INTO box DEFAULT VALUES")
+        session.await_lease("DELETE FROM shelf WHERE id = 0")
+        writer.execute(f"INSERT INTO shelf VALUES ({n}, {n})")
+        equal(session.run(f"INSERT INTO box (shelf) VALUES ({n})"), 1)
+        writer.execute(f"INSERT INTO shelf VALUES ({n + 1}, {n + 1})")
+        equal(session.run(f"INSERT INTO box (code) VALUES ({n + 1})"), 1)
+        writer.execute(f"INSERT INTO shelf VALUES ({n + 2}, {n + 2})")
+        equal(session.run(f"INSERT INTO shelf VALUES (0, {n + 2})"), "23505")
+        writer.execute(f"INSERT INTO box (code) VALUES ({n + 2})")
+        equal(session.run(f"DELETE FROM shelf WHERE id = {n + 2}"), "23503")
+        writer.execute(f"INSERT INTO box (shelf) VALUES ({n})")
+        equal(session.run(f"DELETE FROM shelf WHERE id = {n}"), 1)
+        equal(session.run("SELECT count(shelf) FROM box"), [(0,)])
+        writer.execute(f"DELETE FROM box; DELETE FROM shelf WHERE id = {n + 1}")
+        equal(session.run(f"INSERT INTO box (shelf) VALUES ({n + 1})"), "23503")
+    cluster.sql("DROP TABLE box, shelf")
 
 
 def test_acknowledged_catalog_changes_apply(cluster):

@@ -3,6 +3,7 @@
 #include <poll.h>
 
 #include "common/assert.h"
+#include "common/statement_meter.h"
 #include "runtime/fiber.h"
 
 namespace aerolith {
@@ -170,12 +171,18 @@ static void yield_to_other_callers() {
     if (fiber && dynamic_cast<IoExecutor*>(&fiber->executor())) fiber->yield();
 }
 
+static void count_round_trip() {
+    if (const StatementUse* use = StatementMeter::running_use())
+        use->round_trips.fetch_add(1, std::memory_order_relaxed);
+}
+
 Result<std::string> TlsPeerNetwork::call(RaftNode to, PeerService service, std::string request,
                                          Deadline deadline, CancelToken* cancel) {
     const std::shared_ptr<PeerLink> way = link(to);
     if (!way) return unknown_address(to);
     shared_.options.before_send();
     const auto call = TRY(way->queue_request(service, std::move(request), deadline));
+    count_round_trip();
     yield_to_other_callers();
     way->send_queued();
     return way->await_response(*call, deadline, cancel);
@@ -192,6 +199,7 @@ std::vector<Result<std::string>> TlsPeerNetwork::call_all(PeerService service,
         calls.emplace_back(way, way ? way->queue_request(service, std::move(request.body), deadline)
                                     : Sent(unknown_address(request.to)));
     }
+    count_round_trip();
     yield_to_other_callers();
     for (const auto& [way, sent] : calls)
         if (way) way->send_queued();

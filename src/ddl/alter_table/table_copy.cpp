@@ -8,9 +8,23 @@
 #include "executor/rows/table_format.h"
 #include "runtime/clock.h"
 #include "runtime/failpoint.h"
-#include "txn/rows/prefetched_rows.h"
 
 namespace aerolith {
+
+/// Adds those of `keys` that have a row to `batch`.
+static Status read_rows(const std::vector<std::string>& keys, const Snapshot& snapshot,
+                        Transaction& transaction, EvalContext& eval, KeyValueBatch& batch) {
+    const std::vector<std::string_view> views(keys.begin(), keys.end());
+    ReadBatcher batcher;
+    RowBuffer row;
+    for (std::size_t i = 0; i < views.size(); ++i) {
+        TRY(eval.check_interrupts());
+        if (TRY(transaction.get(snapshot, views[i], row, &batcher,
+                                std::span(views).subspan(i + 1))))
+            batch.add(views[i], row.view());
+    }
+    return {};
+}
 namespace {
 
 /// The size limits of one copy transaction.
@@ -166,13 +180,7 @@ Status TableCopy::recopy_rows(const Keys& changed) {
         }
         return {};
     }));
-    PrefetchedRows ahead;
-    ahead.clear(seen_->timestamp);
-    TRY(context_.transaction().prefetch_remote_rows(*seen_, keys, ahead));
-    for (const std::string& key : keys) {
-        TRY(context_.eval().check_interrupts());
-        if (TRY(context_.transaction().get(*seen_, key, row, &ahead))) batch.add(key, row.view());
-    }
+    TRY(read_rows(keys, *seen_, context_.transaction(), context_.eval(), batch));
     batch.finish();
     if (batch.empty()) return {};
     return write([&](ExecContext& exec) {
@@ -214,18 +222,11 @@ Status TableCopy::remove(const Keys& keys) {
             copied.emplace_back(row.view());
             places.push_back(std::move(place));
         }
-        PrefetchedRows ahead;
-        ahead.clear(exec.snapshot.timestamp);
-        TRY(transaction.prefetch_remote_rows(exec.snapshot, copied, ahead));
         KeyValueBatch batch;
-        for (const std::string& key : copied) {
-            TRY(context_.eval().check_interrupts());
-            if (!TRY(transaction.get(exec.snapshot, key, row, &ahead)))
-                return Error(
-                    SqlState::kDataCorrupted,
-                    "online table rewrite could not find a row that it had already copied");
-            batch.add(key, row.view());
-        }
+        TRY(read_rows(copied, exec.snapshot, transaction, context_.eval(), batch));
+        if (batch.pending() < copied.size())
+            return Error(SqlState::kDataCorrupted,
+                         "online table rewrite could not find a row that it had already copied");
         batch.finish();
         if (batch.empty()) return {};
         const ScopedRoleSwitch owner(to_->owner, context_);

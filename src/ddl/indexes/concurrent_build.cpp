@@ -229,12 +229,15 @@ class ConcurrentBuild {
         const TableFormatPtr format = table_format(table_);
         OrderedWriter writer({*format, computed, *exec}, index_);
         auto add = [&](const Chunk& rows, const std::string_view* row_keys) -> Status {
-            for (std::size_t row = 0; row < rows.size; ++row) {
-                // A row inserted meanwhile was indexed by its writer.
-                if (!locked.contains(row_keys[row])) continue;
-                Result<bool> added = writer.add_missing({rows, row, row_keys[row]}, policy);
+            // A row inserted meanwhile was indexed by its writer.
+            std::vector<IndexedRow> held;
+            for (std::size_t row = 0; row < rows.size; ++row)
+                if (locked.contains(row_keys[row])) held.push_back({rows, row, row_keys[row]});
+            writer.prepare_missing(held);
+            for (const IndexedRow& row : held) {
+                Result<bool> added = writer.add_missing(row, policy);
                 if (!added.ok()) return as_index_build_error(added.take_error(), *table_, context_);
-                if (!*added) progress_.busy.emplace_back(row_keys[row]);
+                if (!*added) progress_.busy.emplace_back(row.key);
             }
             return {};
         };

@@ -125,7 +125,7 @@ class BitmapScan final : public Operator {
         const bool is_sure = through && piece.cursor &&
                              (*through == kAlways || piece.cursor->is_unchanged_since(*through));
         if (!piece.cursor || (through && !is_sure && rows_->is_costly())) {
-            KeyListCursor named(*node_.table, keys, context_);
+            KeyListCursor named(keys, context_);
             return push_all(named, target, kVectorSize);
         }
         Conditions& asked = is_sure ? sure_ : unsure_;

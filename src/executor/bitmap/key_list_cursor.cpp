@@ -10,9 +10,8 @@ constexpr std::size_t kRowsOfTrial = 128;
 
 }  // namespace
 
-KeyListCursor::KeyListCursor(const RelationDescriptor& table,
-                             std::span<const std::string_view> keys, ExecContext& context)
-    : table_(table), keys_(keys), context_(context), may_be_close_(keys.size() >= kRowsOfTrial) {
+KeyListCursor::KeyListCursor(std::span<const std::string_view> keys, ExecContext& context)
+    : keys_(keys), context_(context), may_be_close_(keys.size() >= kRowsOfTrial) {
     scanned_.take_loans();
 }
 
@@ -46,15 +45,9 @@ Status KeyListCursor::pick_from_scan(KeyValueBatch& batch, std::size_t max_rows)
 }
 
 Status KeyListCursor::look_up(KeyValueBatch& batch, std::size_t max_rows) {
-    Transaction& transaction = context_.transaction;
-    if (!ahead_ && (may_be_remote(table_) || transaction.has_commit_groups())) {
-        ahead_.emplace().clear(context_.snapshot.timestamp);
-        TRY(transaction.prefetch_remote_rows(
-            context_.snapshot, {keys_.begin() + static_cast<std::ptrdiff_t>(at_), keys_.end()},
-            *ahead_));
-    }
     for (; at_ < keys_.size() && !batch.full(max_rows); ++at_) {
-        if (TRY(transaction.get(context_.snapshot, keys_[at_], row_, ahead_ ? &*ahead_ : nullptr)))
+        if (TRY(context_.transaction.get(context_.snapshot, keys_[at_], row_, &context_.reads(),
+                                         keys_.subspan(at_ + 1))))
             batch.add(keys_[at_], row_.view());
     }
     return {};

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "executor/context.h"
-#include "txn/rows/prefetched_rows.h"
 
 namespace aerolith {
 
@@ -10,8 +9,7 @@ namespace aerolith {
 class KeyListCursor final : public ScanCursor {
   public:
     /// REQUIRES: `keys` is ascending and outlives the cursor.
-    KeyListCursor(const RelationDescriptor& table, std::span<const std::string_view> keys,
-                  ExecContext& context);
+    KeyListCursor(std::span<const std::string_view> keys, ExecContext& context);
 
     Status next(KeyValueBatch& batch, std::size_t max_rows) override;
 
@@ -19,12 +17,10 @@ class KeyListCursor final : public ScanCursor {
     Status pick_from_scan(KeyValueBatch& batch, std::size_t max_rows);
     Status look_up(KeyValueBatch& batch, std::size_t max_rows);
 
-    const RelationDescriptor& table_;
     const std::span<const std::string_view> keys_;
     ExecContext& context_;
     std::size_t at_ = 0;  // next index into keys_
     bool may_be_close_;
-    std::optional<PrefetchedRows> ahead_;
     KeyValueBatch scanned_;
     RowBuffer row_;
 };

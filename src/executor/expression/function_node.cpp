@@ -3,6 +3,7 @@
 #include "executor/expression/nodes.h"
 #include "executor/expression/order_key_node.h"
 #include "executor/expression/slices.h"
+#include "executor/operators/correlated_loop.h"
 #include "functions/text/masking.h"
 #include "types/type_info.h"
 
@@ -41,6 +42,7 @@ class FunctionNode final : public Evaluator {
 
   private:
     Result<Vector> evaluate_whole(const Chunk& chunk) {
+        if (volatile_ && context_.is_dry_run()) return not_in_dry_run();
         bool all_constant = !volatile_;
         for (std::size_t i = 0; i < children_.size(); ++i) {
             arguments_[i] = TRY(children_[i]->evaluate(chunk));

@@ -1,5 +1,6 @@
 #include "executor/expression/hashed_subquery.h"
 #include "executor/expression/nodes.h"
+#include "executor/operators/correlated_loop.h"
 #include "executor/spill/row_spool.h"
 #include "types/array/stacked_arrays.h"
 #include "types/type_info.h"
@@ -46,12 +47,10 @@ class SubqueryNode final : public Evaluator {
         outer.reserve(outer_.size());
         for (const EvaluatorPtr& evaluator : outer_)
             outer.push_back(TRY(evaluator->evaluate(chunk)));
+        CorrelatedLoop loop(*subquery_.plan, subquery_.correlations, outer, chunk.size,
+                            subquery_.kind == SubqueryKind::kExists, context_);
         for (std::size_t row = 0; row < chunk.size; ++row) {
-            for (std::size_t i = 0; i < outer.size(); ++i) {
-                context_.worker
-                    .correlations[subquery_.correlations[i].parameter - kFirstCorrelation] =
-                    outer[i].value(row);
-            }
+            loop.begin_row(row);
             if (subquery_.comparison) {
                 Comparison comparison(*this, chunk, row);
                 TRY(run(comparison));

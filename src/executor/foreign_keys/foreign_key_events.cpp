@@ -104,7 +104,7 @@ Status ForeignKeyEventCollector::inserted(const Chunk& rows) {
 
 Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after) {
     // Actions precede checks, as in PostgreSQL: in a table that references itself, they can repair the new rows.
-    for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, before, &after);
+    add_referenced(node_.referenced_by, before, &after);
     for (const ForeignKeyUse& use : node_.references) {
         if (is_disabled() && use.constraint().kind == 'f') continue;
         const auto same = has_built_in_key(use) ? same_values : same_images;
@@ -118,7 +118,7 @@ Status ForeignKeyEventCollector::updated(const Chunk& before, const Chunk& after
 }
 
 void ForeignKeyEventCollector::deleted(const Chunk& rows) {
-    for (const ForeignKeyUse& use : node_.referenced_by) add_referenced(use, rows, nullptr);
+    add_referenced(node_.referenced_by, rows, nullptr);
 }
 
 Status ForeignKeyEventCollector::moved(const Chunk& before, const Chunk* after) {
@@ -134,7 +134,7 @@ Status ForeignKeyEventCollector::moved(const Chunk& before, const Chunk* after) 
                     use.referenced->name, node_.route->table->name))
                 .hint(fmt::format("Consider defining the foreign key on table \"{}\".",
                                   node_.route->table->name));
-        add_referenced(use, before, stays ? after : nullptr, true);
+        add_referenced({&use, 1}, before, stays ? after : nullptr, true);
     }
     return {};
 }
@@ -148,21 +148,26 @@ std::vector<std::int16_t> ForeignKeyEventCollector::referenced_columns(
     return numbers;
 }
 
-void ForeignKeyEventCollector::add_referenced(const ForeignKeyUse& use, const Chunk& before,
-                                              const Chunk* after, bool is_moved) {
-    if (is_disabled()) return;
+// The events are in PostgreSQL's order, row by row: the action for one row can satisfy the check for the next.
+void ForeignKeyEventCollector::add_referenced(std::span<const ForeignKeyUse> uses,
+                                              const Chunk& before, const Chunk* after,
+                                              bool is_moved) {
+    if (is_disabled() || uses.empty()) return;
     // A row that moves to another partition counts as updated in the table that the statement names.
     const RelationPtr& changed = is_moved && after ? node_.route->table : node_.table;
-    const std::vector<std::int16_t> columns = referenced_columns(use);
+    std::vector<std::vector<std::int16_t>> columns;
+    for (const ForeignKeyUse& use : uses) columns.push_back(referenced_columns(use));
     for (std::size_t row = 0; row < before.size; ++row) {
-        std::vector<Value> old_key = values_of(columns, node_.row, before, row), new_key;
-        if (after) new_key = values_of(columns, node_.row, *after, row);
-        if (count_nulls(old_key) > 0 || same_images(old_key, new_key)) continue;
-        context_.statement.events.add(
-            ConstraintEvent{after ? ConstraintEvent::Kind::kReferencedUpdate
-                                  : ConstraintEvent::Kind::kReferencedDelete,
-                            use, std::move(old_key), std::move(new_key),
-                            use.referenced->oid != changed->oid ? changed : nullptr});
+        for (std::size_t i = 0; i < uses.size(); ++i) {
+            std::vector<Value> old_key = values_of(columns[i], node_.row, before, row), new_key;
+            if (after) new_key = values_of(columns[i], node_.row, *after, row);
+            if (count_nulls(old_key) > 0 || same_images(old_key, new_key)) continue;
+            context_.statement.events.add(
+                ConstraintEvent{after ? ConstraintEvent::Kind::kReferencedUpdate
+                                      : ConstraintEvent::Kind::kReferencedDelete,
+                                uses[i], std::move(old_key), std::move(new_key),
+                                uses[i].referenced->oid != changed->oid ? changed : nullptr});
+        }
     }
 }
 

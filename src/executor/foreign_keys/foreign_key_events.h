@@ -25,9 +25,9 @@ class ForeignKeyEventCollector {
     }
     /// Returns the referenced columns, numbered as in the modified table.
     std::vector<std::int16_t> referenced_columns(const ForeignKeyUse& use) const;
-    /// Queues the events for changed rows whose keys `use` may reference. `after` is null for deleted rows.
-    void add_referenced(const ForeignKeyUse& use, const Chunk& before, const Chunk* after,
-                        bool is_moved = false);
+    /// Queues the events for changed rows whose keys `uses` may reference. `after` is null for deleted rows.
+    void add_referenced(std::span<const ForeignKeyUse> uses, const Chunk& before,
+                        const Chunk* after, bool is_moved = false);
     Status add_referencing(const ForeignKeyUse& use, std::vector<Value> key);
 
     const PhysicalModify& node_;

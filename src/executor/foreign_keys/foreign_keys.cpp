@@ -9,6 +9,7 @@
 #include "executor/rows/table_format.h"
 #include "executor/triggers/row_triggers.h"
 #include "functions/text/text_functions.h"
+#include "types/array/array.h"
 #include "types/type_info.h"
 #include "types/user_defined/user_defined_type.h"
 
@@ -168,6 +169,8 @@ struct Check {
     const ConstraintEvent& event;
     InternalQueries& queries;
     const FormatSettings& settings;
+    /// If set, the statement reads the keys of many events as rows of `k`, and calls its table `x`.
+    bool joins_keys = false;
     const ForeignKeyUse& use = event.use;
     const ConstraintDescriptor& constraint = use.constraint();
     const RelationDescriptor& table = *use.table;
@@ -179,18 +182,19 @@ struct Check {
         std::string text;
         const bool is_referencing = &columns == &constraint.columns;
         for (std::size_t i = 0; i < columns.size(); ++i) {
-            const std::string column = quoted_name(of.column(columns[i]).name);
+            const std::string column =
+                (joins_keys ? "x." : "") + quoted_name(of.column(columns[i]).name);
             const std::string cast = referencing_cast(use, i, queries.catalog());
             if (i > 0) text += " AND ";
             // IS NULL can use an index, but also holds for a composite value whose fields are all NULL.
             if (event.key[i].is_null())
                 text += fmt::format("{0} IS NULL AND pg_catalog.num_nulls({0}) = 1", column);
             else
-                text +=
-                    fmt::format("{}{} {} ${}{}{}", column,
-                                is_referencing ? cast : referenced_cast(use, i, queries.catalog()),
-                                compare(use, i, queries.catalog()), first + i, cast,
-                                key_collate(use, i, is_referencing, queries.catalog()));
+                text += fmt::format(
+                    "{}{} {} {}{}{}{}", column,
+                    is_referencing ? cast : referenced_cast(use, i, queries.catalog()),
+                    compare(use, i, queries.catalog()), joins_keys ? "k.c" : "$", first + i, cast,
+                    key_collate(use, i, is_referencing, queries.catalog()));
         }
         return text;
     }
@@ -318,7 +322,7 @@ struct Check {
         if (!can_skip) return restrict();
         return still_referenced();
     }
-    Status set_columns(std::string_view value, bool on_delete) const {
+    std::string assignments_of(std::string_view value, bool on_delete) const {
         const auto& columns = on_delete && !constraint.set_columns.empty() ? constraint.set_columns
                                                                            : constraint.columns;
         std::string assignments;
@@ -326,8 +330,11 @@ struct Check {
             assignments += fmt::format("{}{} = {}", assignments.empty() ? "" : ", ",
                                        quoted_name(table.column(number).name), value);
         }
+        return assignments;
+    }
+    Status set_columns(std::string_view value, bool on_delete) const {
         return run(fmt::format("UPDATE {} SET {} WHERE {}", table_name(use.table_schema, table),
-                               assignments, match(table, constraint.columns)),
+                               assignments_of(value, on_delete), match(table, constraint.columns)),
                    event.key);
     }
     Status cascade_delete() const {
@@ -404,6 +411,51 @@ Status process_deferred_event(const DeferredEvent& queued, InternalQueries& quer
                        ? check.unique()
                        : check_exclusion(event.use, event.key, queries, settings);
         });
+}
+
+// Triggers and rules could observe the order of the actions. Partitions may have triggers of their own.
+bool can_process_together(const ConstraintEvent& deletion) {
+    const RelationDescriptor& table = *deletion.use.table;
+    const ConstraintDescriptor& constraint = deletion.use.constraint();
+    const auto fits_array = [](const Value& value) {
+        const TypeInfo& info = type_info(value.type().oid);
+        return !value.is_null() && (info.kind == 'b' || info.kind == 'e') && !info.is_array() &&
+               info.array != kInvalidOid;
+    };
+    return !constraint.has_period && constraint.on_delete != 'd' && !table.partition_key &&
+           table.triggers.empty() && table.rules.empty() && owner_can_lock_rows(table) &&
+           owner_can_lock_rows(*deletion.use.referenced) &&
+           std::ranges::all_of(deletion.key, fits_array);
+}
+
+Result<bool> process_deletions(std::span<const ConstraintEvent* const> deletions,
+                               InternalQueries& queries, const FormatSettings& settings) {
+    const Check check{*deletions.front(), queries, settings, true};
+    std::vector<Value> arrays;
+    std::string functions, names;
+    for (std::size_t i = 0; i < check.event.key.size(); ++i) {
+        const Oid type = check.event.key[i].type().oid;
+        ArrayBuilder elements(type);
+        for (const ConstraintEvent* deletion : deletions) elements.add_value(deletion->key[i]);
+        std::string bytes;
+        elements.finish(bytes);
+        arrays.push_back(Value::of<std::string_view>({type_info(type).array}, bytes));
+        functions += fmt::format("{}pg_catalog.unnest(${})", i ? ", " : "", i + 1);
+        names += fmt::format("{}c{}", i ? ", " : "", i + 1);
+    }
+    const std::string keys = fmt::format("ROWS FROM ({}) k({})", functions, names),
+                      table = table_name(check.use.table_schema, check.table),
+                      match = check.match(check.table, check.constraint.columns);
+    const char action = check.constraint.on_delete;
+    const std::string sql =
+        action == 'c' ? fmt::format("DELETE FROM {} x USING {} WHERE {}", table, keys, match)
+        : action == 'n'
+            ? fmt::format("UPDATE {} x SET {} FROM {} WHERE {}", table,
+                          check.assignments_of("NULL", true), keys, match)
+            : fmt::format("SELECT FROM {}, LATERAL (SELECT FROM {} x WHERE {} LIMIT 1) r LIMIT 1",
+                          keys, table, match);
+    const std::uint64_t rows = TRY(queries.run_as_owner(check.table, sql, std::move(arrays)));
+    return action == 'c' || action == 'n' || rows == 0;
 }
 
 namespace {

@@ -1,6 +1,5 @@
 #include "executor/foreign_keys/referenced_rows.h"
 
-#include "executor/context.h"
 #include "executor/rows/table_format.h"
 
 namespace aerolith {
@@ -32,23 +31,19 @@ std::optional<std::string> referenced_row_key(const ConstraintEvent& event) {
 
 }  // namespace
 
-void prelock_referenced_rows(std::span<const DeferredEvent> events, ExecContext& context) {
-    if (events.size() < 2 || !context.transaction.locks_are_remote()) return;
-    std::vector<std::string> keys;
-    for (const DeferredEvent& event : events) {
-        const auto* check = std::get_if<ConstraintEvent>(&event);
-        if (!check || context.session.internal->is_deferred(check->use.constraint())) continue;
-        if (std::optional<std::string> key = referenced_row_key(*check))
-            keys.push_back(std::move(*key));
-    }
+void ReferencedRowLocks::add(const ConstraintEvent& check) {
+    if (is_blocked_) return;
+    if (std::optional<std::string> key = referenced_row_key(check))
+        keys_.push_back(std::move(*key));
+    if (keys_.size() == kMaxAhead) flush();
+}
+
+void ReferencedRowLocks::flush() {
     std::vector<Transaction::RowToLock> rows;
-    rows.reserve(keys.size());
-    for (const std::string& key : keys) rows.push_back({key, RowLockMode::kKeyShare});
-    for (std::span<const Transaction::RowToLock> rest = rows; !rest.empty();) {
-        const auto next = rest.first(std::min(rest.size(), kMaxAhead));
-        if (context.transaction.lock_ahead(next) < next.size()) return;
-        rest = rest.subspan(next.size());
-    }
+    rows.reserve(keys_.size());
+    for (const std::string& key : keys_) rows.push_back({key, RowLockMode::kKeyShare});
+    if (!rows.empty()) is_blocked_ = transaction_.lock_ahead(rows) < rows.size();
+    keys_.clear();
 }
 
 }  // namespace aerolith

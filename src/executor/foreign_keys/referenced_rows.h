@@ -1,13 +1,25 @@
 #pragma once
 
-#include <span>
-
-#include "executor/foreign_keys/foreign_keys.h"
+#include "executor/foreign_keys/deferred_event.h"
+#include "txn/transaction.h"
 
 namespace aerolith {
 
-/// If locks are managed by another node, acquires in batches the KEY SHARE locks that the checks of `events` will need,
-/// which saves a round trip per check. Stops at the first lock that would block.
-void prelock_referenced_rows(std::span<const DeferredEvent> events, ExecContext& context);
+/// Acquires in batches the KEY SHARE locks that foreign key checks will need, and with them the referenced rows. That
+/// saves round trips if locks are managed by another node. Stops at the first lock that would block.
+class ReferencedRowLocks {
+  public:
+    explicit ReferencedRowLocks(Transaction& transaction) : transaction_(transaction) {}
+
+    /// Adds the row that `check` looks up, if it references a primary key. REQUIRES: the constraint's tables are locked.
+    void add(const ConstraintEvent& check);
+    /// Locks the rows that are still pending.
+    void flush();
+
+  private:
+    Transaction& transaction_;
+    std::vector<std::string> keys_;
+    bool is_blocked_ = false;
+};
 
 }  // namespace aerolith

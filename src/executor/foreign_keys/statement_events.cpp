@@ -75,6 +75,55 @@ Status process_or_defer(DeferredEvent event, HeldKeys& held, ExecContext& contex
     return done;
 }
 
+Status lock_referenced_rows(std::span<DeferredEvent> events, HeldKeys& held, ExecContext& context) {
+    ReferencedRowLocks locks(context.transaction);
+    for (DeferredEvent& event : events) {
+        auto* check = std::get_if<ConstraintEvent>(&event);
+        if (check && check->kind == ConstraintEvent::Kind::kReferencing &&
+            TRY(held.renew(*check)) &&
+            !context.session.internal->is_deferred(check->use.constraint()))
+            locks.add(*check);
+    }
+    locks.flush();
+    return {};
+}
+
+/// If all events are deletions of referenced rows, processes those of each foreign key with one statement, and removes
+/// them from `events`. Does nothing if the order of the events could matter.
+Status process_deletions_together(std::vector<DeferredEvent>& events, HeldKeys& held,
+                                  ExecContext& context) {
+    InternalQueries& queries = *context.session.internal;
+    std::map<Oid, std::vector<const ConstraintEvent*>> by_constraint;
+    for (const DeferredEvent& event : events) {
+        const auto* deletion = std::get_if<ConstraintEvent>(&event);
+        if (!deletion || deletion->kind != ConstraintEvent::Kind::kReferencedDelete) return {};
+        by_constraint[deletion->use.constraint().oid].push_back(deletion);
+    }
+    if (by_constraint.size() == events.size()) return {};
+    std::map<Oid, ForeignKeyUse> first_keys;  // by referencing table
+    for (DeferredEvent& event : events) {
+        auto& deletion = std::get<ConstraintEvent>(event);
+        if (!TRY(held.renew(deletion)) || !can_process_together(deletion)) return {};
+        const ConstraintDescriptor& key = deletion.use.constraint();
+        const ConstraintDescriptor& first =
+            first_keys.try_emplace(deletion.use.table->oid, deletion.use)
+                .first->second.constraint();
+        // Two updates of one row depend on their order, and so do different actions.
+        if (key.oid != first.oid && (key.on_delete != first.on_delete || key.on_delete == 'n'))
+            return {};
+    }
+    std::set<Oid> done;
+    for (const auto& [oid, deletions] : by_constraint) {
+        if (can_wait(*deletions[0]) && queries.is_deferred(deletions[0]->use.constraint()))
+            continue;
+        if (TRY(process_deletions(deletions, queries, context.eval.format()))) done.insert(oid);
+    }
+    std::erase_if(events, [&](const DeferredEvent& event) {
+        return done.contains(std::get<ConstraintEvent>(event).use.constraint().oid);
+    });
+    return {};
+}
+
 }  // namespace
 
 Status process_statement_events(ExecContext& context) {
@@ -94,7 +143,10 @@ Status process_statement_events(ExecContext& context) {
                                queued.empty() ? context.session.internal->trigger_batch : &batch);
     while (!events.empty()) {
         std::vector<DeferredEvent> next = TRY(events.pop_batch());
-        prelock_referenced_rows(next, context);
+        TRY(process_deletions_together(next, held, context));
+        TRY(events.append(context.session.internal->take_events(), context.temp,
+                          context.settings.work_mem_bytes));
+        if (context.transaction.locks_are_remote()) TRY(lock_referenced_rows(next, held, context));
         for (DeferredEvent& event : next) {
             TRY(context.eval.check_interrupts());
             if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())

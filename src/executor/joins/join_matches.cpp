@@ -2,16 +2,16 @@
 
 namespace aerolith {
 
-void JoinMatches::add(std::size_t left, const Chunk& rows) {
+void JoinMatches::add(std::size_t left, std::span<const Vector> columns, std::size_t rows) {
     if (empty())
-        for (const Vector& column : rows.columns)
-            right_.emplace_back(column.type(), column.physical(), kCapacity);
+        for (const Vector& column : columns)
+            right_.emplace_back(column.type(), column.physical(), capacity_);
     bytes_ = 0;
     for (std::size_t i = 0; i < right_.size(); ++i) {
-        copy_rows(rows.columns[i], 0, rows.size, right_[i], left_rows_.size());
+        copy_rows(columns[i], 0, rows, right_[i], left_rows_.size());
         if (right_[i].physical() == Physical::kBytes) bytes_ += right_[i].bytes_reserved();
     }
-    left_rows_.insert(left_rows_.end(), rows.size, static_cast<std::uint32_t>(left));
+    left_rows_.insert(left_rows_.end(), rows, static_cast<std::uint32_t>(left));
 }
 
 Chunk JoinMatches::take(const Chunk& left) {

@@ -1,8 +1,9 @@
 #include "common/scoped_value.h"
+#include "executor/expression/concealed_errors.h"
 #include "executor/expression/evaluator.h"
 #include "executor/joins/join_matches.h"
 #include "executor/joins/memoized_rows.h"
-#include "executor/operators/lookup_prefetcher.h"
+#include "executor/operators/correlated_loop.h"
 #include "executor/operators/operators.h"
 #include "executor/spill/row_spool.h"
 
@@ -16,7 +17,6 @@ class NestedLoopJoinOperator final : public Operator {
           left_(make_operator_tree(node.child(0), context)),
           right_(make_operator_tree(node.child(1), context)),
           conditions_(node.conditions, context),
-          ahead_(node.child(1), context),
           context_(context) {
         for (const Correlation& correlation : node.correlations)
             outer_.push_back(make_evaluator(*correlation.outer, context));
@@ -29,6 +29,10 @@ class NestedLoopJoinOperator final : public Operator {
     }
 
   private:
+    bool returns_only_left() const {
+        return node_.join == JoinKind::kSemi || node_.join == JoinKind::kAnti;
+    }
+
     Status run_fallback(RowSpool& remaining, PushTarget& target) {
         struct Remaining final : CteSource {
             explicit Remaining(const RowSpool& spool) : rows(spool) {}
@@ -60,35 +64,55 @@ class NestedLoopJoinOperator final : public Operator {
             outer.reserve(op.outer_.size());
             for (const EvaluatorPtr& evaluator : op.outer_)
                 outer.push_back(TRY(evaluator->evaluate(chunk)));
-            const bool is_ahead = op.ahead_.is_enabled() && !outer.empty() && chunk.size > 1;
-            if (is_ahead)
-                TRY(op.ahead_.get(chunk.size, [&](std::size_t row) { correlate(outer, row); }));
-            const auto before =
-                std::exchange(op.context_.worker.prefetched,
-                              is_ahead ? &op.ahead_.rows() : op.context_.worker.prefetched);
-            Result<bool> more = join_rows(chunk, outer);
-            op.context_.worker.prefetched = before;
-            return more;
-        }
-
-        Result<bool> join_rows(const Chunk& chunk, const std::vector<Vector>& outer) {
-            constexpr std::size_t kMinCollectedLoops = 32;
-            collects = chunk.size >= kMinCollectedLoops && op.node_.join == JoinKind::kInner &&
-                       op.node_.child(1).kind == PlanKind::kScan && target.wanted() == UINT64_MAX &&
-                       !op.context_.statement.in_turn;
+            CorrelatedLoop loop(op.node_.child(1), op.node_.correlations, outer, chunk.size,
+                                op.returns_only_left() && op.node_.conditions.empty(), op.context_);
+            matches.reset();
             for (std::size_t row = 0; row < chunk.size; ++row) {
                 TRY(op.context_.eval.check_interrupts());
-                if (!TRY(join_row(chunk, row, outer))) return false;
+                loop.begin_row(row);
+                const Result<bool> more = join_row(chunk, row, outer);
+                if (!more.ok()) return unless_unreached(more.error().clone(), chunk);
+                if (!*more) return false;
             }
             return push_matches(chunk);
         }
 
+        /// Returns whether to collect the output of `row` and of the chunk's later rows. That pays for many rows, and
+        /// whenever each pushed chunk may cost a round trip.
+        bool collects(const Chunk& chunk, std::size_t row) {
+            constexpr std::size_t kMinLocalLoops = 32, kLocalCapacity = 256;
+            if (matches || op.context_.statement.in_turn || row + 1 == chunk.size)
+                return matches.has_value();
+            if (op.node_.is_repeatable && session_round_trips() != trips)
+                matches.emplace(kVectorSize);
+            else if (chunk.size >= kMinLocalLoops && op.node_.join == JoinKind::kInner &&
+                     op.node_.child(1).kind == PlanKind::kScan && target.wanted() == UINT64_MAX)
+                matches.emplace(kLocalCapacity);
+            return matches.has_value();
+        }
+
+        /// An error that a left row causes does not count if the rows collected before it satisfy the target.
+        Result<bool> unless_unreached(Error failure, const Chunk& chunk) {
+            const bool is_of_row = !is_operational_failure(failure) &&
+                                   !code_of(failure.diagnostic()).starts_with("XX");
+            if (is_of_row && !TRY(push_matches(chunk))) return false;
+            return failure;
+        }
+
         Result<bool> push_matches(const Chunk& chunk) {
-            if (matches.empty()) return true;
-            Chunk pairs = matches.take(chunk);
-            TRY(op.conditions_.filter(pairs));
-            if (pairs.size > 0) stopped = !TRY(target.push(pairs));
+            if (!matches || matches->empty()) return true;
+            Chunk pairs = matches->take(chunk);
+            // The other kinds of joins have tested the conditions for each left row.
+            stopped = !TRY(op.node_.join == JoinKind::kInner ? op.conditions_.push(pairs, target)
+                                                             : target.push(pairs));
             return !stopped;
+        }
+
+        /// Collects `rows` values of `columns` for the left row. REQUIRES: `matches` accepts them.
+        Result<bool> collect(const Chunk& chunk, std::size_t row, std::span<const Vector> columns,
+                             std::size_t rows) {
+            matches->add(row, columns, rows);
+            return matches->is_full() ? push_matches(chunk) : Result<bool>(true);
         }
 
         /// Runs at the first left row, so that the right side is skipped if the left is empty.
@@ -100,13 +124,6 @@ class NestedLoopJoinOperator final : public Operator {
             return right_rows->finish();
         }
 
-        void correlate(const std::vector<Vector>& outer, std::size_t row) {
-            for (std::size_t i = 0; i < outer.size(); ++i)
-                op.context_.worker
-                    .correlations[op.node_.correlations[i].parameter - kFirstCorrelation] =
-                    outer[i].value(row);
-        }
-
         Result<bool> join_row(const Chunk& chunk, std::size_t row,
                               const std::vector<Vector>& outer) {
             Right right(*this, chunk, row);
@@ -114,7 +131,6 @@ class NestedLoopJoinOperator final : public Operator {
                 if (!right_rows) TRY(spool_right_rows());
                 TRY(right_rows->read(right, op.context_.eval));
             } else {
-                correlate(outer, row);
                 TRY(memoized ? memoized->run(outer, row, right) : op.right_->run(right));
             }
             if (stopped) return false;
@@ -122,12 +138,15 @@ class NestedLoopJoinOperator final : public Operator {
             bool emit = (kind == JoinKind::kSemi && right.matched) ||
                         ((kind == JoinKind::kAnti || kind == JoinKind::kLeft) && !right.matched);
             if (!emit) return true;
-            Chunk out = chunk;
-            out.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
+            std::vector<Vector> nulls;
             if (kind == JoinKind::kLeft) {
                 for (const Type& type : op.node_.child(1).types)
-                    out.columns.push_back(Vector::constant(Value::null(type)));
+                    nulls.push_back(Vector::constant(Value::null(type)));
             }
+            if (collects(chunk, row)) return collect(chunk, row, nulls, 1);
+            Chunk out = chunk;
+            out.select(std::make_shared<Selection>(Selection{static_cast<std::uint32_t>(row)}));
+            std::ranges::move(nulls, std::back_inserter(out.columns));
             stopped = !TRY(target.push(out));
             return !stopped;
         }
@@ -138,8 +157,9 @@ class NestedLoopJoinOperator final : public Operator {
         std::optional<MemoizedRows> memoized;
         std::optional<RowSpool> remaining;  // the rows after max_loops
         std::uint64_t seen = 0;
-        JoinMatches matches;
-        bool stopped = false, collects = false;
+        const std::uint64_t trips = session_round_trips();
+        std::optional<JoinMatches> matches;  // set while the chunk's output is collected
+        bool stopped = false;
     };
 
     struct Right final : PushTarget {
@@ -148,17 +168,22 @@ class NestedLoopJoinOperator final : public Operator {
 
         Result<bool> push(Chunk& rows) override {
             if (rows.size == 0) return true;
-            if (left.collects && rows.size <= JoinMatches::kMaxAddedRows) {
-                left.matches.add(row, rows);
-                return left.matches.is_full() ? left.push_matches(chunk) : Result<bool>(true);
-            }
-            if (!TRY(left.push_matches(chunk))) return false;
+            const bool is_collected = left.collects(chunk, row) && left.matches->accepts(rows.size);
+            if (is_collected && left.op.node_.join == JoinKind::kInner)
+                return left.collect(chunk, row, own_columns(rows, 0), rows.size);
+            if (!is_collected && !left.op.returns_only_left() && !TRY(left.push_matches(chunk)))
+                return false;
             const BatchSizer sizer(left.op.conditions_.is_row_at_a_time(), left.op.context_);
-            return sizer.each_part(rows, left.target,
-                                   [&](const Chunk& part) { return push_pairs(part); });
+            return sizer.each_part(rows, left.target, [&](const Chunk& part) {
+                return push_pairs(part, is_collected);
+            });
         }
 
-        Result<bool> push_pairs(const Chunk& rows) {
+        std::span<const Vector> own_columns(const Chunk& rows, std::size_t first) const {
+            return std::span(rows.columns).subspan(first, left.op.node_.child(1).types.size());
+        }
+
+        Result<bool> push_pairs(const Chunk& rows, bool is_collected) {
             auto repeat = std::make_shared<Selection>(rows.size, static_cast<std::uint32_t>(row));
             Chunk pairs;
             pairs.size = rows.size;
@@ -168,8 +193,10 @@ class NestedLoopJoinOperator final : public Operator {
             TRY(left.op.conditions_.filter(pairs));
             if (pairs.size == 0) return true;
             matched = true;
-            JoinKind kind = left.op.node_.join;
-            if (kind == JoinKind::kSemi || kind == JoinKind::kAnti) return false;
+            if (left.op.returns_only_left()) return false;
+            if (is_collected)
+                return left.collect(chunk, row, own_columns(pairs, chunk.columns.size()),
+                                    pairs.size);
             bool more = TRY(left.target.push(pairs));
             left.stopped = !more;
             return more;
@@ -185,7 +212,6 @@ class NestedLoopJoinOperator final : public Operator {
     OperatorPtr left_, right_, fallback_;
     std::vector<EvaluatorPtr> outer_;
     Predicate conditions_;
-    LookupPrefetcher ahead_;
     ExecContext& context_;
 };
 

@@ -43,7 +43,6 @@ class CteOperator final : public Operator {
             ExecContext& context = op.context_;
             // This runs in the middle of another operator, whose temporary context state must not apply.
             const bool takes_slices = std::exchange(context.worker.takes_slices, false);
-            const PrefetchedRows* ahead = std::exchange(context.worker.prefetched, nullptr);
             const std::uint64_t affected = context.statement.rows_affected;
             auto read = std::make_unique<RowSpool>(op.node_.child(0).types, context.temp,
                                                    context.settings.work_mem_bytes);
@@ -52,7 +51,6 @@ class CteOperator final : public Operator {
             TRY(read->finish());
             // Rows that a WITH query changes do not count as the statement's.
             context.statement.rows_affected = affected;
-            context.worker.prefetched = ahead;
             context.worker.takes_slices = takes_slices;
             rows = std::move(read);
             return rows.get();

@@ -1,6 +1,7 @@
 #include <chrono>
 
 #include "executor/distributed/shipped_rows.h"
+#include "executor/operators/correlated_loop.h"
 #include "executor/operators/operators.h"
 
 namespace aerolith {
@@ -85,6 +86,25 @@ OperatorPtr make_plain(const PhysicalNode& node, ExecContext& context) {
     UNREACHABLE();
 }
 
+/// Returns whether the node's own operator has no effects, and passes the batcher to all of its reads.
+bool can_dry_run(const PhysicalNode& node) {
+    using enum PlanKind;
+    constexpr PlanKind kOperators[] = {
+        kEmpty,     kSetFunction, kProjectSet, kProject, kFilter,   kNestedLoopJoin, kHashJoin,
+        kMergeJoin, kAggregate,   kSort,       kLimit,   kDistinct, kSetOperation,   kCte,
+        kCteScan,   kRecursive,   kWindow,     kGather,  kExchange};
+    if (node.kind == kValues)
+        return !as<PhysicalValues>(node).past && !as<PhysicalValues>(node).from_copy;
+    if (node.kind != kScan) return std::ranges::count(kOperators, node.kind) > 0;
+    const auto& scan = as<PhysicalScan>(node);
+    return !scan.search && !scan.distance && !scan.vector_index && !scan.range.skips_first;
+}
+
+class DryRunEnd final : public Operator {
+  public:
+    Status run(PushTarget&) override { return not_in_dry_run(); }
+};
+
 std::int64_t nanoseconds_now() {
     return std::chrono::steady_clock::now().time_since_epoch().count();
 }
@@ -133,6 +153,10 @@ class MeasuredOperator final : public Operator {
 }  // namespace
 
 OperatorPtr make_operator_tree(const PhysicalNode& node, ExecContext& context) {
+    if (context.is_dry_run() && !can_dry_run(node)) [[unlikely]] {
+        if (node.kind == PlanKind::kLockRows) return make_operator_tree(node.child(), context);
+        return std::make_unique<DryRunEnd>();
+    }
     OperatorPtr plain = make_plain(node, context);
     if (!context.worker.statistics) return plain;
     return std::make_unique<MeasuredOperator>(std::move(plain),

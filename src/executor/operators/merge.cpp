@@ -259,7 +259,8 @@ class MergeOperator final : public Operator, ModifyBase {
         if (clause.kind == Kind::kDelete) return {};
         TRY(clause.evaluate(chosen));
         if (!by_row) TRY(check_rows(operation, clause.after));
-        if (clause.kind == Kind::kUpdate) prelock_index_entries(clause.after, clause.row_keys);
+        if (clause.kind == Kind::kUpdate)
+            prelock_index_entries(clause.before, clause.after, clause.row_keys);
         return {};
     }
 

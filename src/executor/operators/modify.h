@@ -71,7 +71,7 @@ class ModifyBase {
     /// Computes generated columns and checks policies, NOT NULL, CHECK and partition constraints.
     Status check_rows(Triggers::Operation operation, Chunk& rows);
     /// If locks are managed by another node, acquires the locks of the rows' index entries in one batch.
-    void prelock_index_entries(const Chunk& new_rows, const Vector& keys);
+    void prelock_index_entries(const Chunk& old_rows, const Chunk& new_rows, const Vector& keys);
     /// Writes the update of one row. REQUIRES: the row is locked at least FOR NO KEY UPDATE.
     Status update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,
                       std::size_t row, const KeyColumns& written);

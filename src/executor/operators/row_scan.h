@@ -2,6 +2,8 @@
 
 #include "executor/joins/join_filters.h"
 #include "executor/operators/batch_source.h"
+#include "executor/operators/correlated_loop.h"
+#include "executor/operators/span_list_cursor.h"
 #include "executor/rows/entry_columns.h"
 #include "executor/rows/entry_rows.h"
 #include "executor/rows/table_format.h"
@@ -26,18 +28,14 @@ class RowScan final : public BatchSource {
 
     /// Scans `span`. Returns false if `target` needs no more rows.
     Result<bool> run(KeySpan span, PushTarget& target) {
-        if (!scan_.unique_lookup) runtime_filters_.renew();
         span_ = std::move(span);
-        pending_.reset();
-        rows_read_ = 0;
-        TRY(open());
-        if (scan_.expected_rows > 0) wanted_ = first_batch_rows(target);
-        // Entry batches grow while no entry passes, so the first match must not fetch a whole batch of rows.
-        if (scan_.expected_rows > 0 && !scan_.entry_filter.empty()) max_fetched_ = wanted_;
-        Result<bool> more = push_all(target);
-        cursor_.reset();
-        pending_.reset();
-        return more;
+        return run_cursor(TRY(open_span()), target);
+    }
+    /// Scans the spans in the given order, in batches that may have rows of many spans.
+    Status run_all(std::span<const KeySpan> spans, PushTarget& target) {
+        span_ = {};
+        TRY(run_cursor(std::make_unique<SpanListCursor>(spans, scan_, context_), target));
+        return {};
     }
     /// Like run(), but stops after about `max_rows` rows and moves the start of `span` past them.
     /// REQUIRES: the scan is not in reverse.
@@ -53,9 +51,7 @@ class RowScan final : public BatchSource {
 
     /// Looks up one unique key without an iterator. Returns false if `target` needs no more rows.
     Result<bool> look_up(std::string key, PushTarget& target) {
-        if (!TRY(
-                context_.transaction.get(context_.snapshot, key, row_, context_.worker.prefetched)))
-            return true;
+        if (!TRY(get(key, row_))) return true;
         if (scan_.index && may_have_reused_keys(*scan_.table, context_))
             return run(KeySpan::of_key(key), target);
         Chunk chunk;
@@ -63,9 +59,8 @@ class RowScan final : public BatchSource {
             !TRY(decode_entries(&entry, &value, 1, chunk))) {
             if (scan_.index) {
                 key = TRY(format_.row_key_of(key, row_.view()));
-                if (!TRY(context_.transaction.get(context_.snapshot, key, row_,
-                                                  context_.worker.prefetched)))
-                    return missing_row();
+                if (!TRY(get(key, row_)))
+                    return context_.is_dry_run() ? Result<bool>(true) : missing_row();
             }
             const std::string_view row_key = key, row = row_.view();
             TRY(decode_rows(&row_key, &row, 1, chunk));
@@ -77,12 +72,11 @@ class RowScan final : public BatchSource {
     /// Reads the rows whose keys are the starts of the spans, in batches and without an iterator.
     Status look_up_all(std::span<KeySpan> spans, PushTarget& target) {
         runtime_filters_.renew();
-        std::size_t wanted = scan_.expected_rows > 0 ? first_batch_rows(target) : kFirstBatch;
+        std::size_t wanted = first_batch_rows(target);
         for (; !spans.empty(); wanted = std::min(kVectorSize, wanted * 4)) {
             PendingRowFetch& pending = pending_.emplace(PendingRowFetch());
             for (; !spans.empty() && pending.keys.size() < wanted; spans = spans.subspan(1))
                 pending.keys.push_back(std::move(spans.front().start));
-            TRY(request_remote_rows());
             while (pending.fetched < pending.keys.size()) {
                 TRY(context_.eval.check_interrupts());
                 Chunk chunk;
@@ -100,6 +94,7 @@ class RowScan final : public BatchSource {
             TRY(context_.eval.check_interrupts());
             if (pending_ && pending_->fetched < pending_->keys.size()) {
                 TRY(fetch_rows(chunk));
+                if (chunk.size == 0) continue;
             } else if (!TRY(read_batch())) {
                 return Batch::kEnd;
             } else if (!scan_.index) {
@@ -118,27 +113,50 @@ class RowScan final : public BatchSource {
     struct PendingRowFetch {
         std::vector<std::string> keys;
         std::size_t fetched = 0;
-        PrefetchedRows ahead;
-        std::vector<RowBuffer> buffers;  // hold the rows fetched last
+        std::vector<std::string_view> views;  // of `keys`
+        std::vector<RowBuffer> buffers;       // hold the rows fetched last
     };
     /// The number of rows in a scan's first batch. Small, because most scans that stop early stop within the first
     /// batch.
     static constexpr std::size_t kFirstBatch = 64;
 
-    /// Returns the first batch size of a scan that is expected to stop early. Each index entry costs a row lookup.
+    /// Returns the first batch size of the scan. Each index entry costs a row lookup.
     std::size_t first_batch_rows(const PushTarget& target) const {
+        // Each batch can cost round trips, in this scan and in its parents.
+        const std::size_t max_rows =
+            context_.transaction.has_commit_groups() ? kVectorSize : kFirstBatch;
+        if (scan_.expected_rows == 0) return max_rows;
         const double rows = target.wanted() > 1 && scan_.filter.empty()
                                 ? static_cast<double>(target.wanted())
                                 : scan_.expected_rows;
-        return static_cast<std::size_t>(std::min<double>(rows, kFirstBatch));
+        return static_cast<std::size_t>(std::min(rows, static_cast<double>(max_rows)));
     }
 
-    Status open() {
-        cursor_ = TRY(context_.transaction.scan(
-            context_.snapshot, span_, scan_.reverse ? Direction::kReverse : Direction::kForward));
-        wanted_ = kFirstBatch;
+    Result<bool> get(std::string_view key, RowBuffer& row,
+                     std::span<const std::string_view> next_keys = {}) {
+        return context_.transaction.get(context_.snapshot, key, row, &context_.reads(), next_keys);
+    }
+
+    Result<std::unique_ptr<ScanCursor>> open_span() {
+        return context_.transaction.scan(context_.snapshot, span_,
+                                         scan_.reverse ? Direction::kReverse : Direction::kForward,
+                                         scan_hints(scan_, context_));
+    }
+
+    Result<bool> run_cursor(std::unique_ptr<ScanCursor> cursor, PushTarget& target) {
+        if (!scan_.unique_lookup) runtime_filters_.renew();
+        pending_.reset();
+        rows_read_ = 0;
+        cursor_ = std::move(cursor);
         was_full_ = false;
-        return {};
+        wanted_ = first_batch_rows(target);
+        // Entry batches grow while no entry passes, so the first match must not fetch a whole batch of rows.
+        if (scan_.expected_rows > 0 && !scan_.entry_filter.empty()) max_fetched_ = wanted_;
+        misses_ = context_.reads().misses();
+        Result<bool> more = push_all(target);
+        cursor_.reset();
+        pending_.reset();
+        return more;
     }
 
     /// Reads the next rows or index entries into batch_. Returns false at the end of the span.
@@ -149,8 +167,13 @@ class RowScan final : public BatchSource {
         }
         if (was_full_ && starts_to_borrow()) {
             span_.start = KeySpan::of_key(batch_.key(batch_.size() - 1)).end;
-            TRY(open());
+            cursor_ = TRY(open_span());
+            wanted_ = kFirstBatch;
         }
+        // The rows that a dry run could not read are probably all that the parent needs.
+        if (scan_.expected_rows > 0 && context_.is_dry_run() &&
+            context_.reads().misses() != misses_)
+            return false;
         TRY(cursor_->next(batch_, wanted_));
         rows_read_ += batch_.size();
         was_full_ = batch_.size() == wanted_;
@@ -162,7 +185,7 @@ class RowScan final : public BatchSource {
     bool starts_to_borrow() {
         constexpr std::size_t kLongRow = 256;
         if (batch_.takes_loans() || batch_.reads_once() || scan_.index || scan_.reverse ||
-            batch_.value(0).size() < kLongRow)
+            span_.end.empty() || batch_.value(0).size() < kLongRow)
             return false;
         batch_.take_loans();
         return true;
@@ -177,7 +200,7 @@ class RowScan final : public BatchSource {
             const std::size_t i = passed ? (*passed)[at] : at;
             TRY(entries.append(batch_.key(i), batch_.value(i), pending.keys));
         }
-        return request_remote_rows();
+        return {};
     }
 
     /// Returns the positions of the batch's index entries that pass the scan's entry filter, or null if all do.
@@ -195,17 +218,10 @@ class RowScan final : public BatchSource {
         return passed.ok() ? *passed : SelectionPtr();
     }
 
-    Status request_remote_rows() {
-        PendingRowFetch& pending = *pending_;
-        if (!may_be_remote(*scan_.table) && !context_.transaction.has_commit_groups()) return {};
-        pending.ahead.clear(context_.snapshot.timestamp);
-        return context_.transaction.prefetch_remote_rows(context_.snapshot, pending.keys,
-                                                         pending.ahead);
-    }
-
     /// Fetches the next rows, stopping at about kVectorBytes so that wide rows are passed on early.
     Status fetch_rows(Chunk& chunk) {
         PendingRowFetch& pending = *pending_;
+        if (pending.views.empty()) pending.views.assign(pending.keys.begin(), pending.keys.end());
         pending.buffers.clear();
         pending.buffers.reserve(pending.keys.size() - pending.fetched);  // views point into them
         std::vector<std::string_view> keys, rows;
@@ -215,9 +231,8 @@ class RowScan final : public BatchSource {
                                     pending.fetched < pending.keys.size();) {
             keys.push_back(pending.keys[pending.fetched++]);
             RowBuffer& row = pending.buffers.emplace_back();
-            if (!TRY(context_.transaction.get(context_.snapshot, keys.back(), row,
-                                              &pending.ahead))) {
-                if (scan_.index) return missing_row();
+            if (!TRY(get(keys.back(), row, std::span(pending.views).subspan(pending.fetched)))) {
+                if (scan_.index && !context_.is_dry_run()) return missing_row();
                 keys.pop_back();
                 continue;
             }
@@ -245,7 +260,7 @@ class RowScan final : public BatchSource {
     Result<Batch> narrow(Chunk& chunk) {
         counter_.read(chunk.size);
         if (has_stored_rows_ && overflow_.reader().has_references(chunk))
-            return Batch::kWithReferences;
+            return context_.is_dry_run() ? Result<Batch>(not_in_dry_run()) : Batch::kWithReferences;
         if (filter_.is_volatile()) return Batch::kUnchecked;
         if (Status filtered = filter_.filter(chunk); !filtered.ok()) {
             // Predicate::push() raises the error only if the consumer reaches its row.
@@ -274,7 +289,8 @@ class RowScan final : public BatchSource {
     std::optional<EntryColumns> entry_columns_;
     std::optional<Predicate> entry_filter_;
     // State of the current run():
-    KeySpan span_;
+    KeySpan span_;              // empty in run_all()
+    std::uint64_t misses_ = 0;  // ReadBatcher::misses() at its start
     std::unique_ptr<ScanCursor> cursor_;
     std::optional<PendingRowFetch> pending_;
     std::size_t wanted_ = 0, rows_read_ = 0, max_rows_ = SIZE_MAX, max_fetched_ = kVectorSize;

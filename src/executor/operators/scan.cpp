@@ -30,7 +30,8 @@ class ScanOperator final : public ReusableOperator {
             if (!key.empty()) TRY(rows_->look_up(std::move(key), target));
             return {};
         }
-        if (!of_segments_) of_segments_ = segment_request(node_, context_);
+        if (!of_segments_ && !context_.is_dry_run())
+            of_segments_ = segment_request(node_, context_);
         if (const ParallelScope* scope = context_.worker.scope; scope && scope->is_divided(node_)) {
             const KeySpan& range = *context_.worker.scan_range;
             TRY(run_span(scope->source == &node_ ? range : same_slots(range, *node_.table),
@@ -40,6 +41,7 @@ class ScanOperator final : public ReusableOperator {
         std::vector<KeySpan> spans = TRY(key_spans(node_, context_));
         if (node_.reverse) std::ranges::reverse(spans);
         if (is_list_of_keys()) return rows_->look_up_all(spans, target);
+        if (spans.size() > 1 && !of_segments_) return rows_->run_all(spans, target);
         for (KeySpan& span : spans) {
             if (!TRY(run_span(std::move(span), target))) break;
         }

@@ -145,7 +145,7 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
     Result<bool> write(const Chunk& chunk, const Chunk& old_rows, const Chunk& new_rows,
                        PushTarget& target) {
         const Vector& keys = chunk.columns[node_.mark.row_key_slot];
-        prelock_index_entries(new_rows, keys);
+        prelock_index_entries(old_rows, new_rows, keys);
         for (std::size_t row = 0; row < chunk.size; ++row)
             TRY(update_row(keys.at(row).as<std::string_view>(), old_rows, new_rows, row, keys_));
         TRY(note(Change::kUpdate, &old_rows, &new_rows));

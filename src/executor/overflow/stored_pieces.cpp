@@ -35,9 +35,11 @@ StoredPieces::StoredPieces(const RelationDescriptor& table, std::uint64_t number
 Status StoredPieces::append(std::string_view name, std::string& out) {
     stop_point();
     const std::string key = key_of(name);
+    if (next_expected_ < expected_.size() && expected_[next_expected_] == key) ++next_expected_;
+    const auto next_keys = std::span(expected_views_).subspan(next_expected_);
     // The transaction may have updated a version newer than its snapshot and kept pieces of it. Reading those at the
     // latest timestamp is safe, because a name always has the same content.
-    if (TRY(transaction_.get(snapshot_, key, frame_, &ahead_)) ||
+    if (TRY(transaction_.get(snapshot_, key, frame_, &batcher_, next_keys)) ||
         TRY(transaction_.get({transaction_.visible(), snapshot_.visible_before}, key, frame_)))
         return decompress_frame(frame_.view(), out);
     return error(SqlState::kDataCorrupted, "a chunk of a large value of table \"{}\" is missing",
@@ -69,11 +71,11 @@ Status StoredPieces::join_chunks(std::uint64_t size, std::string& out) {
 }
 
 Status StoredPieces::expect(std::span<const std::string_view> names) {
-    if (!may_be_remote(table_) && !transaction_.has_commit_groups()) return {};
-    std::vector<std::string> keys;
-    for (std::string_view name : names) keys.push_back(key_of(name));
-    ahead_.clear(snapshot_.timestamp);
-    return transaction_.prefetch_remote_rows(snapshot_, std::move(keys), ahead_);
+    expected_.clear();
+    for (std::string_view name : names) expected_.push_back(key_of(name));
+    expected_views_.assign(expected_.begin(), expected_.end());
+    next_expected_ = 0;
+    return {};
 }
 
 }  // namespace aerolith

@@ -4,7 +4,6 @@
 
 #include "catalog/descriptors.h"
 #include "executor/overflow/document_pieces.h"
-#include "txn/rows/prefetched_rows.h"
 #include "txn/transaction.h"
 #include "types/large_value.h"
 
@@ -59,7 +58,10 @@ class StoredPieces final : public PieceSource {
     const Snapshot snapshot_;
     RowBuffer frame_;
     std::deque<std::string> read_;
-    PrefetchedRows ahead_;
+    ReadBatcher batcher_;
+    std::vector<std::string> expected_;  // the keys of the last call of expect()
+    std::vector<std::string_view> expected_views_;
+    std::size_t next_expected_ = 0;
 };
 
 }  // namespace aerolith

@@ -83,7 +83,8 @@ Result<OrderedWriter::Entry> OrderedWriter::entry_of(const IndexedRow* row) {
 /// REQUIRES: the row is locked.
 Result<bool> OrderedWriter::is_stored(const Entry& entry, std::string_view row_key) {
     if (index_.valid && !key_may_change_ && !predicate_may_change_) return true;
-    if (!TRY(table_.context.transaction.latest(entry.key, buffer_)).exists()) return false;
+    if (!TRY(table_.context.transaction.latest(entry.key, buffer_, prepared_)).exists())
+        return false;
     return !entry.unique || TRY(table_.format.row_key_of(entry.key, buffer_.view())) == row_key;
 }
 
@@ -142,6 +143,28 @@ Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) 
         TRY(transaction.erase(old.key));
     }
     return fresh.key.empty() ? Status() : add(fresh, *after);
+}
+
+// While a row is locked, no other transaction adds or removes its entry.
+void OrderedWriter::prepare_missing(std::span<const IndexedRow> rows) {
+    Transaction& transaction = table_.context.transaction;
+    if (!transaction.locks_are_remote()) return;
+    std::vector<Entry> entries;
+    for (const IndexedRow& row : rows) {
+        Result<Entry> entry = entry_of(&row);
+        if (!entry.ok()) break;  // add_missing() raises the error
+        if (!entry->key.empty()) entries.push_back(std::move(*entry));
+    }
+    std::vector<std::string_view> keys;
+    for (const Entry& entry : entries) keys.push_back(entry.key);
+    prepared_ = transaction.prefetch_latest(keys);
+    std::vector<std::string> absent;
+    for (Entry& entry : entries) {
+        if (!entry.unique) continue;
+        const Result<LatestVersion> latest = transaction.latest(entry.key, buffer_, prepared_);
+        if (latest.ok() && !latest->exists()) absent.push_back(std::move(entry.key));
+    }
+    prelock_absent_keys(absent, transaction);
 }
 
 Result<bool> OrderedWriter::add_missing(const IndexedRow& row, WaitPolicy policy) {

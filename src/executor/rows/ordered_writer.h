@@ -13,6 +13,9 @@ class OrderedWriter final : public IndexWriter {
     OrderedWriter(const IndexedTable& table, const IndexDescriptor& index);
 
     Status change(const IndexedRow* before, const IndexedRow* after) override;
+    /// Performs in batches the reads and locks that add_missing() needs for `rows`, if they would be round trips.
+    /// REQUIRES: the rows are locked.
+    void prepare_missing(std::span<const IndexedRow> rows);
     /// Adds the row's entry if it has none yet, for CREATE INDEX CONCURRENTLY. Returns false if another transaction is
     /// writing the same key and `policy` forbids waiting. REQUIRES: the row is locked.
     Result<bool> add_missing(const IndexedRow& row, WaitPolicy policy);
@@ -42,6 +45,7 @@ class OrderedWriter final : public IndexWriter {
     UniqueKeyChecker claims_;
     std::unique_ptr<OpaqueKeyChecker> opaque_keys_;
     RowBuffer buffer_;
+    PrefetchedVersions prepared_;  // the entries of the rows of prepare_missing()
     StaleEntries stale_;
     // Whether may_change_result() holds for the index's key expressions and for its predicate.
     bool key_may_change_ = false, predicate_may_change_ = false;

@@ -34,24 +34,6 @@ Status check_composite_columns(const TableFormat& format, const IndexedRow& row)
     return {};
 }
 
-/// Like Transaction::lock_ahead(), for `locks` that were chosen because the keys `absent` did not exist. The leader's
-/// reply can reveal that one of them does. Keeping its lock could deadlock with a writer of that row, so this then
-/// releases the locks and fails with 40001.
-Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> locks,
-                                      const auto& absent, Transaction& transaction) {
-    const SavepointId before = transaction.savepoint();
-    const std::size_t locked = transaction.lock_ahead(locks);
-    RowBuffer row;
-    const bool is_stale = locked > 0 && std::ranges::any_of(absent, [&](std::string_view key) {
-                              const Result<LatestVersion> latest = transaction.latest(key, row);
-                              return !latest.ok() || latest->exists();
-                          });
-    if (is_stale) transaction.rollback_to(before);
-    transaction.release(before);
-    if (is_stale) return Error(SqlState::kSerializationFailure, "a key was inserted concurrently");
-    return locked;
-}
-
 PrefetchedVersions prefetch_proposed(const std::vector<TableWriter::Conflict>& proposed,
                                      bool with_rows, Transaction& transaction) {
     std::vector<std::string_view> keys;
@@ -239,16 +221,21 @@ void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
     });
 }
 
+Result<std::string> TableWriter::unique_entry_key(const IndexDescriptor& index,
+                                                  const IndexedRow& row) {
+    const IndexKeys::Values computed = TRY(index_keys_.compute(index, row.rows, row.row));
+    if (!computed.included) return std::string();
+    TableFormat::Entry entry =
+        format_->index_entry(index, row.rows, row.row, row.key, computed.values);
+    return entry.unique ? std::move(entry.key) : std::string();
+}
+
 Result<std::vector<TableWriter::Conflict>> TableWriter::proposed_keys(
     const Chunk& rows, const IndexDescriptor& index) {
     std::vector<Conflict> proposed(rows.size);
     for (std::size_t row = 0; row < rows.size; ++row) {
         format_->encode_key(rows, row, 0, proposed[row].row_key);
-        const IndexKeys::Values computed = TRY(index_keys_.compute(index, rows, row));
-        if (!computed.included) continue;
-        TableFormat::Entry entry =
-            format_->index_entry(index, rows, row, index_prefix(0), computed.values);
-        if (entry.unique) proposed[row].entry_key = std::move(entry.key);
+        proposed[row].entry_key = TRY(unique_entry_key(index, {rows, row, index_prefix(0)}));
     }
     return proposed;
 }
@@ -298,7 +285,7 @@ Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescri
     if (locked < locks.size()) return {};
     Chunk chosen = rows;
     chosen.select(fresh);
-    prelock_index_entries(chosen, new_keys);
+    prelock_new_keys(chosen, new_keys, false);
     return {};
 }
 
@@ -346,7 +333,7 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
     if (!locked.ok() || *locked < locks.size()) return;
     Chunk chosen = rows;
     chosen.select(fresh);
-    prelock_index_entries(chosen, new_ones);
+    prelock_new_keys(chosen, new_ones, false);
 }
 
 std::vector<Transaction::RowToLock> TableWriter::locks_of_new_keys(
@@ -362,32 +349,35 @@ std::vector<Transaction::RowToLock> TableWriter::locks_of_new_keys(
     return locks;
 }
 
-void TableWriter::prelock_index_entries(const Chunk& rows,
-                                        const std::vector<std::string_view>& keys) {
-    if (!locks_ahead(rows.size)) return;
-    for (const IndexDescriptor& index : format_->table().indexes) {
-        if (!index.unique || index.storage == format_->table().storage) continue;
-        std::vector<std::string> entries;
-        for (std::size_t row = 0; row < rows.size; ++row) {
-            // The index writer will raise the same error.
-            Result<IndexKeys::Values> computed = index_keys_.compute(index, rows, row);
-            if (!computed.ok()) return;
-            if (!computed->included) continue;
-            TableFormat::Entry entry =
-                format_->index_entry(index, rows, row, keys[row], computed->values);
-            if (!entry.unique) continue;
-            entries.push_back(std::move(entry.key));
-            // Most updates keep their entries, and the first row shows that.
-            if (entries.size() == 1 && locks_of_new_keys(entries).empty()) return;
+// The locks are in the order in which the rows are written, and the batch stops at the first that would block. It
+// therefore causes no deadlock with a transaction that writes the same rows in the same order.
+void TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
+                                   bool locks_rows, const Chunk* old_rows) {
+    const RelationDescriptor& table = format_->table();
+    if (!context_.transaction.locks_are_remote() ||
+        std::ranges::any_of(table.indexes, has_opaque_unique_key))
+        return;
+    std::vector<const IndexDescriptor*> unique;
+    for (const IndexDescriptor& index : table.indexes)
+        if (index.unique && index.storage != table.storage) unique.push_back(&index);
+    if (rows.size * (unique.size() + locks_rows) < 2) return;
+    std::vector<std::string> wanted;
+    for (std::size_t row = 0; row < rows.size; ++row) {
+        if (locks_rows) wanted.emplace_back(keys[row]);
+        for (const IndexDescriptor*& index : unique) {
+            if (!index) continue;
+            Result<std::string> key = unique_entry_key(*index, {rows, row, keys[row]});
+            const Result<std::string> old_key =
+                old_rows ? unique_entry_key(*index, {*old_rows, row, keys[row]}) : std::string();
+            if (!key.ok() || !old_key.ok()) return;  // the index writer raises the error
+            if (key->empty()) continue;
+            if (*key != *old_key)
+                wanted.push_back(std::move(*key));
+            else if (row == 0)
+                index = nullptr;  // most updates keep their entries, and the first row shows that
         }
-        // Do not lock an existing entry: the transaction that deletes its row may reuse the key.
-        const std::vector<Transaction::RowToLock> locks = locks_of_new_keys(entries);
-        if (locks.size() < entries.size()) return;
-        // Stop at the first lock that would block. Locking later ones first could deadlock with a transaction that
-        // inserts the same rows in the same order.
-        const Result<std::size_t> locked = lock_while_absent(locks, entries, context_.transaction);
-        if (!locked.ok() || *locked < locks.size()) return;
     }
+    prelock_absent_keys(wanted, context_.transaction);
 }
 
 /// The journal value differs for every change: of two transactions that change the same row, the second has another
@@ -448,8 +438,8 @@ Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* ins
     Transaction& transaction = context_.transaction;
     std::vector<std::string_view> keys = TRY(new_keys(rows));
     bool fresh = format_->has_hidden_key() || TRY(all_new(keys));
-    prelock_index_entries(rows, keys);
     if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
+    prelock_new_keys(rows, keys, !fresh);
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.is_duplicate_row(keys[row]))) return duplicate_row(after);

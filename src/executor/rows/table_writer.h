@@ -40,10 +40,12 @@ class TableWriter {
     /// locks that an insert would take, but does not lock the conflicting row.
     Result<std::optional<Conflict>> find_conflict(const Chunk& rows, std::size_t row,
                                                   const std::vector<Oid>& indexes);
-    /// If locks are managed by another node, acquires in batches the locks that the rows' unique index entries would
-    /// otherwise take one by one.
-    void prelock_index_entries(const Chunk& rows, const std::vector<std::string_view>& keys);
-    /// Like prelock_index_entries(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
+    /// If locks are managed by another node, acquires in one batch the locks that the new unique index entries of `rows`
+    /// would otherwise take one by one, and with `locks_rows` those of `keys` too. `keys` has the storage key of each
+    /// row. For an update, `old_rows` has the rows that are replaced.
+    void prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
+                          bool locks_rows, const Chunk* old_rows = nullptr);
+    /// Like prelock_new_keys(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
     /// unless that is nullopt.
     void prelock_conflicts(const Chunk& rows, const std::vector<Oid>& indexes,
                            std::optional<RowLockMode> others);
@@ -85,6 +87,8 @@ class TableWriter {
     void find_taken(const std::vector<std::string_view>& keys);
     /// Returns FOR UPDATE locks, pointing into `keys`, for the leading keys that do not exist.
     std::vector<Transaction::RowToLock> locks_of_new_keys(const std::vector<std::string>& keys);
+    /// Returns the key of the row's entry in `index`, or an empty string unless the entry must be unique.
+    Result<std::string> unique_entry_key(const IndexDescriptor& index, const IndexedRow& row);
     /// Returns the key of each row, and that of its entry in `index` if the entry must be unique.
     Result<std::vector<Conflict>> proposed_keys(const Chunk& rows, const IndexDescriptor& index);
     /// Implements prelock_conflicts() for a unique index other than the one that the rows are keyed by.

@@ -67,4 +67,30 @@ Result<bool> UniqueKeyChecker::is_duplicate_entry(const std::string& entry_key) 
     return true;
 }
 
+Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> locks,
+                                      std::span<const std::string_view> absent,
+                                      Transaction& transaction) {
+    const SavepointId before = transaction.savepoint();
+    const std::size_t locked = transaction.lock_ahead(locks);
+    RowBuffer row;
+    const auto is_held_and_exists = [&](std::string_view key) {
+        if (locked < locks.size() && !transaction.has_locked(key)) return false;
+        const Result<LatestVersion> latest = transaction.latest(key, row);
+        return !latest.ok() || latest->exists();
+    };
+    const bool is_stale = locked > 0 && std::ranges::any_of(absent, is_held_and_exists);
+    if (is_stale) transaction.rollback_to(before);
+    transaction.release(before);
+    if (is_stale) return Error(SqlState::kSerializationFailure, "a key was inserted concurrently");
+    return locked;
+}
+
+void prelock_absent_keys(std::span<const std::string> keys, Transaction& transaction) {
+    if (keys.size() < 2) return;
+    const std::vector<std::string_view> views(keys.begin(), keys.end());
+    std::vector<Transaction::RowToLock> locks;
+    for (const std::string_view key : views) locks.push_back({key, RowLockMode::kUpdate});
+    std::ignore = lock_while_absent(locks, views, transaction);
+}
+
 }  // namespace aerolith

@@ -30,4 +30,13 @@ class UniqueKeyChecker {
     RowBuffer buffer_;
 };
 
+/// Like Transaction::lock_ahead(), for `locks` that were chosen on the assumption that the keys `absent` do not exist.
+/// The reply can reveal that one of them does. Keeping its lock could deadlock with a writer of that row, so this then
+/// releases the locks and fails with 40001.
+Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> locks,
+                                      std::span<const std::string_view> absent,
+                                      Transaction& transaction);
+/// Calls lock_while_absent() for FOR UPDATE locks on all of `keys`. The caller must still lock and check each key.
+void prelock_absent_keys(std::span<const std::string> keys, Transaction& transaction);
+
 }  // namespace aerolith

@@ -192,6 +192,8 @@ void add_summary_lines(const ExplainOutput& output, Lines& lines) {
             fmt::format("Serialization: {}output={}kB  format={}",
                         output.timing ? fmt::format("time={:.3f} ms  ", rows->time) : "",
                         kilobytes_of(rows->bytes), rows->is_binary ? "binary" : "text"));
+    if (output.execution_time && output.round_trips > 0)
+        lines.push_back(fmt::format("Round Trips: {}", output.round_trips));
     if (output.execution_time)
         lines.push_back(fmt::format("Execution Time: {:.3f} ms", *output.execution_time));
 }
@@ -218,6 +220,8 @@ void add_summary(const ExplainOutput& output, JsonTree& query) {
         add_number(tree, "Output Volume", static_cast<double>(kilobytes_of(rows->bytes)), 0);
         tree.members.emplace_back("Format", JsonTree::string(rows->is_binary ? "binary" : "text"));
     }
+    if (output.execution_time && output.round_trips > 0)
+        add_number(query, "Round Trips", static_cast<double>(output.round_trips), 0);
     if (output.execution_time) add_number(query, "Execution Time", *output.execution_time, 3);
 }
 

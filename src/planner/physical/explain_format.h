@@ -22,6 +22,8 @@ struct ExplainOutput {
     ExplainFormat format = ExplainFormat::kText;
     bool costs = true, timing = true;
     std::optional<double> planning_time, execution_time;  // milliseconds
+    std::uint64_t round_trips =
+        0;  // waits for other nodes; shown with execution_time unless it is 0
     std::optional<ExplainedBuffers> buffers;
     bool wal =
         false;  // the counts are 0, because a transaction writes to the log only at its commit

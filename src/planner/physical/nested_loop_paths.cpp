@@ -6,6 +6,7 @@
 #include "planner/physical/builder.h"
 #include "planner/physical/goal_translation.h"
 #include "planner/physical/join_inputs.h"
+#include "planner/physical/remote_rows.h"
 #include "planner/physical/scan_costs.h"
 #include "planner/rules/condition_order.h"
 #include "types/vector.h"
@@ -13,8 +14,8 @@
 namespace aerolith {
 namespace {
 
-/// The cost of a small remote call, and of each row in a batched remote call.
-constexpr double kRemoteCallCost = 180, kRemoteRowCost = 3;
+/// The cost of each key, and of each short scan, in a batched remote call.
+constexpr double kRemoteRowCost = 3, kRemoteScanCost = 10;
 /// The cost of starting the inner side for one outer row.
 constexpr double kLoopCost = 0.3;
 /// The cost of testing a pair of rows with an operator other than a comparison.
@@ -160,6 +161,10 @@ std::unique_ptr<PhysicalNestedLoopJoin> loop_node(const LogicalJoin& op, Physica
     for (const ExprPtr& condition : op.conditions)
         if (std::ranges::count(inner.pushed, condition.get()) == 0)
             join->conditions.push_back(builder.resolve(*condition, both));
+    join->is_repeatable =
+        is_repeatable(*inner.op) && std::ranges::all_of(op.conditions, [](const ExprPtr& each) {
+            return is_repeatable(*each);
+        });
     join->rows = rows;
     return finish(std::move(join), std::move(outer), std::move(right));
 }
@@ -244,10 +249,11 @@ class LoopFinder {
 
     static double rerun_cost(const PlanPath& outer, const InnerSide& inner) {
         const PlanPath& path = *inner.path;
-        const double remote = path.is_key_lookup
-                                  ? outer.rows * kRemoteRowCost +
-                                        std::ceil(outer.rows / kVectorSize) * 2 * kRemoteCallCost
-                                  : outer.rows * kRemoteCallCost;
+        // The reads of a chunk of outer rows travel together: first the index entries, then the rows. In the inner
+        // side of another loop, they travel with those of that loop.
+        const double calls = outer.is_parameterized ? 0 : 2 * std::ceil(outer.rows / kVectorSize);
+        const double remote = outer.rows * (path.is_key_lookup ? kRemoteRowCost : kRemoteScanCost) +
+                              calls * kRemoteCallCost;
         return outer.rows * (kLoopCost + path.cost_at(inner.fraction())) +
                remote * path.remote_scans;
     }
@@ -264,6 +270,7 @@ class LoopFinder {
             path.startup_cost =
                 std::min(path.total_cost, path.startup_cost + inner.path->startup_cost);
         path.is_key_lookup = false;
+        path.remote_scans += inner.path->remote_scans;
         if (inner.pushed.empty()) path.is_parameterized |= inner.path->is_parameterized;
         if (!inner.distinct_keys.empty()) path.sorted_keys = inner.has_sorted_keys;
         const PlanPath* rival = set_.cheapest();

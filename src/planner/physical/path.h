@@ -56,7 +56,7 @@ struct PathProperties {
     bool is_parameterized = false;
     /// The number of scans per run that may have to read from another node.
     double remote_scans = 0;
-    /// The path reads one row by a unique key, so that a nested loop can batch its remote reads.
+    /// The path reads one row by a unique key, which is the cheapest kind of remote read.
     bool is_key_lookup = false;
     /// The path is a scan that has no bounds yet on the first key of the goal's order, so a merge join can add them.
     bool has_open_range = false;

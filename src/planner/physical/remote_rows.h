@@ -5,6 +5,9 @@
 
 namespace aerolith {
 
+/// The cost of a small call to another node.
+inline constexpr double kRemoteCallCost = 180;
+
 /// Returns the estimated fraction of the table's rows that only other nodes store.
 inline double remote_row_fraction(const RelationDescriptor& table, EvalContext& eval) {
     if (eval.other_nodes() == 0) return 0;

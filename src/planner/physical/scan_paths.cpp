@@ -166,6 +166,17 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
     }
 }
 
+/// Returns the cost of fetching the rows that a scan reads from other nodes. Paths include it. Plan nodes do not,
+/// because a large scan can be distributed later, which also limits the cost.
+double transfer_cost(const AccessPath& path, double table_rows) {
+    constexpr double kTransferRowCost = 1, kMaxCost = 5000;
+    if (path.unique_lookup) return 0;
+    // No loop can batch the calls of these scans.
+    const double calls = path.range.skips_first ? path.seeks : path.search || path.distance ? 2 : 0;
+    return calls * kRemoteCallCost +
+           std::min(kMaxCost, table_rows * path.selectivity * kTransferRowCost);
+}
+
 /// Counts the rows that the filter rejects before the first match as startup cost. Without this, a
 /// LIMIT above a join would pay for only a fraction of a scan that returns one or two rows.
 void add_search_for_first_row(const ScanCandidates& candidates, const ScanChoice& choice,
@@ -340,8 +351,10 @@ PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const Pat
             .has_open_range = order.has_open_range};
         const bool is_risky = goal.stops_early && order.sorted_keys > 0 && !path.unique_lookup &&
                               properties.rows < table_rows * path.selectivity * kRareMatchShare;
+        const double transfer = is_remote ? transfer_cost(path, table_rows) : 0;
         const auto offer = [&](const ScanChoice& way) {
             add_costs(op, path, way, table_rows, by_rows, properties);
+            properties.total_cost += transfer;
             if (is_risky && properties.sorted_keys > 0) properties.total_cost *= kRareMatchPremium;
             if (goal.stops_early &&
                 (properties.sorted_keys > 0 || (goal.order.empty() && !set.dominates(properties))))
@@ -351,8 +364,10 @@ PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const Pat
                 properties.startup_cost += kDisabledCost;
                 properties.total_cost += kDisabledCost;
             }
-            search.offer(set, properties, [candidates, way, properties](auto& builder, double f) {
-                return scan_node(*candidates, way, properties, f, builder);
+            PathProperties of_node = properties;
+            of_node.total_cost = std::max(of_node.startup_cost, of_node.total_cost - transfer);
+            search.offer(set, properties, [candidates, way, of_node](auto& builder, double f) {
+                return scan_node(*candidates, way, of_node, f, builder);
             });
         };
         offer(choice);

@@ -5,6 +5,7 @@
 #include "ddl/access/scoped_role_switch.h"
 #include "ddl/tables/referencing.h"
 #include "ddl/tables/stored_expressions.h"
+#include "executor/foreign_keys/referenced_rows.h"
 #include "executor/triggers/row_triggers.h"
 #include "replication/subscriber/write_stamps.h"
 #include "session/backend/backend.h"
@@ -164,8 +165,10 @@ Result<PreparedPtr> ConstraintQueries::cached_statement(std::string_view sql,
 }
 
 Result<bool> ConstraintQueries::hold(ForeignKeyUse& use) {
-    TRY(backend_.transaction().lock_relation(use.referenced->oid, RelationLockMode::kRowShare));
-    TRY(backend_.transaction().lock_relation(use.table->oid, RelationLockMode::kRowShare));
+    const Transaction::RelationToLock tables[] = {
+        {use.referenced->oid, RelationLockMode::kRowShare},
+        {use.table->oid, RelationLockMode::kRowShare}};
+    TRY(backend_.transaction().hold_relations(tables));
     if (backend_.catalog_state().is_newest()) return true;
     TRY(backend_.catalog_state().load());
     const RelationPtr table = backend_.catalog().relation(use.table->oid);
@@ -256,7 +259,7 @@ Result<std::uint64_t> ConstraintQueries::run_at(std::optional<Timestamp> timesta
         prepared = std::move(narrow);
     StatementRun run = TRY(StatementRun::begin(*prepared, backend_));
     Snapshot snapshot = backend_.transaction().advance_command();
-    snapshot.timestamp = timestamp.value_or(backend_.storage().transactions().visible());
+    snapshot.timestamp = timestamp ? *timestamp : TRY(backend_.transaction().current_timestamp());
     ExecContext& context = run.open_at(snapshot);
     context.statement.parameters = std::move(parameters);
     context.statement.trigger_state = trigger_state;
@@ -357,6 +360,14 @@ Status ConstraintQueries::settle_deferred(bool all) {
         return all || !(trigger ? is_deferred(trigger_of(*trigger))
                                 : is_deferred(std::get<ConstraintEvent>(event).use.constraint()));
     };
+    if (backend_.transaction().locks_are_remote()) {
+        ReferencedRowLocks locks(backend_.transaction());
+        std::ignore = deferred_.has_unsettled([&](const DeferredEvent& event) {
+            if (!as_trigger(event) && is_due(event)) locks.add(std::get<ConstraintEvent>(event));
+            return backend_.cancel_token().is_cancelled();
+        });
+        locks.flush();
+    }
     TRY(deferred_.settle_due(is_due, [&](const DeferredEvent& queued) -> Status {
         TRY(backend_.cancel_token().check());
         const std::optional<DeferredEvent> event =

@@ -9,10 +9,11 @@ namespace aerolith {
 
 struct Prepared;
 
-/// A statement whose result depends on one stored row, which it finds by the primary key. See
+/// A statement whose result depends on one stored row, which it finds by the primary key, or on none. See
 /// docs/internals/point-statements.md.
 struct PointStatement {
-    const PhysicalScan* scan = nullptr;  ///< points into the statement's generic plan
+    const PhysicalScan* scan =
+        nullptr;  ///< points into the statement's generic plan; null for an INSERT
     std::optional<RowLockMode>
         lock;  ///< set if the statement is certain to lock the row, should it exist
 };

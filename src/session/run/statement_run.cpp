@@ -140,6 +140,9 @@ Status StatementRun::hold_tables() {
     for (const TableUse& use : prepared_->tables)
         relations.push_back({use.table->oid, lock_mode(use.access)});
     Transaction& transaction = backend_->transaction();
+    // The checks and actions of foreign keys choose their own snapshots.
+    if (!prepared_->generated.tables.empty() && !prepared_->generated.only_inspects)
+        return transaction.hold_relations(relations);
     if (runs_at_once_ && transaction.has_commit_groups()) {
         const std::optional<PointStatement> point = as_point_statement(*prepared_);
         if (point && TRY(transaction.lock_relations_locally(relations))) point_ = point;
@@ -175,6 +178,10 @@ Result<Snapshot> StatementRun::take_snapshot() {
 }
 
 Result<Snapshot> StatementRun::take_point_snapshot(const std::vector<Value>& parameters) {
+    if (!point_->scan) {
+        backend_->transaction_state().has_queried = true;
+        return backend_->transaction().begin_insert_statement();
+    }
     ExecContext context = backend_->exec_context(backend_->transaction().snapshot());
     context.statement.variables = &parameters;
     const Result<std::string> key = lookup_key(*point_->scan, context);

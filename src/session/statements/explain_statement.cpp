@@ -186,6 +186,7 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
     }
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
+    const std::uint64_t trips_before = session_round_trips();
     StatementRun run = TRY(request.analyze ? StatementRun::begin(*prepared, session)
                                            : StatementRun::begin_unaudited(*prepared, session));
     if (request.memory)
@@ -211,6 +212,7 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
         run.choose_plan(from.values ? *from.values : parameters);
     }
     std::int64_t ended = system_clock().monotonic_nanos();
+    request.output.round_trips = session_round_trips() - trips_before;
     if (request.summary.value_or(request.analyze)) {
         request.output.planning_time = milliseconds(started - planned);
         if (request.analyze) request.output.execution_time = milliseconds(ended - started);

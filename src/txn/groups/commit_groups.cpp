@@ -18,6 +18,7 @@ static void note_reads(const ReadCurrentRow& request, WriteLoad& load) {
 
 static void note_reads(const ReadGroupRows& request, WriteLoad& load) {
     for (const std::string& key : request.read.keys) load.note_read(key);
+    for (const SpanRead& scan : request.read.scans) load.note_read(scan.span.start);
     if (!request.only_index && !request.read.has_keys() && reads_at_snapshot(request.read.kind))
         load.note_read(request.read.span.start);
 }

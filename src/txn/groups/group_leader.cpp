@@ -135,9 +135,7 @@ Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
         if (!guards(GroupGuard::kReadWait) || (commit->phase == PendingCommit::Phase::kMarked &&
                                                !guards(GroupGuard::kWaitForUnknown)))
             continue;
-        if (request.only_index ||
-            (read.has_keys() ? commit->writes_any(read.keys) : commit->writes_in(read.span)))
-            writers.push_back(commit);
+        if (request.only_index || commit->affects(read)) writers.push_back(commit);
     }
     for (const PendingCommitPtr& writer : writers) {
         while (writer->time.timestamp <= through) {

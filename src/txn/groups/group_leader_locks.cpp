@@ -2,8 +2,28 @@
 #include "common/mutex_held.h"
 #include "txn/groups/group_leader.h"
 #include "txn/leader/leader_errors.h"
+#include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
+
+/// Reads the granted keys that no commit was writing at the grant. A later commit is above `answer.time`.
+static Status add_locked_rows(MvccStore& store, const LockKeys& request,
+                              const std::vector<bool>& is_pending, LockKeys::Answer& answer) {
+    constexpr std::size_t kMaxBytes = 1u << 20;
+    for (std::size_t i = 0, bytes = 0; i < is_pending.size() && bytes < kMaxBytes; ++i) {
+        auto& version = answer.rows.emplace_back();
+        if (is_pending[i]) continue;
+        version = TRY(read_newest_version(store, request.locks[i].key, *request.rows_since));
+        if (!version) continue;
+        answer.versions[i] = version->commit;
+        bytes += version->row.size();
+    }
+    return {};
+}
+
+static bool is_live_at(const std::optional<PrefetchedVersions::Version>& newest, Timestamp at) {
+    return newest && newest->found && !newest->deleted && newest->commit <= at;
+}
 
 std::string GroupLeader::lock_record(std::string_view key) {
     constexpr std::uint32_t kBuckets = 4093;
@@ -165,23 +185,16 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
         lock.lock();
     }
     answer.time = newest_;
-    // The gateway reads the rows of a batch with a request of their own.
-    const bool reports_version =
-        answer.versions.size() == 1 && !has_pending_write(request.locks[0].key);
+    std::vector<bool> is_pending(request.rows_since ? answer.versions.size() : 0);
+    for (std::size_t i = 0; i < is_pending.size(); ++i)
+        is_pending[i] = has_pending_write(request.locks[i].key);
     lock.unlock();
-    RowBuffer row;
-    MvccStore::Version version;
-    if (reports_version) {
-        version = TRY(host_.store.latest(request.locks[0].key, row));
-        answer.versions[0] = version.commit;
-    }
-    if (request.read_at) {
-        if (version.found && !version.deleted && version.commit <= *request.read_at) {
-            answer.row = row.view();
-        } else {
-            answer.versions.clear();
-            undo_grant(request);
-        }
+    TRY(add_locked_rows(host_.store, request, is_pending, answer));
+    if (request.read_at &&
+        !(answer.rows.size() == 1 && is_live_at(answer.rows[0], *request.read_at))) {
+        answer.versions.clear();
+        answer.rows.clear();
+        undo_grant(request);
     }
     TRY(check_lease());
     return answer;

@@ -59,10 +59,13 @@ Timestamp GroupLocks::locked_version(std::string_view key) const {
     return {};
 }
 
-LockKeys GroupLocks::new_request(GroupId group) {
-    return {
+LockKeys GroupLocks::new_request(GroupId group, std::optional<Timestamp> since) {
+    LockKeys request{
         id_,   owner_.process_id(),    owner_.transaction_id(), ++last_request_, held_in(group), {},
         false, kGroupWaitSlice.count()};
+    // In byzantine mode, rows need the agreement of several members.
+    if (!groups_.host().byzantine) request.rows_since = since;
+    return request;
 }
 
 Result<LockKeys::Answer> GroupLocks::ask(GroupId group, const LockKeys& request) {
@@ -71,11 +74,11 @@ Result<LockKeys::Answer> GroupLocks::ask(GroupId group, const LockKeys& request)
     return std::move(answers[group]);
 }
 
-bool GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::Answer& answer,
-                        std::size_t index, std::uint64_t reports) {
+bool GroupLocks::record(GroupId group, const LockKeys& request, LockKeys::Answer& answer,
+                        std::size_t index, Sent sent) {
     DEBUG_ASSERT(index < request.locks.size() && index < answer.versions.size());
     const std::lock_guard lock(mutex_);
-    if (reports != reports_) return false;
+    if (sent.reports != reports_) return false;
     InGroup& locks = locks_[group];
     if (locks.count() == 0) locks.since = answer.time.timestamp;
     Held& held = locks.held.emplace_back(Held{request.locks[index], answer.versions[index]});
@@ -84,6 +87,13 @@ bool GroupLocks::record(GroupId group, const LockKeys& request, const LockKeys::
     bytes_ += memory_of(held.lock);
     order_.push_back(static_cast<std::uint16_t>(group));
     locks.token = answer.token;
+    const bool permits_updates = held.lock.mode == RowLockMode::kKeyShare;
+    if (!permits_updates) rows_.on_stronger_lock(held.lock.key);
+    // A commit that was not pending at the grant gets a timestamp above all that had been issued by then.
+    if (request.rows_since && index < answer.rows.size() && answer.rows[index])
+        rows_.add(held.lock.key, *std::move(answer.rows[index]),
+                  permits_updates ? std::max(sent.visible, answer.time.timestamp)
+                                  : LockedRowCache::kForever);
     return true;
 }
 
@@ -150,14 +160,14 @@ Status GroupLocks::confirm() {
     return {};
 }
 
-Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy) {
+Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy, Timestamp since) {
     bound_memory();
     if (holds(lock.key, lock.mode)) return LockOutcome::kAcquired;
     GroupId group = groups_.routes().group_of(lock.key);
     const Waiting waiting(wait_event_of(LockClass::kRow));
     LockWaitTimer::Scope timed(
         owner_, {LockManager::row_tag(lock.key), static_cast<std::uint8_t>(lock.mode)});
-    Result<LockOutcome> outcome = await_lock(group, lock, policy == WaitPolicy::kBlock);
+    Result<LockOutcome> outcome = await_lock(group, lock, policy == WaitPolicy::kBlock, since);
     if (!outcome.ok())
         release_unrecorded({group});
     else if (*outcome != LockOutcome::kNotAvailable)
@@ -165,24 +175,21 @@ Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy) 
     return outcome;
 }
 
-Result<std::optional<std::string>> GroupLocks::acquire_and_read(const KeyLock& lock,
-                                                                Timestamp snapshot) {
+Status GroupLocks::acquire_if_unchanged(const KeyLock& lock, Timestamp since) {
     bound_memory();
-    if (by_key_.contains(lock.key)) return std::optional<std::string>();
+    if (by_key_.contains(lock.key)) return {};
     const GroupId group = groups_.routes().group_of(lock.key);
-    LockKeys request = new_request(group);
+    LockKeys request = new_request(group, since);
     request.locks = {lock};
-    request.read_at = snapshot;
+    request.read_at = since;
     for (;;) {
-        const std::uint64_t reports = reports_;
+        const Sent sent = sending();
         Result<LockKeys::Answer> answer = ask(group, request);
         if (!answer.ok()) {
             release_unrecorded({group});
             return answer.take_error();
         }
-        if (answer->versions.empty()) return std::optional<std::string>();
-        if (record(group, request, *answer, 0, reports))
-            return std::optional(std::move(answer->row));
+        if (answer->versions.empty() || record(group, request, *answer, 0, sent)) return {};
     }
 }
 
@@ -194,7 +201,8 @@ bool GroupLocks::is_any_running(std::span<const GlobalTransactionId> transaction
     });
 }
 
-Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, bool queues) {
+Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, bool queues,
+                                           Timestamp since) {
     using State = LockKeys::Answer::State;
     const Deadline timeout = owner_.lock_deadline();
     Deadline check = Deadline::after(owner_.deadlock_timeout);
@@ -202,18 +210,18 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
     std::optional<Deadline> in_doubt;
     bool may_be_victim = true;
     std::optional<Deadline> unowned;  // until when the key may have no owner
-    for (LockKeys request = new_request(group);;) {
+    for (LockKeys request = new_request(group, since);;) {
         request.locks = {lock};
         request.queues = queues;
         const std::int64_t nanos_left =
             earlier(timeout, check).nanos - current_clock().monotonic_nanos();
         request.wait_millis = static_cast<std::uint32_t>(
             std::clamp<std::int64_t>(nanos_left / 1'000'000 + 1, 1, kGroupWaitSlice.count()));
-        const std::uint64_t reports = reports_;
-        const LockKeys::Answer answer = TRY(ask(group, request));
+        const Sent sent = sending();
+        LockKeys::Answer answer = TRY(ask(group, request));
         if (answer.state == State::kDone) {
             if (answer.versions.empty()) return LockOutcome::kNotAvailable;
-            if (!record(group, request, answer, 0, reports)) continue;
+            if (!record(group, request, answer, 0, sent)) continue;
             return answer.has_waited ? LockOutcome::kWaited : LockOutcome::kAcquired;
         }
         TRY(cancel_.check());
@@ -225,10 +233,10 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
             if (!unowned) unowned = groups_.host().system.next_leader_deadline();
             TRY(groups_.routes().reroute(*unowned, cancel_));
             group = groups_.routes().group_of(lock.key);
-            request = new_request(group);
+            request = new_request(group, since);
         } else if (answer.state == State::kLocksMissing) {
             TRY(relock(group));
-            request = new_request(group);
+            request = new_request(group, since);
         } else if (!queues && (in_doubt->passed() || is_any_running(answer.committers))) {
             release_unrecorded({group});
             return LockOutcome::kNotAvailable;
@@ -254,7 +262,7 @@ Result<bool> GroupLocks::check_deadlock(bool may_abort) {
     return reply.as<bool>();
 }
 
-std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
+std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks, Timestamp since) {
     bound_memory();
     std::map<GroupId, LockKeys> requests;
     std::vector<GroupId> asked;  // for each lock; 0 if it is held
@@ -262,11 +270,11 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
         const GroupId group = asked.emplace_back(
             holds(lock.key, lock.mode) ? 0 : groups_.routes().group_of(lock.key));
         if (group == 0) continue;
-        if (!requests.contains(group)) requests[group] = new_request(group);
+        if (!requests.contains(group)) requests[group] = new_request(group, since);
         requests[group].locks.push_back(lock);
     }
     for (auto& [group, request] : requests) request.number = last_request_;
-    const std::uint64_t reports = reports_;
+    const Sent sent = sending();
     auto answers = groups_.client().call_all(requests, cancel_);
     for (auto& [group, answer] : answers)
         if (!answer.ok() || !groups_.host().system.reach(answer->time, cancel_).ok())
@@ -277,7 +285,7 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
         const GroupId group = asked[count];
         if (group == 0) continue;
         if (recorded[group] == answers.at(group)->versions.size() ||
-            !record(group, requests[group], *answers.at(group), recorded[group]++, reports))
+            !record(group, requests[group], *answers.at(group), recorded[group]++, sent))
             break;
     }
     // Keeping the locks after a gap would change the locking order, and cause deadlocks.
@@ -288,6 +296,7 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks) {
 }
 
 void GroupLocks::release_after(std::size_t position) {
+    rows_.clear();
     std::set<GroupId> changed;
     for (const std::lock_guard lock(mutex_); order_.size() > position; order_.pop_back()) {
         InGroup& locks = locks_.at(order_.back());

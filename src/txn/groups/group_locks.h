@@ -1,6 +1,7 @@
 #pragma once
 
 #include "txn/groups/commit_groups.h"
+#include "txn/rows/locked_row_cache.h"
 
 namespace aerolith {
 
@@ -13,12 +14,14 @@ class GroupLocks {
     ~GroupLocks();
     GroupLocks(const GroupLocks&) = delete;
 
+    // The replies to the next three methods fill rows(). `since` is the transaction's snapshot, if it has one.
     /// Like LockManager::acquire(). Fails with 40001 if earlier locks in the key's group were lost.
-    Result<LockOutcome> acquire(const KeyLock& lock, WaitPolicy policy);
+    Result<LockOutcome> acquire(const KeyLock& lock, WaitPolicy policy, Timestamp since);
     /// Like LockManager::lock_ahead(), with one request to each group.
-    std::size_t acquire_available(std::span<const KeyLock> locks);
-    /// Implements Transaction::lock_if_unchanged(). Returns the row, or nullopt if this call has not locked it.
-    Result<std::optional<std::string>> acquire_and_read(const KeyLock& lock, Timestamp snapshot);
+    std::size_t acquire_available(std::span<const KeyLock> locks, Timestamp since);
+    /// Implements Transaction::lock_if_unchanged().
+    Status acquire_if_unchanged(const KeyLock& lock, Timestamp since);
+    LockedRowCache& rows() { return rows_; }
     /// Returns whether the key is locked in `mode` or a stronger one. May return false for the older locks of a large
     /// transaction.
     bool holds(std::string_view key, RowLockMode mode) const;
@@ -60,15 +63,22 @@ class GroupLocks {
     /// Evicts the oldest locks if memory is short. Their leaders keep them, but relock() is no longer possible.
     void bound_memory();
     void unindex(const Held& held);
-    LockKeys new_request(GroupId group);
+    /// With `since`, the request asks for the locked rows.
+    LockKeys new_request(GroupId group, std::optional<Timestamp> since = std::nullopt);
     Result<LockKeys::Answer> ask(GroupId group, const LockKeys& request);
     /// Changes `group` if the key has moved.
-    Result<LockOutcome> await_lock(GroupId& group, const KeyLock& lock, bool queues);
-    /// `reports` is the value of reports_ from before the request. Returns false if the grant may be from a leader whose
-    /// successor has not been told of it.
-    [[nodiscard]] bool record(GroupId group, const LockKeys& request,
-                              const LockKeys::Answer& answer, std::size_t index,
-                              std::uint64_t reports);
+    Result<LockOutcome> await_lock(GroupId& group, const KeyLock& lock, bool queues,
+                                   Timestamp since);
+    /// The state of the gateway just before it sends a request.
+    struct Sent {
+        std::uint64_t reports;
+        Timestamp visible;
+    };
+    Sent sending() const { return {reports_, groups_.host().system.visible()}; }
+    /// Records the lock at `index`, and moves its row out of `answer`. Returns false if the grant may be from a leader
+    /// whose successor has not been told of it.
+    [[nodiscard]] bool record(GroupId group, const LockKeys& request, LockKeys::Answer& answer,
+                              std::size_t index, Sent sent);
     /// Returns whether the client of one of the transactions is known to be still waiting.
     bool is_any_running(std::span<const GlobalTransactionId> transactions);
     /// Makes the leaders release the locks, and withdraw the requests, that this object has no record of.
@@ -83,6 +93,7 @@ class GroupLocks {
     std::vector<std::uint16_t> order_;  // the group of each lock, oldest first
     std::unordered_multimap<std::string_view, const Held*> by_key_;
     std::set<GroupId> handed_over_;
+    LockedRowCache rows_;
 
     /// Held by report(), and by the transaction while it changes the fields below.
     std::mutex mutex_;

@@ -5,6 +5,7 @@
 #include "txn/groups/group_layout.h"
 #include "txn/leader/oracle_time.h"
 #include "txn/locks/lock_modes.h"
+#include "txn/rows/prefetched_versions.h"
 #include "txn/rows/row_messages.h"
 
 namespace aerolith {
@@ -130,9 +131,11 @@ struct LockKeys {
     std::uint32_t wait_millis = 0;
     /// If set, the one lock is granted only if it is free and this snapshot sees the key's newest version, a live row.
     std::optional<Timestamp> read_at{};
+    /// If set, the answer has the locked rows. The value is the `since` of read_newest_version().
+    std::optional<Timestamp> rows_since{};
     void fields(auto& archive) {
         archive(transaction, process_id, transaction_id, number, held, locks, queues, wait_millis,
-                read_at);
+                read_at, rows_since);
     }
 
     struct Answer {
@@ -143,11 +146,12 @@ struct LockKeys {
         /// For each granted lock, the timestamp of the key's newest version; 0 if there is none or it is unknown.
         std::vector<Timestamp> versions;
         LockToken token;
-        std::string row{};  ///< for `read_at`
+        /// The newest version of the leading granted keys, as many as fit in one answer; nullopt if it is unknown.
+        std::vector<std::optional<PrefetchedVersions::Version>> rows{};
         /// For kWaiting without `queues`: the committing holders, whose gateways know whether they have ended.
         std::vector<GlobalTransactionId> committers{};
         void fields(auto& archive) {
-            archive(state, has_waited, time, versions, token, row, committers);
+            archive(state, has_waited, time, versions, token, rows, committers);
         }
     };
 };

@@ -13,7 +13,9 @@ Timestamp newest_version_read(const RowReadRequest& read) {
 bool reads_within(const RowReadRequest& read, const SpanSet& keys) {
     if (!read.has_keys()) return keys.covers(read.span);
     return std::ranges::all_of(read.keys,
-                               [&](const std::string& key) { return keys.contains(key); });
+                               [&](const std::string& key) { return keys.contains(key); }) &&
+           std::ranges::all_of(read.scans,
+                               [&](const SpanRead& scan) { return keys.covers(scan.span); });
 }
 
 Result<RowReadResponse> read_group_rows(MvccStore& store, const RowReadRequest& read) {
@@ -38,7 +40,10 @@ Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownersh
     // A scan of changes covers many indexes. The empty key has the general horizon, which is the highest of theirs.
     const std::string_view first =
         read.kind == RowReadKind::kChanges ? std::string_view() : read.span.start;
-    if (read.has_keys() ? std::ranges::any_of(read.keys, is_collected) : is_collected(first))
+    const auto start_of = [](const SpanRead& scan) { return std::string_view(scan.span.start); };
+    if (read.has_keys() ? std::ranges::any_of(read.keys, is_collected) ||
+                              std::ranges::any_of(read.scans, is_collected, start_of)
+                        : is_collected(first))
         return Error(SqlState::kSnapshotTooOld, "snapshot too old");
     return {};
 }
@@ -129,6 +134,34 @@ void GroupRows::catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel)
     if (applied.timestamp < answer->resolved.timestamp) applied = answer->resolved;
 }
 
+Result<std::optional<RowReadResponse>> GroupRows::read_here(GroupId group,
+                                                            const RowReadRequest& read) {
+    using Rows = std::optional<RowReadResponse>;
+    const std::optional<std::uint64_t> version = local_version(group, read);
+    if (!version) return Rows();
+    RowReadResponse rows = TRY(read_group_rows(store_, read));
+    return local_version(group, read) == version ? Rows(std::move(rows)) : Rows();
+}
+
+std::map<GroupId, RowReadResponse> GroupRows::try_read_all(
+    const std::map<GroupId, RowReadRequest>& requests, CancelToken& cancel) {
+    std::map<GroupId, RowReadResponse> results;
+    std::map<GroupId, ReadGroupRows> remote;
+    for (const auto& [group, read] : requests) {
+        auto rows = byzantine_ ? byzantine_->read(group, read, cancel) : read_here(group, read);
+        if (rows.ok() && *rows)
+            results[group] = std::move(**rows);
+        else if (!byzantine_)
+            (remote[group].read = read).seen = system_.visible();
+    }
+    for (auto& [group, answer] : client_.call_all(remote, cancel)) {
+        if (!answer.ok()) continue;
+        note_resolved(group, answer->resolved);
+        if (answer->rows) results[group] = std::move(*answer->rows);
+    }
+    return results;
+}
+
 Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
     std::map<GroupId, ReadGroupRows> requests, CancelToken& cancel) {
     std::map<GroupId, RowReadResponse> results;
@@ -142,10 +175,7 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
         if (request.read.kind == RowReadKind::kChanges)
             continue;  // only a leader's ChangeTracker is reliable
         request.read.seen = system_.visible();
-        const std::optional<std::uint64_t> version = local_version(group, request.read);
-        if (!version) continue;
-        RowReadResponse rows = TRY(read_group_rows(store_, request.read));
-        if (local_version(group, request.read) == version) results[group] = std::move(rows);
+        if (auto rows = TRY(read_here(group, request.read))) results[group] = std::move(*rows);
     }
     for (Deadline deadline = system_.next_leader_deadline();;) {
         std::erase_if(requests, [&](const auto& each) { return results.contains(each.first); });
@@ -219,14 +249,14 @@ Status GroupRows::read_changes(const RowReadRequest& request,
     return {};
 }
 
-Status GroupRows::read_keys(RowReadKind kind, std::vector<std::string> keys, Timestamp at,
-                            const RemoteKeyVisitor& visit, CancelToken& cancel) {
+Status GroupRows::read_newest(std::vector<std::string> keys, Timestamp since,
+                              const RemoteKeyVisitor& visit, CancelToken& cancel) {
     std::map<GroupId, ReadGroupRows> requests;
     for (std::string& key : keys) {
         if (!GroupLayout::is_data(key)) continue;
         RowReadRequest& request = requests[routes_.group_of(key)].read;
-        request.kind = kind;
-        request.at = at;
+        request.kind = RowReadKind::kNewestRows;
+        request.at = since;
         request.keys.push_back(std::move(key));
     }
     const auto results = TRY(read_all(requests, cancel));

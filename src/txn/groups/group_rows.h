@@ -45,10 +45,14 @@ class GroupRows {
     Status read_changes(const RowReadRequest& request,
                         const std::function<Status(const RowReadResponse&)>& visit,
                         CancelToken& cancel);
-    /// Reads distinct keys with one call to each group. `kind` is kRows or kNewestRows.
-    /// Skips system keys, and those that have moved or do not fit into one reply.
-    Status read_keys(RowReadKind kind, std::vector<std::string> keys, Timestamp at,
-                     const RemoteKeyVisitor& visit, CancelToken& cancel);
+    /// Reads the newest versions of distinct keys, with one call to each group; see RowReadKind::kNewestRows. Skips
+    /// system keys, and those that have moved or do not fit into one reply.
+    Status read_newest(std::vector<std::string> keys, Timestamp since,
+                       const RemoteKeyVisitor& visit, CancelToken& cancel);
+    /// Sends requests of the kind kRows, all at the same time and only once.
+    /// The result omits the groups that fail or do not answer.
+    std::map<GroupId, RowReadResponse> try_read_all(
+        const std::map<GroupId, RowReadRequest>& requests, CancelToken& cancel);
 
     bool is_member(GroupId group) const;
     /// Returns whether the local replica has applied all commits of the group up to `snapshot`.
@@ -76,6 +80,8 @@ class GroupRows {
             0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
+    /// Returns nullopt if the local store cannot answer.
+    Result<std::optional<RowReadResponse>> read_here(GroupId group, const RowReadRequest& read);
     /// Answers the request for the first part of its span that one group owns, and removes that part from the span.
     Result<RowReadResponse> read_piece(RowReadRequest& rest, CancelToken& cancel);
     /// The result omits the groups that do not own the keys.

@@ -62,6 +62,12 @@ struct PendingCommit {
     bool writes_any(const auto& others) const {
         return std::ranges::any_of(others, [this](std::string_view key) { return writes(key); });
     }
+    bool affects(const RowReadRequest& read) const {
+        if (!read.has_keys()) return writes_in(read.span);
+        return writes_any(read.keys) ||
+               std::ranges::any_of(read.scans,
+                                   [this](const SpanRead& scan) { return writes_in(scan.span); });
+    }
     bool overwrites(const PendingCommit& other) const {
         return writes_any(other.keys) ||
                std::ranges::any_of(other.staged,

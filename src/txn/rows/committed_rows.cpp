@@ -43,6 +43,17 @@ void apportion_parts(std::vector<DividedRange>& ranges, std::size_t total) {
     }
 }
 
+/// Extends `first`, the first piece of `span`, over the following pieces of which this node has no replica. One cursor
+/// then reads from their groups in parallel.
+KeySpan with_later_remote_pieces(KeySpan first, const KeySpan& span, CommitGroups& groups) {
+    while (first.end < span.end) {
+        GroupRoutes::Piece next = groups.routes().first_piece({first.end, span.end});
+        if (next.group == kSystemGroup || groups.rows().is_member(next.group)) break;
+        first.end = std::move(next.span.end);
+    }
+    return first;
+}
+
 }  // namespace
 
 Result<RowReadResponse> CommittedRows::ask(const RowReadRequest& question, CancelToken& cancel) {
@@ -53,23 +64,18 @@ Result<RowReadResponse> CommittedRows::ask(const RowReadRequest& question, Cance
     return groups()->rows().read(question, cancel);
 }
 
-Result<bool> CommittedRows::get_placed(std::string_view key, Timestamp at, RowBuffer& out,
-                                       CancelToken& cancel) {
-    const RowReadRequest question{RowReadKind::kRow, at, {}, KeySpan::of_key(key)};
-    RowReadResponse answer = TRY(ask(question, cancel));
+Result<bool> CommittedRows::get_placed(const ReadBatcher::Source& source, std::string_view key,
+                                       RowBuffer& out, ReadBatcher* batcher,
+                                       std::span<const std::string_view> next_keys) {
+    if (const ReadBatcher::Row* row =
+            batcher ? TRY(batcher->row(source, key, next_keys)) : nullptr) {
+        if (*row) out.assign(**row);
+        return row->has_value();
+    }
+    const RowReadRequest question{RowReadKind::kRow, source.at, {}, KeySpan::of_key(key)};
+    RowReadResponse answer = TRY(ask(question, source.cancel));
     if (answer.found) out.assign(answer.row);
     return answer.found;
-}
-
-Status CommittedRows::prefetch_remote_rows(std::vector<std::string> keys, Timestamp at,
-                                           PrefetchedRows& rows, CancelToken& cancel) {
-    if (all_here() || rows.is_full()) return {};
-    const auto add = [&](const std::string& key, const RowReadEntry* entry) {
-        rows.add(key, entry ? std::optional(entry->row) : std::nullopt);
-        return !rows.is_full();
-    };
-    return groups()->rows().read_keys(RowReadKind::kRows, distinct_row_keys(std::move(keys)), at,
-                                      add, cancel);
 }
 
 PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_view> keys,
@@ -87,8 +93,7 @@ PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_vi
         return versions.bytes() < PrefetchedVersions::kMaxBytes;
     };
     // After a cancellation, the read of a missing key reports the error.
-    (void)groups()->rows().read_keys(RowReadKind::kNewestRows, distinct_row_keys(std::move(remote)),
-                                     since, add, cancel);
+    (void)groups()->rows().read_newest(distinct_row_keys(std::move(remote)), since, add, cancel);
     return versions;
 }
 
@@ -135,7 +140,9 @@ SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const Key
         const RowReadRequest scan{RowReadKind::kScan, at, {}, owned};
         rows.catch_up(group, at, statement_cancel_token());
         const std::optional<std::uint64_t> version = rows.local_version(group, scan);
-        if (!version) return {owned};
+        if (!version)
+            return {rows.is_member(group) ? owned
+                                          : with_later_remote_pieces(owned, span, *groups())};
         SegmentPiece piece = store_.segments().first_piece(request, owned, at);
         if (rows.local_version(group, scan) != version) piece.cursor.reset();
         return piece;
@@ -266,22 +273,25 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     return bytes;
 }
 
-/// Scans a span one group at a time, locally or remotely. `rest_` is the part not yet returned.
+/// Scans a span one group at a time, locally or remotely. `rest_` is the part not yet read.
 class CommittedRows::PlacedCursor final : public ScanCursor {
   public:
     PlacedCursor(CommittedRows& reader, KeySpan span, Timestamp at, Direction direction,
-                 CancelToken& cancel)
+                 CancelToken& cancel, const ScanHints& hints)
         : reader_(reader),
           rest_(std::move(span)),
           at_(at),
           forward_(direction == Direction::kForward),
-          cancel_(cancel) {}
+          cancel_(cancel),
+          hints_(hints) {}
 
     Status next(KeyValueBatch& batch, std::size_t max_rows) override {
         batch.clear();
         batch.finish();
-        while (batch.empty() && rest_.start < rest_.end) {
-            if (reader_.groups())
+        while (batch.empty() && (page_ || rest_.start < rest_.end)) {
+            if (page_)
+                take_from_page(batch, max_rows);
+            else if (reader_.groups())
                 TRY(read_with_groups(batch, max_rows));
             else
                 TRY(read_here(rest_, batch, max_rows, [&] { return reader_.all_here(); }));
@@ -340,22 +350,53 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
             here_.reset();
         }
         // A read index costs as much as a page, so only a scan that needs a second page requests one.
-        if (++pages_ == 2) rows.catch_up(group_, at_, cancel_);
+        if (++pages_ == 2 && !is_dry_run()) rows.catch_up(group_, at_, cancel_);
         RowReadRequest question{RowReadKind::kScan, at_, {}, piece, !forward_};
         if (!here_) version_ = rows.local_version(group_, question);
         if (version_)
             return read_here(piece, batch, max_rows,
                              [&] { return rows.local_version(group_, question) == version_; });
+        // A member reads the rest of a long scan from its own store.
+        constexpr std::size_t kMemberPageRows = 256;
+        if (hints_.reads_all)
+            max_rows = rows.is_member(group_) ? std::max(max_rows, kMemberPageRows) : SIZE_MAX;
         question.count = static_cast<std::uint32_t>(std::min<std::size_t>(max_rows, UINT32_MAX));
-        const RowReadResponse page = TRY(reader_.ask(question, cancel_));
-        batch.clear();
-        for (const RowReadEntry& line : page.lines) batch.add(line.key, line.row);
-        batch.finish();
-        if (page.more)
-            pass(page.lines.back().key);
+        page_ = TRY(read_page(question));
+        taken_ = 0;
+        if (page_->more)
+            pass(page_->lines.back().key);
         else
             skip(piece);
+        if (is_dry_run() && hints_.batcher->is_full()) rest_.start = rest_.end;
         return {};
+    }
+
+    bool is_dry_run() const { return hints_.batcher && hints_.batcher->is_dry_run(); }
+
+    Result<std::shared_ptr<const ScanPage>> read_page(const RowReadRequest& question) {
+        if (hints_.batcher) {
+            // Pages of other groups that were read along with a later page could be evicted before their turn.
+            ScanHints hints = hints_;
+            if (pages_ > 1) hints.next_spans = {};
+            const KeySpan later = pages_ > 1 || !hints_.reads_all ? KeySpan()
+                                  : forward_ ? KeySpan{question.span.end, rest_.end}
+                                             : KeySpan{rest_.start, question.span.start};
+            const SpanRead scan{{question.span}, question.reverse, question.count};
+            if (auto page =
+                    TRY(hints.batcher->page({*reader_.groups(), at_, cancel_}, scan, later, hints)))
+                return page;
+        }
+        RowReadResponse answer = TRY(reader_.ask(question, cancel_));
+        if (answer.more && answer.lines.empty()) return FieldReader::corrupt();
+        return std::make_shared<const ScanPage>(ScanPage{std::move(answer.lines), answer.more});
+    }
+
+    void take_from_page(KeyValueBatch& batch, std::size_t max_rows) {
+        batch.clear();
+        for (; taken_ < page_->lines.size() && !batch.full(max_rows); ++taken_)
+            batch.add(page_->lines[taken_].key, page_->lines[taken_].row);
+        batch.finish();
+        if (taken_ == page_->lines.size()) page_.reset();
     }
 
     CommittedRows& reader_;
@@ -363,7 +404,10 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
     const Timestamp at_;
     const bool forward_;
     CancelToken& cancel_;
-    std::unique_ptr<ScanCursor> here_;  // scans the local store up to here_end_
+    const ScanHints hints_;
+    std::shared_ptr<const ScanPage> page_;  // remote rows before rest_, or null
+    std::size_t taken_ = 0;                 // from page_
+    std::unique_ptr<ScanCursor> here_;      // scans the local store up to here_end_
     std::string here_end_;
     GroupId group_ = 0;
     std::size_t pages_ = 0;                 // read from group_
@@ -371,10 +415,10 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
 };
 
 std::unique_ptr<ScanCursor> CommittedRows::scan(KeySpan span, Timestamp at, Direction direction,
-                                                CancelToken& cancel) {
+                                                CancelToken& cancel, const ScanHints& hints) {
     if (!sources_) return store_.scan(std::move(span), at, direction);
     if (span.end.empty()) span.end = kEndOfKeys;
-    return std::make_unique<PlacedCursor>(*this, std::move(span), at, direction, cancel);
+    return std::make_unique<PlacedCursor>(*this, std::move(span), at, direction, cancel, hints);
 }
 
 }  // namespace aerolith

@@ -6,8 +6,8 @@
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
 #include "txn/groups/group_layout.h"
-#include "txn/rows/prefetched_rows.h"
 #include "txn/rows/prefetched_versions.h"
+#include "txn/rows/read_batcher.h"
 #include "txn/rows/row_messages.h"
 
 namespace aerolith {
@@ -28,19 +28,18 @@ class CommittedRows {
     /// `sources` is nullptr on a node that stores all rows. Otherwise it must outlive this object.
     CommittedRows(MvccStore& store, const RowSources* sources) : store_(store), sources_(sources) {}
 
-    /// Reads the row at `key` as of `at` into `out`, and returns whether it exists.
-    Result<bool> get(std::string_view key, Timestamp at, RowBuffer& out, CancelToken& cancel) {
+    /// Reads the row at `key` as of `at` into `out`, and returns whether it exists. See Transaction::get() for `batcher`
+    /// and `next_keys`.
+    Result<bool> get(std::string_view key, Timestamp at, RowBuffer& out, CancelToken& cancel,
+                     ReadBatcher* batcher = nullptr,
+                     std::span<const std::string_view> next_keys = {}) {
         if (!is_in_group(key)) [[likely]] {
             Result<bool> found = store_.get(key, at, out);
             if (!is_in_group(key)) [[likely]]
                 return found;
         }
-        return get_placed(key, at, out, cancel);
+        return get_placed({*groups(), at, cancel}, key, out, batcher, next_keys);
     }
-    /// Prefetches into `rows` those of `keys` that are stored on other nodes, in batched requests. Best effort: the
-    /// caller must fall back to get() for keys that were not fetched.
-    Status prefetch_remote_rows(std::vector<std::string> keys, Timestamp at, PrefetchedRows& rows,
-                                CancelToken& cancel);
     /// Returns the newest version of `key` and copies its row to `out`. The read goes to a node that has the row's
     /// history back to `since`.
     Result<MvccStore::Version> latest(std::string_view key, Timestamp since, RowBuffer& out,
@@ -60,7 +59,7 @@ class CommittedRows {
     /// Returns true if no key in `span` has any version.
     Result<bool> untouched(const KeySpan& span, CancelToken& cancel);
     std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction,
-                                     CancelToken& cancel);
+                                     CancelToken& cancel, const ScanHints& hints = {});
     /// Calls `each` for every key in `span` modified after `since`, as MvccStore::scan_written() does. Returns false if
     /// the scan is incomplete, which includes the case that this node has not stored the rows for the whole period.
     Result<bool> scan_written(const KeySpan& span, Timestamp since, Timestamp at,
@@ -94,8 +93,8 @@ class CommittedRows {
     /// Returns whether every node stores all rows. That can change during a read, so check it both before and after
     /// reading the store.
     bool all_here() const { return !groups(); }
-    Result<bool> get_placed(std::string_view key, Timestamp at, RowBuffer& out,
-                            CancelToken& cancel);
+    Result<bool> get_placed(const ReadBatcher::Source& source, std::string_view key, RowBuffer& out,
+                            ReadBatcher* batcher, std::span<const std::string_view> next_keys);
     /// Answers from the commit group that owns the keys, or else from the local store.
     Result<RowReadResponse> ask(const RowReadRequest& question, CancelToken& cancel);
     /// Returns the longest prefix of `span` that one group owns.

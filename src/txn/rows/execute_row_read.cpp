@@ -19,16 +19,43 @@ Result<RowReadResponse> row(MvccStore& store, const RowReadRequest& question) {
     return answer;
 }
 
+/// Adds the size of the page to `bytes`, and ends the page at the row with which that reaches `max_bytes`. All replicas
+/// therefore return the same page.
+Result<ScanPage> read_page(MvccStore& store, const SpanRead& scan, Timestamp at, std::size_t& bytes,
+                           std::size_t max_bytes) {
+    constexpr std::size_t kMaxStepRows = 256;
+    auto cursor =
+        store.scan(scan.span, at, scan.reverse ? Direction::kReverse : Direction::kForward);
+    ScanPage page{{}, true};
+    for (KeyValueBatch batch; page.more && page.lines.size() < scan.count;) {
+        TRY(cursor->next(batch, std::min(scan.count - page.lines.size(), kMaxStepRows)));
+        page.more = !batch.empty();
+        for (std::size_t i = 0; i < batch.size(); ++i) {
+            page.lines.push_back({std::string(batch.key(i)), std::string(batch.value(i)), {}});
+            if ((bytes += batch.key(i).size() + batch.value(i).size()) >= max_bytes) return page;
+        }
+    }
+    return page;
+}
+
+/// Answers at least the first key and the first scan, one of which the sender waits for.
 Result<RowReadResponse> rows(MvccStore& store, const RowReadRequest& question) {
+    const std::size_t max_bytes =
+        question.count == 0 ? kPageBytes : std::min<std::size_t>(question.count, kPageBytes);
     RowReadResponse answer;
     RowBuffer row;
     std::size_t bytes = 0;
     for (const std::string& key : question.keys) {
-        if (bytes >= kPageBytes) break;
+        if (bytes >= max_bytes) break;
         ++answer.size;
         if (!TRY(store.get(key, question.at, row))) continue;
         bytes += key.size() + row.view().size();
         answer.lines.push_back({key, std::string(row.view()), {}});
+    }
+    bytes = std::min(bytes, max_bytes / 2);
+    for (const SpanRead& scan : question.scans) {
+        if (bytes >= max_bytes) break;
+        answer.pages.push_back(TRY(read_page(store, scan, question.at, bytes, max_bytes)));
     }
     return answer;
 }
@@ -48,44 +75,25 @@ Result<RowReadResponse> newest(MvccStore& store, const RowReadRequest& question)
 
 Result<RowReadResponse> newest_rows(MvccStore& store, const RowReadRequest& question) {
     RowReadResponse answer;
-    RowBuffer row;
     for (std::size_t bytes = 0; bytes < kPageBytes && answer.size < question.keys.size();) {
         const std::string& key = question.keys[answer.size++];
-        const MvccStore::Version version = TRY(store.latest(key, row));
-        if (!version.found) continue;
-        if (version.commit > question.at) {
-            const MvccStore::Version followed = TRY(store.follow(key, question.at, row));
-            if (followed.commit != version.commit || followed.deleted != version.deleted) {
-                answer.lines.push_back({key, {}, {}});
-                continue;
-            }
-        }
+        const auto version = TRY(read_newest_version(store, key, question.at));
+        if (!version) answer.lines.push_back({key, {}, {}});
+        if (!version || !version->found) continue;
         answer.lines.push_back(
-            {key, std::string(1, version.deleted ? '\1' : '\0'), version.commit});
-        answer.lines.back().row += row.view();
-        bytes += key.size() + row.view().size();
+            {key, (version->deleted ? '\1' : '\0') + version->row, version->commit});
+        bytes += key.size() + version->row.size();
     }
     return answer;
 }
 
 Result<RowReadResponse> scan(MvccStore& store, const RowReadRequest& question) {
-    const Direction direction = question.reverse ? Direction::kReverse : Direction::kForward;
-    auto cursor = store.scan(question.span, question.at, direction);
-    RowReadResponse answer;
-    KeyValueBatch batch;
     std::size_t bytes = 0;
-    answer.more = true;
-    while (answer.lines.size() < question.count && bytes < kPageBytes) {
-        TRY(cursor->next(batch, question.count - answer.lines.size()));
-        if (batch.empty()) {
-            answer.more = false;
-            break;
-        }
-        for (std::size_t i = 0; i < batch.size(); ++i) {
-            bytes += batch.key(i).size() + batch.value(i).size();
-            answer.lines.push_back({std::string(batch.key(i)), std::string(batch.value(i)), {}});
-        }
-    }
+    ScanPage page = TRY(read_page(store, {{question.span}, question.reverse, question.count},
+                                  question.at, bytes, kPageBytes));
+    RowReadResponse answer;
+    answer.lines = std::move(page.lines);
+    answer.more = page.more;
     return answer;
 }
 
@@ -113,6 +121,21 @@ Result<RowReadResponse> changes(MvccStore& store, const RowReadRequest& question
 }
 
 }  // namespace
+
+Result<std::optional<PrefetchedVersions::Version>> read_newest_version(MvccStore& store,
+                                                                       std::string_view key,
+                                                                       Timestamp since) {
+    using Newest = std::optional<PrefetchedVersions::Version>;
+    RowBuffer row;
+    const MvccStore::Version version = TRY(store.latest(key, row));
+    if (!version.found) return Newest(std::in_place);
+    if (version.commit > since) {
+        const MvccStore::Version followed = TRY(store.follow(key, since, row));
+        if (followed.commit != version.commit || followed.deleted != version.deleted)
+            return Newest();
+    }
+    return Newest({true, version.deleted, version.commit, std::string(row.view())});
+}
 
 Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest& question) {
     RowReadResponse answer;

@@ -1,12 +1,18 @@
 #pragma once
 
 #include "storage/mvcc/mvcc_store.h"
+#include "txn/rows/prefetched_versions.h"
 #include "txn/rows/row_messages.h"
 
 namespace aerolith {
 
 /// Executes a row read request, from this or another node, against the local store. REQUIRES: the store has the rows.
 Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest& question);
+
+/// Returns the newest committed version of `key`, or nullopt if MvccStore::follow() from `since` has another result.
+Result<std::optional<PrefetchedVersions::Version>> read_newest_version(MvccStore& store,
+                                                                       std::string_view key,
+                                                                       Timestamp since);
 
 /// Returns whether the request needs the versions that were visible at RowReadRequest::at.
 bool reads_at_snapshot(RowReadKind kind);

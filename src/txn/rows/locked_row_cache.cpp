@@ -2,36 +2,32 @@
 
 namespace aerolith {
 
-void LockedRowCache::add(Batch batch) {
-    // One chunk of written rows needs a batch for the table, and one for each unique index.
-    constexpr std::size_t kMaxBatches = 16;
-    bytes_ += batch.versions.bytes();
-    batches_.push_back(std::move(batch));
-    while (batches_.size() > kMaxBatches || bytes_ > 2 * PrefetchedVersions::kMaxBytes) {
-        bytes_ -= batches_.front().versions.bytes();
-        batches_.pop_front();
+void LockedRowCache::add(std::string_view key, Version version, Timestamp valid_through) {
+    const auto [entry, is_new] = entries_.try_emplace(std::string(key));
+    if (is_new)
+        order_.push_back(entry);
+    else
+        bytes_ -= bytes_of(*entry);
+    entry->second = {std::move(version), valid_through};
+    bytes_ += bytes_of(*entry);
+    for (; bytes_ > 2 * PrefetchedVersions::kMaxBytes && order_.size() > 1; order_.pop_front()) {
+        bytes_ -= bytes_of(*order_.front());
+        entries_.erase(order_.front());
     }
 }
 
 const LockedRowCache::Version* LockedRowCache::find(std::string_view key,
                                                     Timestamp snapshot) const {
-    for (auto batch = batches_.rbegin(); batch != batches_.rend(); ++batch) {
-        if (batch->valid_through < snapshot) continue;
-        if (const Version* version = batch->versions.find(key)) return version;
-    }
-    return nullptr;
+    const auto found = entries_.find(key);
+    if (found == entries_.end()) return nullptr;
+    const auto& [version, valid_through] = found->second;
+    return valid_through != Timestamp() && snapshot <= valid_through ? &version : nullptr;
 }
 
 void LockedRowCache::on_stronger_lock(std::string_view key) {
-    for (Batch& batch : batches_)
-        if (batch.valid_through != kForever) batch.versions.erase(key);
-}
-
-void LockedRowCache::on_release_after(std::size_t lock_position) {
-    while (!batches_.empty() && batches_.back().lock_position > lock_position) {
-        bytes_ -= batches_.back().versions.bytes();
-        batches_.pop_back();
-    }
+    const auto found = entries_.find(key);
+    if (found != entries_.end() && found->second.valid_through != kForever)
+        found->second.valid_through = {};
 }
 
 }  // namespace aerolith

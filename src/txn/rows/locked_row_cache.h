@@ -6,33 +6,38 @@
 
 namespace aerolith {
 
-/// Caches the remote rows that one transaction has most recently locked in batches, so that checking each of them for
-/// a concurrent change needs no network call. The locks keep the entries valid. Const methods may run concurrently.
+/// Caches the rows of commit groups that one transaction has most recently locked, so that reading them needs no
+/// network call. The locks keep the entries valid. Const methods may run concurrently.
 class LockedRowCache {
   public:
     using Version = PrefetchedVersions::Version;
-
-    struct Batch {
-        PrefetchedVersions versions;
-        std::size_t lock_position = 0;  ///< LockOwner::position() once the rows were locked
-        /// The newest snapshot for which no version is missing. It is kForever, unless the locks are FOR KEY SHARE and
-        /// so permit updates.
-        Timestamp valid_through;
-    };
     static constexpr Timestamp kForever{UINT64_MAX};
 
-    /// Adds a batch, and evicts the oldest ones beyond a fixed size.
-    void add(Batch batch);
+    /// Adds the newest version of a locked key, and evicts the oldest entries beyond a fixed size. `valid_through` is
+    /// the newest snapshot for which no version is missing. It is kForever, unless the lock is FOR KEY SHARE and so
+    /// permits updates.
+    void add(std::string_view key, Version version, Timestamp valid_through);
     /// Returns the newest version of `key` at a time when it was locked and all commits up to `snapshot` had been
     /// applied. Returns nullptr if the cache has none.
     const Version* find(std::string_view key, Timestamp snapshot) const;
-    /// Must be called when `key` is locked in a stronger mode than FOR KEY SHARE.
+    /// Must be called before `key` is locked in a stronger mode than FOR KEY SHARE.
     void on_stronger_lock(std::string_view key);
-    /// Must be called when the locks since `lock_position` are released.
-    void on_release_after(std::size_t lock_position);
+    /// Must be called when any lock is released.
+    void clear() { *this = {}; }
 
   private:
-    std::deque<Batch> batches_;  // oldest first
+    struct Entry {
+        Version version;
+        Timestamp valid_through;
+    };
+    using Entries = std::map<std::string, Entry, std::less<>>;
+
+    static std::size_t bytes_of(const Entries::value_type& entry) {
+        return sizeof(entry) + entry.first.size() + entry.second.version.row.size();
+    }
+
+    Entries entries_;
+    std::deque<Entries::iterator> order_;  // oldest first
     std::size_t bytes_ = 0;
 };
 

@@ -19,15 +19,12 @@ class PrefetchedVersions {
         bool deleted = false;
         Timestamp commit;
         std::string row;  ///< for a deletion, the key to which the row moved, if any
+        void fields(auto& archive) { archive(found, deleted, commit, row); }
     };
 
     void add(std::string key, Version version) {
         bytes_ += sizeof(Map::value_type) + key.size() + version.row.size();
         versions_.insert_or_assign(std::move(key), std::move(version));
-    }
-    void erase(std::string_view key) {
-        if (const auto found = versions_.find(key); found != versions_.end())
-            versions_.erase(found);
     }
     /// Returns nullptr if `key` was not prefetched.
     const Version* find(std::string_view key) const {

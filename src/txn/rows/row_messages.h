@@ -4,6 +4,7 @@
 #include <set>
 
 #include "cluster/raft/raft_types.h"
+#include "cluster/shards/span_set.h"
 #include "storage/encoding/fields.h"
 #include "storage/encoding/key_value.h"
 
@@ -21,7 +22,7 @@ enum class RowReadKind : std::uint8_t {
     kScan = 5,
     kDivide = 6,  ///< The start keys of subranges of similar size; see MvccStore::divide().
     kSize = 7,    ///< the estimated size in bytes
-    kRows = 9,    ///< the keys' rows in the snapshot, as many as fit in one answer
+    kRows = 9,    ///< the keys' rows and the first page of each scan, as many as fit in one answer
     /// The row versions created or superseded after RowReadRequest::at and up to RowReadRequest::seen; see
     /// scan_changes(). Each row is prefixed with the version's end timestamp (u64 LE). RowReadResponse::row is the key
     /// at which to continue.
@@ -33,7 +34,15 @@ enum class RowReadKind : std::uint8_t {
         13,  ///< the fate of the row that had the key in the snapshot; see MvccStore::follow()
 };
 
-inline constexpr std::uint8_t kRowsVersion = 3;
+inline constexpr std::uint8_t kRowsVersion = 4;
+
+/// A scan within a request of the kind kRows.
+struct SpanRead {
+    SpanField span;
+    bool reverse = false;
+    std::uint32_t count = 0;  ///< maximum number of rows
+    void fields(auto& archive) { archive(span, reverse, count); }
+};
 
 /// A request to read rows from a node that stores them.
 struct RowReadRequest {
@@ -43,8 +52,11 @@ struct RowReadRequest {
     Timestamp seen;
     KeySpan span;  ///< the keys to read; KeySpan::of_key() for a single key
     bool reverse = false;
-    std::uint32_t count = 0;          ///< maximum number of rows or ranges
-    std::vector<std::string> keys{};  ///< replaces `span` if has_keys()
+    /// The maximum number of rows or ranges. For kRows, the size in bytes at which the answer ends; 0 for the default.
+    std::uint32_t count = 0;
+    // These replace `span` if has_keys().
+    std::vector<std::string> keys{};
+    std::vector<SpanRead> scans{};
 
     bool has_keys() const { return kind == RowReadKind::kRows || kind == RowReadKind::kNewestRows; }
     /// Returns the value of `seen` for a sender that has applied all commits up to `visible`.
@@ -58,7 +70,7 @@ struct RowReadRequest {
 
     void fields(auto& archive) {
         archive(kind, at, seen, span.start, span.end, reverse, count);
-        if (has_keys()) archive(keys);
+        if (has_keys()) archive(keys, scans);
     }
 };
 
@@ -67,6 +79,13 @@ struct RowReadEntry {
     std::string row;
     Timestamp commit;  ///< the commit timestamp; set for kChanges and kNewestRows
     void fields(auto& archive) { archive(key, row, commit); }
+};
+
+/// The leading rows of a span.
+struct ScanPage {
+    std::vector<RowReadEntry> lines;
+    bool more = false;  ///< the span may have more rows; `lines` is then not empty
+    void fields(auto& archive) { archive(lines, more); }
 };
 
 /// The reply to a RowReadRequest. Fields that the request's kind does not use stay empty.
@@ -78,7 +97,8 @@ struct RowReadResponse {
     std::uint64_t size = 0;  ///< kSize, kDivide: bytes; kRows, kNewestRows: keys covered
     std::string row;
     std::vector<RowReadEntry> lines;
-    void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines); }
+    std::vector<ScanPage> pages{};  ///< for the leading RowReadRequest::scans
+    void fields(auto& archive) { archive(found, deleted, more, commit, size, row, lines, pages); }
 };
 
 /// The status that each node periodically broadcasts, so that the others know whether it lags, and which row versions

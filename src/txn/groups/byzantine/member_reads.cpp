@@ -86,6 +86,7 @@ Result<std::optional<RowReadResponse>> MemberReads::read(GroupId group, const Ro
     if (!read.has_keys()) assigned.add_span(groups_.host().map, read.span);
     for (const std::string& key : read.keys)
         assigned.add_span(groups_.host().map, KeySpan::of_key(key));
+    for (const SpanRead& scan : read.scans) assigned.add_span(groups_.host().map, scan.span);
     const MemberQuorum::Align align = std::bind_front(make_replies_canonical, std::cref(read));
     for (Deadline deadline = system.next_leader_deadline(); !deadline.passed() && !system.stopped();
          system.pause()) {

@@ -1,0 +1,101 @@
+#include "executor/operators/correlated_loop.h"
+
+#include "common/statement_boundary.h"
+#include "executor/parallel/restricted_eval.h"
+
+namespace aerolith {
+namespace {
+
+/// A dry run works on incomplete data, and can reach rows that the statement must not see. Like a parallel worker, it
+/// therefore calls no user-defined function and has no effect on the session. Its work is limited too.
+class DryRunEval final : public RestrictedEval {
+  public:
+    DryRunEval(EvalContext& session, const ReadBatcher& batcher)
+        : session_(session), batcher_(batcher) {
+        format_ = &session.format();
+        statement_time_ = session.statement_time();
+    }
+
+    void begin_row() { steps_ = 0; }
+    bool is_exhausted() const { return steps_ > kMaxSteps; }
+
+    Status check_interrupts() override {
+        if (std::exchange(misses_, batcher_.misses()) != batcher_.misses()) steps_ = 0;
+        if (++steps_ > kMaxSteps || batcher_.is_full()) return not_in_dry_run();
+        return session_.check_interrupts();
+    }
+    std::int64_t clock_time() override { return session_.clock_time(); }
+    std::string current_user() override { return session_.current_user(); }
+    Result<std::string> setting(std::string_view name, bool missing_ok) override {
+        return session_.setting(name, missing_ok);
+    }
+
+  private:
+    /// The number of batches of rows after which a dry run that finds no read gives up.
+    static constexpr std::size_t kMaxSteps = 1024;
+
+    EvalContext& session_;
+    const ReadBatcher& batcher_;
+    std::uint64_t misses_ = 0;
+    std::size_t steps_ = 0;
+};
+
+class DryRunTarget final : public PushTarget {
+  public:
+    explicit DryRunTarget(bool stops_early) : stops_early_(stops_early) {}
+    Result<bool> push(Chunk& chunk) override { return chunk.size == 0 || !stops_early_; }
+
+  private:
+    const bool stops_early_;
+};
+
+}  // namespace
+
+Error not_in_dry_run() {
+    return Error(SqlState::kFeatureNotSupported, "cannot perform this operation in a dry run");
+}
+
+// The statement raises the errors of the rows that it really reaches.
+Status CorrelatedLoop::dry_run() {
+    if (values_.empty() || next_ >= rows_) return {};
+    bool threw = false;
+    Status status = guarded(threw, [this] { return dry_run_later_rows(); });
+    if (!status.ok() && status.error().state() == SqlState::kInternalError) return status;
+    if (threw) next_ = rows_;
+    return {};
+}
+
+Status CorrelatedLoop::dry_run_later_rows() {
+    if (std::exchange(evictions_, batcher_.evictions()) != batcher_.evictions())
+        is_predicted_.clear();
+    is_predicted_.resize(rows_);
+    DryRunEval eval(context_.eval, batcher_);
+    ExecContext dry{
+        context_.transaction, context_.snapshot, eval, context_.temp, {context_.node.row_ids}};
+    dry.session.catalog = context_.session.catalog;
+    dry.settings = context_.settings;
+    dry.statement.variables = context_.statement.variables ? context_.statement.variables
+                                                           : &context_.statement.parameters;
+    dry.worker.correlations = context_.worker.correlations;
+    dry.worker.dry_run_for = &batcher_;
+    // Operators keep results between runs. A tree that has seen incomplete data is therefore used for one pass only.
+    OperatorPtr tree;
+    DryRunTarget target(stops_early_);
+    for (std::size_t row = next_; row < rows_ && !batcher_.is_full(); ++row) {
+        if (is_predicted_[row]) continue;
+        if (!tree) tree = make_operator_tree(inner_, dry);
+        const std::uint64_t misses = batcher_.misses();
+        assign(row, dry);
+        eval.begin_row();
+        if (Status status = tree->run(target); !status.ok()) {
+            if (status.error().state() == SqlState::kInternalError) return status;
+            TRY(context_.eval.check_interrupts());
+            tree.reset();  // an operator need not be able to run again after an error
+        }
+        is_predicted_[row] = misses == batcher_.misses() && !batcher_.is_full();
+        if (eval.is_exhausted()) break;
+    }
+    return {};
+}
+
+}  // namespace aerolith
