@@ -55,6 +55,7 @@ def test_status_reports_the_weakest_group(cluster):
         WHERE consensus_group > 1 AND state = 'healthy' AND cardinality(voters) = 3""", [(6, 6)])
     first.sql("CREATE TABLE item (id int PRIMARY KEY, v text) WITH (sharding = hash, shards = 4)",
               "INSERT INTO item SELECT i, repeat(md5(i::text), 8) FROM generate_series(1, 2000) i", "CREATE ROLE plain")
+    first.create_database("spare").sql("CREATE TABLE emptied (id int PRIMARY KEY) WITH (sharding = hash, shards = 4)")
     await_output("available if no more than 1 of them is lost", first, "status")
     first.wait_for("""SELECT relation::text, array_agg(consensus_group ORDER BY consensus_group),
         min(cardinality(nodes)) FROM aerolith.relation_groups WHERE relation::text IN ('early', 'item')
@@ -73,6 +74,7 @@ def test_a_group_that_is_down_keeps_its_nodes_and_gets_no_shards(cluster):
     observer.wait_for("SELECT state FROM aerolith.group_health WHERE consensus_group = 3", "under-replicated")
     run(*command(observer, "check-stop", two), status=1)
     await_output("commit group 3 would be unavailable", observer, "check-stop", two)
+    assert "A quorum of" in run(*command(observer, "quarantine", "--node", two), status=1)
     cluster.nodes[two - 1].kill()
     observer.wait_for("SELECT min(value) FROM aerolith.node_metrics WHERE name = 'commit_groups_down'", 1)
     observer.wait_for("SELECT count(*) FROM aerolith.nodes WHERE is_leader AND connected", 1)
@@ -84,6 +86,18 @@ def test_a_group_that_is_down_keeps_its_nodes_and_gets_no_shards(cluster):
     observer.sql("CREATE TABLE later (id int PRIMARY KEY) WITH (sharding = hash, shards = 4)")
     groups = observer.sql("SELECT DISTINCT consensus_group FROM aerolith.shards WHERE relation = 'later'::regclass")
     equal(groups, [(2,)])
+    spare = observer.database("spare")
+    spare.sql("TRUNCATE emptied")
+    spare.wait_for("SELECT consensus_group FROM aerolith.relation_groups WHERE relation = 'emptied'::regclass", 2)
+    # A voter that has lost its data must not count as running.
+    wiped = cluster.nodes[one - 1]
+    kept = wiped.data.rename(f"{wiped.data}.kept")
+    shutil.copytree(kept / "cluster", wiped.data / "cluster", ignore=lambda _, names: [
+        name for name in names if not name.endswith((".conf", ".crt", ".key"))])
+    wiped.start(wait=False)
+    equal(wiped.process.wait(HANG_TIMEOUT), 1)
+    shutil.rmtree(wiped.data)
+    kept.rename(wiped.data)
     for number in one, two:
         cluster.nodes[number - 1].start()
     observer.wait_for(HEALTHY)
@@ -124,6 +138,7 @@ def test_a_removal_continues_without_its_client_and_its_leader(cluster):
     cluster.nodes[4].start()
     first.wait_for("SELECT count(*) FROM aerolith.nodes WHERE node = 6", 0)
     assert "You can stop its process and delete its data" in run(*command(first, "decommission", 6))
+    assert "has been removed" in run(*command(first, "check-stop", 6))
     discard(cluster.nodes[5])
     first.wait_for("TABLE single", [(7,)])
 

@@ -30,7 +30,7 @@ class DamagedCluster(Cluster):
         self.shop.sql("CREATE TABLE parent (id int PRIMARY KEY)",
                       "CREATE TABLE child (id int PRIMARY KEY, parent int REFERENCES parent)",
                       "ALTER TABLE child SPLIT AT VALUES (1000)",
-                      "CREATE TABLE note (id int PRIMARY KEY, topic int, tags int[])",
+                      "CREATE TABLE note (id int PRIMARY KEY, topic int, tags int[])", "TRUNCATE note",
                       "CREATE INDEX by_topic ON note (topic)", "CREATE INDEX by_tags ON note USING gin (tags)",
                       "ALTER TABLE note SPLIT AT VALUES (1)", "CREATE ROLE plain")
         self.altered = self.observer.create_database("altered")
@@ -106,7 +106,8 @@ def test_the_repair_reports_what_is_missing(cluster):
     equal(cluster.shop.sql("SELECT (SELECT count(*) FROM parent), count(*) FROM child"), [(100, 110)])
     equal(cluster.shop.value("SET enable_seqscan = off", "SELECT count(*) FROM note WHERE topic > 90"), 10)
     cluster.shop.sql("INSERT INTO parent SELECT generate_series(101, 110)")
-    assert "PROBLEM" not in repair(cluster.nodes[cluster.survivor - 1], *cluster.lost)
+    report = repair(cluster.nodes[cluster.survivor - 1], *cluster.lost)
+    assert "PROBLEM" not in report and "note may lack rows of any age" not in report, report
 
 
 def test_the_lost_nodes_cannot_return(cluster):

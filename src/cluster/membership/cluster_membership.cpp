@@ -107,6 +107,9 @@ void ClusterMembership::run() {
 
 /// The first attempts normally fail, because no connection is open yet or the leader is not known.
 void ClusterMembership::report_entering(const Status& entered) {
+    // While a voter without its data is connected, the other nodes count it towards their quorums.
+    if (!admitted() && !entered.ok() && entered.error().state() == SqlState::kObjectInUse)
+        stop_node(entered.error());
     if (entered.ok())
         joining_is_late_ = Deadline::never();
     else if (joining_is_late_.is_never())
@@ -280,6 +283,7 @@ Result<std::string> ClusterMembership::called(RaftNode from, std::string_view re
             const bool begins_empty = TRY(reader.get<std::uint8_t>()) != 0;
             TRY(parse_node_address(address));
             const NodeLabels labels = TRY(parse_labels(TRY(reader.get_string())));
+            if (begins_empty && !TRY(was_removed(from))) TRY(check_may_begin_empty(from));
             if (!leads()) return not_leader_error();
             TRY(take_in(from, address, begins_empty, labels));
             return std::string();

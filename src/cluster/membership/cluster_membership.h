@@ -169,6 +169,8 @@ class ClusterMembership final : public PeerHandler {
     // Request handlers that run on the leader.
     Status take_in(RaftNode node, const std::string& address, bool begins_empty,
                    const NodeLabels& labels);
+    /// Fails with 55006 if `node` may have voted, and so must not join without its data. Needs no leader.
+    Status check_may_begin_empty(RaftNode node) const;
     Status check_released(RaftNode node);
     /// Runs on the leader of `group`.
     Status confirm_release(std::uint64_t group, RaftNode node) const;

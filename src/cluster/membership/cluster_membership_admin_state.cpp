@@ -1,4 +1,5 @@
 // Administrative states and labels of nodes, and the peers that this node rejects.
+#include "cluster/health/cluster_health.h"
 #include "cluster/membership/cluster_membership.h"
 #include "cluster/raft/raft_configuration.h"
 #include "cluster/shards/shard_map.h"
@@ -86,17 +87,26 @@ Status ClusterMembership::check_drain(RaftNode node) const {
 }
 
 Status ClusterMembership::check_quarantine(RaftNode node) const {
-    const std::size_t voters = count_voters(replica_.status().configuration);
-    const std::size_t quorum = quorum_of(configuration_.replication.mode, voters);
-    std::vector<RaftNode> left = reachable_voters();
-    std::erase(left, node);
-    if (left.size() >= quorum || !is_voter(replica_.status().configuration, node)) return {};
-    return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be put in quarantine",
-                 node)
-        .detail(
-            fmt::format("A quorum needs {} of the {} voting nodes, and only {} would be left: {}.",
-                        quorum, voters, left.size(), left.empty() ? "none" : joined(left)))
-        .hint("Restart the unavailable nodes or add a node first.");
+    const ClusterHealth health = TRY(this->health());
+    for (GroupHealth group : health.groups) {
+        // A faulty node must not escape its quarantine by storing the only copy of a table.
+        if (!group.voters.contains(node) ||
+            (group.id != kSystemGroup &&
+             (group.is_vacant || group.is_down() || group.voters.size() < 3)))
+            continue;
+        group.live.erase(node);
+        if (group.live.size() >= group.quorum) continue;
+        const std::vector<RaftNode> left(group.live.begin(), group.live.end());
+        return error(SqlState::kObjectNotInPrerequisiteState, "node {} cannot be put in quarantine",
+                     node)
+            .detail(fmt::format(
+                "A quorum{} needs {} of the {} voting nodes, and only {} would be left: {}.",
+                group.id == kSystemGroup ? "" : fmt::format(" of commit group {}", group.id),
+                group.quorum, group.voters.size(), left.size(),
+                left.empty() ? "none" : joined(left)))
+            .hint("Restart the unavailable nodes or add a node first.");
+    }
+    return {};
 }
 
 Status ClusterMembership::request_admin_state_change(RaftNode leader, RaftNode node,

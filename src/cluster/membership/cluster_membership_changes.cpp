@@ -61,16 +61,19 @@ Status ClusterMembership::request_leadership_transfer(std::uint64_t group, RaftN
     return {};
 }
 
+Status ClusterMembership::check_may_begin_empty(RaftNode node) const {
+    // A standby has voted before, and may be a voter in other groups.
+    if (!is_voter(with_standbys_as_voters(replica_.status().configuration), node)) return {};
+    return error(SqlState::kObjectInUse,
+                 "node {} cannot join: it is already a voter but has lost its data", node)
+        .detail("Join with a new node number, and then decommission the old number.");
+}
+
 Status ClusterMembership::take_in(RaftNode node, const std::string& address, bool begins_empty,
                                   const NodeLabels& labels) {
     // A founder must first record the cluster version and its own membership.
     if (!leads() || !TRY(members()).contains(configuration_.node)) return not_leader_error();
     if (TRY(was_removed(node))) return removed_before(node);
-    // A standby has voted before, and may be a voter in other groups.
-    if (begins_empty && is_voter(with_standbys_as_voters(replica_.status().configuration), node))
-        return error(SqlState::kObjectInUse,
-                     "node {} cannot join: it is already a voter but has lost its data", node)
-            .hint("Join with a new node number, and remove the old number from the cluster.");
     if (begins_empty) TRY(write_labels(node, labels));
     return write_down(node, address);
 }

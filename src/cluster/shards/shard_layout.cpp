@@ -71,6 +71,9 @@ class ShardPlacer {
     }
 
     bool takes_emptiest_group(const ShardStart& start) const {
+        // A group that is down cannot take the keys over, although the map would assign them to it.
+        if (start.group == ShardStart::Group::kLike)
+            return !by_itself_ && down_.contains(shards_[shard_at(shards_, start.like)].group);
         return start.group == ShardStart::Group::kOwn ||
                (start.group == ShardStart::Group::kNew &&
                 shards_[shard_at(shards_, start.key)].start != start.key);

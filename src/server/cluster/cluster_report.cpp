@@ -122,8 +122,8 @@ Status print_unavailable_tables(const GroupRow& group, NodeClientOptions options
     constexpr std::size_t kMaxNamed = 20;
     fmt::print("\nCommit group {} is down, and the rows that it stores are unavailable.\n",
                group.id);
-    const NodeClient::Rows databases =
-        TRY(client.query("SELECT datname FROM pg_database WHERE datallowconn ORDER BY 1"));
+    const NodeClient::Rows databases = TRY(
+        client.query("SELECT datname FROM pg_database WHERE datname <> 'template0' ORDER BY 1"));
     for (const std::vector<std::string>& database : databases) {
         options.database = database[0];
         Result<NodeClient> other = NodeClient::connect(options);
@@ -163,11 +163,28 @@ void print_advice(const NodeRow& node, const std::vector<GroupRow>& groups) {
     }
 }
 
-void print_repair_advice(const std::vector<NodeRow>& nodes) {
+void print_repair_advice(const std::vector<NodeRow>& nodes, const std::vector<GroupRow>& groups) {
     std::vector<std::string> missing;
     for (const NodeRow& node : nodes)
         if (!node.connected && node.role != "leaving") missing.push_back(node.node);
     if (missing.empty()) return;
+    bool has_survivor = false;
+    for (const GroupRow& group : groups) {
+        if (group.tolerance) continue;
+        if (std::ranges::any_of(nodes, [&](const NodeRow& node) {
+                return node.connected && group.has_voter(node);
+            }))
+            has_survivor = true;
+        else
+            fmt::print(
+                "No running node has the rows of commit group {}. If the disks of nodes {} are "
+                "permanently\n"
+                "lost, so are those rows: drop the tables above, decommission these nodes, and "
+                "restore\n"
+                "the tables from a backup.\n",
+                group.id, group.voters);
+    }
+    if (!has_survivor) return;
     fmt::print(
         "Only if their disks are permanently lost, give up these nodes and the last commits with\n"
         "  aerolith cluster repair --lost-nodes {}\n",
@@ -190,7 +207,7 @@ Status print_health(const NodeClientOptions& options, NodeClient& client) {
     if (std::ranges::none_of(nodes, &NodeRow::is_leader))
         fmt::print("The queried node currently knows of no leader.\n");
     for (const NodeRow& node : nodes) print_advice(node, groups);
-    if (!weakest.tolerance) print_repair_advice(nodes);
+    if (!weakest.tolerance) print_repair_advice(nodes, groups);
     return {};
 }
 
@@ -218,7 +235,13 @@ Status print_cluster_status(const NodeClientOptions& options) {
 Status check_node_stop(const NodeClientOptions& options, std::uint64_t node) {
     NodeClient client = TRY(NodeClient::connect(options));
     TRY(client.query("SELECT aerolith.check_stop($1)", {std::to_string(node)}));
-    fmt::print("Node {} can be stopped now. Keep its data directory.\n", node);
+    if (TRY(client.query("SELECT FROM aerolith.nodes WHERE node = $1", {std::to_string(node)}))
+            .empty())
+        fmt::print(
+            "Node {} has been removed. You can stop its process and delete its data directory.\n",
+            node);
+    else
+        fmt::print("Node {} can be stopped now. Keep its data directory.\n", node);
     return {};
 }
 

@@ -1,5 +1,6 @@
 #include <fmt/ranges.h>
 
+#include "catalog/descriptor_codec.h"
 #include "cluster/commands/set_group_repairs.h"
 #include "cluster/health/cluster_health.h"
 #include "session/backend/backend.h"
@@ -90,7 +91,11 @@ static Result<bool> may_be_rewritten_after(Oid oid, Timestamp since, SystemViewC
     const std::string key = CatalogStore(context.backend.transaction(), context.session.database())
                                 .descriptor_key(ObjectClass::kRelation, oid);
     RowBuffer descriptor;
-    return TRY(context.session.storage().store().latest(key, descriptor)).commit > since;
+    MvccStore& store = context.session.storage().store();
+    if (TRY(store.latest(key, descriptor)).commit <= since) return false;
+    // Other changes of the descriptor, such as a rebuilt index, can be ruled out while its history is kept.
+    if (!TRY(store.get(key, since, descriptor)) || store.horizon_of(key) > since) return true;
+    return TRY(decode_relation(descriptor.view())).storage != table->storage;
 }
 
 Status produce_repaired_relations(SystemViewContext& context, const VirtualTable::Emit& emit) {
