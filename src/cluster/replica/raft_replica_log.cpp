@@ -185,7 +185,8 @@ void RaftReplica::compact() {
         rewrite_retained_entries();
 }
 
-/// Retains the log for live followers, which would otherwise need a snapshot after each burst of writes.
+/// Retains the log for live followers, which would otherwise need a snapshot after each burst of writes. A new member
+/// is a spare until it has installed its snapshot and has caught up with the entries since.
 RaftIndex RaftReplica::known_to_members() const {
     RaftIndex known = UINT64_MAX;
     if (!core_->leads() || !retention_.may_wait_for_followers()) return known;
@@ -193,8 +194,7 @@ RaftIndex RaftReplica::known_to_members() const {
     for (const RaftMember& member : core_->status().configuration) {
         const bool is_there =
             now - options_.last_contact(member.id) <= nanos(options_.raft.election_timeout);
-        if (member.id != self() && member.role != RaftRole::kSpare && is_there)
-            known = std::min(known, core_->match_index(member.id));
+        if (member.id != self() && is_there) known = std::min(known, core_->match_index(member.id));
     }
     return known;
 }
