@@ -2,7 +2,7 @@
 import signal
 import subprocess
 
-from servers import BINARY, WORK, Cluster, equal, run, run_tests, spawn
+from servers import BINARY, WORK, Cluster, equal, run, run_tests, spawn, wait_until
 
 HEALTHY = "SELECT bool_and(state IN ('healthy', 'vacant')) FROM aerolith.group_health"
 
@@ -27,6 +27,11 @@ def lose(cluster, numbers):
         node.wait_for("SELECT count(*) FROM aerolith.nodes WHERE connected", len(running))
 
 
+def has_deleted_its_copy(node, group):
+    log = node.log.read_text()
+    return log.rfind(f"deleted the rows of commit group {group}") > log.rfind(f"installed a snapshot of commit group {group}")
+
+
 def test_an_empty_group():
     cluster, voters = start(6)
     cluster.sql("CREATE TABLE t AS SELECT generate_series(1, 10) AS id")
@@ -41,6 +46,9 @@ def test_all_nodes_of_the_group_with_the_spare_indexes():
     cluster, voters = start(6)
     cluster.wait_for("SELECT count(*) FROM aerolith.shards WHERE consensus_group = 3", 1)
     cluster.sql("CREATE TABLE kept AS SELECT 1 AS id", "CREATE TABLE t (id int PRIMARY KEY) WITH (sharding = hash, shards = 2)")
+    # A repair would continue from the outdated copy of a former member.
+    for number in voters[2]:
+        wait_until(lambda: has_deleted_its_copy(cluster.nodes[number - 1], 3), f"node {number} to delete its copy")
     lose(cluster, voters[3])
     leader = cluster.leader()
     assert "drop the tables" in run(*command(leader, voters[3]), status=1)

@@ -177,11 +177,9 @@ void print_repair_advice(const std::vector<NodeRow>& nodes, const std::vector<Gr
             has_survivor = true;
         else
             fmt::print(
-                "No running node has the rows of commit group {}. If the disks of nodes {} are "
-                "permanently\n"
-                "lost, so are those rows: drop the tables above, decommission these nodes, and "
-                "restore\n"
-                "the tables from a backup.\n",
+                "No member of commit group {} is running. If the disks of nodes {} are\n"
+                "permanently lost, so are its rows: drop the tables above, decommission\n"
+                "these nodes, and restore the tables from a backup.\n",
                 group.id, group.voters);
     }
     if (!has_survivor) return;
