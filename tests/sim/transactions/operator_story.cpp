@@ -222,17 +222,7 @@ void OperatorStory::finish() {
                 (void)cluster.administration().resume_node(id, &cancel);
         });
     }
-    // With a tiny log, the load can outdate each snapshot during its copy. The operator must then pause the load; see
-    // docs/operations/shards.md.
-    const bool has_tiny_log = node(*members_.begin()).kept_bytes <= 1u << 10;
-    const std::int64_t pauses_load_at = clock_.monotonic_nanos() + 40'000'000'000;
-    await("a healthy cluster", [&] {
-        if (has_tiny_log && !world_.quiet && clock_.monotonic_nanos() > pauses_load_at) {
-            check_available();
-            quieten();
-        }
-        return is_settled();
-    });
+    await("a healthy cluster", [&] { return is_settled(); });
     // The groups that the cluster no longer needs have then been idle for long enough.
     await("the deletion of idle groups", [&] {
         ReplicaNode* system = leader();
@@ -243,7 +233,7 @@ void OperatorStory::finish() {
         if (random_.below(30) == 0) clock_.set_wall_off(wall_offset_ += 80'000'000);
         return false;
     });
-    if (!world_.quiet) check_available();
+    check_available();
     quieten();
     work_for(500);
     if (!has_failed()) TransactionStory::check_content();
