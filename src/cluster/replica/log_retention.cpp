@@ -4,18 +4,18 @@ namespace aerolith {
 
 void LogRetention::append(RaftIndex first, std::span<const RaftEntry> entries) {
     while (!empty() && last_index() >= first) {
-        bytes_ -= sizes_.back().second;
+        bytes_ -= sizes_.back().bytes;
         sizes_.pop_back();
     }
     for (const RaftEntry& entry : entries) {
-        sizes_.emplace_back(first++, entry.data->size());
+        sizes_.push_back({first++, entry.data->size(), log_bytes_.load()});
         bytes_ += entry.data->size();
     }
 }
 
 void LogRetention::truncate_below(RaftIndex first) {
     while (!empty() && first_index() < first) {
-        bytes_ -= sizes_.front().second;
+        bytes_ -= sizes_.front().bytes;
         sizes_.pop_front();
     }
     DEBUG_ASSERT(!empty() || bytes_ == 0);
@@ -25,7 +25,7 @@ void LogRetention::truncate_below(RaftIndex first) {
 RaftIndex LogRetention::first_to_retain(std::size_t target_bytes, RaftIndex last) const {
     RaftIndex first = first_index();
     std::size_t left = bytes_;
-    for (const auto& [index, size] : sizes_) {
+    for (const auto& [index, size, position] : sizes_) {
         if (left <= target_bytes || index > last) break;
         left -= size;
         first = index + 1;

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <deque>
 #include <span>
@@ -14,8 +15,10 @@ namespace aerolith {
 /// replica's thread unless stated otherwise.
 class LogRetention {
   public:
-    explicit LogRetention(std::size_t limit_bytes)
-        : limit_for_slow_members_(kMoreForSlowMembers * limit_bytes), limit_(limit_bytes) {}
+    /// `memory_bytes` is the memory limit of the node.
+    LogRetention(std::size_t limit_bytes, std::uint64_t memory_bytes)
+        : max_lag_bytes_(std::clamp(memory_bytes / 8, kMinLagBytes, kMaxLagBytes)),
+          limit_(limit_bytes) {}
 
     /// Adds the entries, replacing any from index `first` on.
     void append(RaftIndex first, std::span<const RaftEntry> entries);
@@ -31,16 +34,21 @@ class LogRetention {
     /// REQUIRES: !empty(), as for last_index() and first_to_retain().
     RaftIndex first_index() const {
         DEBUG_ASSERT(!empty());
-        return sizes_.front().first;
+        return sizes_.front().index;
     }
     RaftIndex last_index() const {
         DEBUG_ASSERT(!empty());
-        return sizes_.back().first;
+        return sizes_.back().index;
     }
     /// Returns the first index left after truncating to `target_bytes`, but removing no entry after `last`.
     RaftIndex first_to_retain(std::size_t target_bytes, RaftIndex last) const;
-    /// Returns whether a leader may retain further entries for followers that are alive but slow.
-    bool may_wait_for_followers() const { return bytes_ <= limit_for_slow_members_; }
+    /// Returns whether a leader may retain further entries for followers that are alive but slow. A new member needs all
+    /// entries since its snapshot began. The limit applies to the shared log, so that it bounds the disk space and the
+    /// memory of all groups together.
+    bool may_wait_for_followers() const {
+        return empty() ||
+               log_bytes_.load() - std::max(sizes_.front().position, moved_to_) <= max_lag_bytes_;
+    }
 
     /// Calls `truncate(target_bytes)` if a truncation is due. Returns whether the caller must then rewrite the
     /// retained entries at the end of the shared log.
@@ -53,11 +61,13 @@ class LogRetention {
             truncate_from_ = clock.monotonic_nanos() + kTruncateIntervalNanos;
         }
         exceeds_limit_.store(bytes_ > limit);
-        is_full_.store(bytes_ > std::max(kMaxKeptBytes, 2 * limit));
+        is_full_.store(bytes_ > std::max(kMaxKeptBytes, 2 * limit) + max_lag_bytes_);
         if (log_bytes - rewritten_at_.load() < kMoveAfterBytes) return false;
         rewritten_at_.store(log_bytes);
         if (bytes_ > kMovedBytes) truncate(kMovedBytes);
-        return bytes_ <= kMovedBytes;
+        if (bytes_ > kMovedBytes) return false;
+        moved_to_ = log_bytes;
+        return true;
     }
 
     // --- Thread-safe
@@ -77,14 +87,20 @@ class LogRetention {
     static constexpr std::uint64_t kMoveAfterBytes = 128u << 20;
     static constexpr std::size_t kMovedBytes = 1u << 20;
     static constexpr std::int64_t kTruncateIntervalNanos = 50'000'000;
-    /// A leader retains up to this multiple of the first limit for followers that are alive but slow. A new member needs
-    /// all entries since its snapshot began, however many groups share the node's limit.
-    static constexpr std::size_t kMoreForSlowMembers = 8;
+    static constexpr std::uint64_t kMinLagBytes = 256u << 20;
+    static constexpr std::uint64_t kMaxLagBytes = std::uint64_t{16} << 30;
     /// Limit on the log that cannot be truncated because the store has not flushed its effects.
     static constexpr std::size_t kMaxKeptBytes = std::size_t{1} << 30;
 
-    const std::size_t limit_for_slow_members_;
-    std::deque<std::pair<RaftIndex, std::size_t>> sizes_;
+    struct EntrySize {
+        RaftIndex index;
+        std::size_t bytes;
+        std::uint64_t position;  // log_bytes_ when the entry was appended
+    };
+
+    const std::uint64_t max_lag_bytes_;
+    std::deque<EntrySize> sizes_;
+    std::uint64_t moved_to_ = 0;  // log_bytes_ when the entries were last rewritten
     std::size_t bytes_ = 0;
     RaftIndex truncated_to_ = 0;
     std::int64_t truncate_from_ = 0;  // monotonic nanoseconds

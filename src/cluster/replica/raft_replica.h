@@ -22,6 +22,7 @@
 #include "cluster/signing/signing_gate.h"
 #include "cluster/state/state_machine.h"
 #include "common/assert.h"
+#include "common/process_memory.h"
 
 namespace aerolith {
 
@@ -383,7 +384,8 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     // Each of these states which of its methods other threads may call.
     PublishedLease published_lease_;
     SnapshotRecovery recovery_;
-    LogRetention retention_{options_.kept_bytes};
+    LogRetention retention_{options_.kept_bytes,
+                            static_cast<std::uint64_t>(process_memory::limit_bytes())};
     CommitAnnouncer announcer_;
 
     // Accessed only on the replica's thread.
