@@ -56,6 +56,9 @@ def test_all_nodes_of_the_group_with_the_spare_indexes():
     leader.wait_for("SELECT state FROM aerolith.group_health WHERE consensus_group = 3", "vacant")
     for node in voters[3]:
         leader.sql(f"ALTER NODE {node} REMOVE")
+    leader.wait_for("SELECT count(*) FROM aerolith.group_health WHERE consensus_group = 3", 0)
+    for number in voters[2]:
+        cluster.nodes[number - 1].fails("72000", "UNDROP TABLE t")
     for _ in range(3):
         cluster.add_node("--timeout-scale=3")
     leader.wait_for("""SELECT count(*) FROM aerolith.shards JOIN aerolith.group_health USING (consensus_group)

@@ -35,8 +35,7 @@ CommitGroups::CommitGroups(CommitGroupsHost host, std::uint32_t requested,
                            GroupActivation::Publish publish)
     : host_(std::move(host)),
       client_(host_.find, host_.network, *this, host_.system),
-      rows_(host_.layout, host_.find, host_.store, client_, routes_, host_.system,
-            host_.byzantine ? &member_reads_ : nullptr),
+      rows_(*this, host_.byzantine ? &member_reads_ : nullptr),
       next_number_(host_.runtime.random.next()),
       activation_(*this, requested, std::move(publish)) {}
 

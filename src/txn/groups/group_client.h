@@ -34,10 +34,12 @@ class GroupClient {
         return answers;
     }
 
-    /// Like call_all(), but repeats each request until a leader answers. Fails with 57P03 if none does in time.
+    /// Like call_all(), but repeats each request until a leader answers. Fails with 57P03 if none does in time, and
+    /// with the error of `before_retry`.
     template <class Request>
-    Result<std::map<GroupId, typename Request::Answer>> ask_all(std::map<GroupId, Request> requests,
-                                                                CancelToken& cancel) {
+    Result<std::map<GroupId, typename Request::Answer>> ask_all(
+        std::map<GroupId, Request> requests, CancelToken& cancel,
+        const std::function<Status()>& before_retry = {}) {
         std::map<GroupId, typename Request::Answer> answers;
         for (const Deadline deadline = system_.next_leader_deadline();; system_.pause()) {
             for (auto& [group, answer] : call_all(requests, cancel)) {
@@ -49,6 +51,7 @@ class GroupClient {
             }
             if (requests.empty()) return answers;
             TRY(cancel.check());
+            if (before_retry) TRY(before_retry());
             if (deadline.passed() || system_.stopped()) return unavailable(requests.begin()->first);
         }
     }

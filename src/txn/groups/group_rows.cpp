@@ -1,6 +1,8 @@
 #include "txn/groups/group_rows.h"
 
 #include "txn/groups/byzantine/member_reads.h"
+#include "txn/groups/commit_groups.h"
+#include "txn/groups/group_health.h"
 #include "txn/groups/span_versions.h"
 #include "txn/rows/execute_row_read.h"
 
@@ -47,6 +49,16 @@ Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownersh
         return Error(SqlState::kSnapshotTooOld, "snapshot too old");
     return {};
 }
+
+GroupRows::GroupRows(CommitGroups& groups, MemberReads* byzantine)
+    : groups_(groups),
+      layout_(groups.host().layout),
+      find_(groups.host().find),
+      store_(groups.host().store),
+      client_(groups.client()),
+      routes_(groups.routes()),
+      system_(groups.host().system),
+      byzantine_(byzantine) {}
 
 bool GroupRows::is_applied(GroupId group, const ResolvedTimestamp& resolved) const {
     const std::shared_ptr<RaftReplica> replica = find_(group);
@@ -184,7 +196,9 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
         if (deadline.passed() && !routes_.are_all_groups_up(cancel))
             return GroupClient::unavailable(requests.begin()->first)
                 .detail("The outcome of a commit that writes the rows is not known.");
-        auto answers = TRY(client_.ask_all(requests, cancel));
+        auto answers = TRY(client_.ask_all(requests, cancel, [&] {
+            return check_not_lost(groups_, requests.begin()->second.read.span.start, cancel);
+        }));
         for (auto& [group, answer] : answers) {
             note_resolved(group, answer.resolved);
             if (answer.rows) results[group] = std::move(*answer.rows);
@@ -208,6 +222,7 @@ Result<RowReadResponse> GroupRows::read_piece(RowReadRequest& rest, CancelToken&
                 rest.span.start = span.end;
             return std::move(results.at(group));
         }
+        TRY(check_not_lost(groups_, span.start, cancel));
         TRY(routes_.reroute(deadline, cancel));
     }
 }

@@ -25,15 +25,8 @@ Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownersh
 /// and otherwise from the leaders. Thread-safe.
 class GroupRows {
   public:
-    GroupRows(GroupLayout layout, FindReplica find, MvccStore& store, GroupClient& client,
-              GroupRoutes& routes, LeaderClient& system, MemberReads* byzantine)
-        : layout_(layout),
-          find_(std::move(find)),
-          store_(store),
-          client_(client),
-          routes_(routes),
-          system_(system),
-          byzantine_(byzantine) {}
+    /// `byzantine` is nullptr unless the cluster is in byzantine mode.
+    GroupRows(CommitGroups& groups, MemberReads* byzantine);
 
     /// Answers a request for one key, or of the kinds kScan, kUntouched, kDivide and kSize. A scan with
     /// RowReadResponse::more continues after its last row. The estimates kDivide and kSize come from the
@@ -88,6 +81,7 @@ class GroupRows {
     Result<std::map<GroupId, RowReadResponse>> read_all(std::map<GroupId, ReadGroupRows> requests,
                                                         CancelToken& cancel);
 
+    CommitGroups& groups_;
     const GroupLayout layout_;
     const FindReplica find_;
     MvccStore& store_;
