@@ -2,6 +2,7 @@
 
 AEROLITH_SEED and AEROLITH_OPERATOR_STEPS choose the sequence. AEROLITH_OPERATOR_SECONDS continues it for that long, and
 AEROLITH_OPERATOR_MEGABYTES adds a table of that size, so that the groups take long to copy.
+AEROLITH_OPERATOR_ACTIONS lists the methods of Operator to choose from, separated by commas.
 """
 import itertools
 import os
@@ -20,6 +21,7 @@ SEED = int(os.environ.get("AEROLITH_SEED", 1))
 STEPS = int(os.environ.get("AEROLITH_OPERATOR_STEPS", 12))
 SECONDS = int(os.environ.get("AEROLITH_OPERATOR_SECONDS", 0))
 MEGABYTES = int(os.environ.get("AEROLITH_OPERATOR_MEGABYTES", 0))
+ACTIONS = os.environ.get("AEROLITH_OPERATOR_ACTIONS", "add,add,decommission,decommission,stop,crash,outage,start")
 TIMEOUT_SCALE, MAX_NODES = 3, 7
 OBEY_AFTER_SECONDS = 5  # Until then, a command can show that it does not need the help it asks for.
 TABLES = {"plain": "", "hashed": "WITH (sharding = hash, shards = 4)", "pair": "WITH (replicas = 2)"}
@@ -148,8 +150,7 @@ def test_an_obedient_operator_loses_nothing(cluster):
     operator, end = Operator(cluster), time.monotonic() + SECONDS
     writer = threading.Thread(target=operator.write, daemon=True)
     writer.start()
-    actions = [operator.add, operator.add, operator.decommission, operator.decommission, operator.stop, operator.crash,
-               operator.outage, operator.start]
+    actions = [getattr(operator, name) for name in ACTIONS.split(",")]
     for step in itertools.takewhile(lambda step: step < STEPS or time.monotonic() < end, itertools.count()):
         action = operator.random.choice(actions)
         print(step, action.__name__, "with", operator.running(), "of", list(operator.members), flush=True)
