@@ -61,7 +61,9 @@ class LogRetention {
             truncate_from_ = clock.monotonic_nanos() + kTruncateIntervalNanos;
         }
         exceeds_limit_.store(bytes_ > limit);
-        is_full_.store(bytes_ > std::max(kMaxKeptBytes, 2 * limit) + max_lag_bytes_);
+        const bool is_held_for_followers = !empty() && first_index() <= flushed_index_.load();
+        is_full_.store(bytes_ > std::max(kMaxKeptBytes, 2 * limit) +
+                                    (is_held_for_followers ? max_lag_bytes_ : 0));
         if (log_bytes - rewritten_at_.load() < kMoveAfterBytes) return false;
         rewritten_at_.store(log_bytes);
         if (bytes_ > kMovedBytes) truncate(kMovedBytes);

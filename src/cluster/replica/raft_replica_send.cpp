@@ -7,6 +7,8 @@ namespace aerolith {
 void RaftReplica::keep_alive(const Send& send) {
     const std::int64_t now = runtime_.clock.monotonic_nanos();
     std::lock_guard lock(mutex_);
+    // A replica that installs a snapshot answers nothing, and the leader retains its log only for live members.
+    if (needs_state() && status_.leader != 0 && status_.leader != self()) send(status_.leader, {});
     const std::int64_t silent = now - heartbeats_.sent_at();
     if (!is_stepped_ || silent < 3 * nanos(options_.raft.heartbeat) / 2 || silent > kBusyNanos)
         return;
