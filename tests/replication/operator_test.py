@@ -77,6 +77,7 @@ class Operator:
             pass
         if "delete its data directory" in output:
             node = self.members.pop(number)
+            equal(self.database().sql(f"SELECT * FROM aerolith.replicas WHERE node = {number} AND role = 'voter'"), [])
             node.kill()
             shutil.rmtree(node.data)
 
