@@ -32,6 +32,8 @@ std::int64_t stored_index_bytes(CatalogView& session, const RelationDescriptor& 
 /// Includes the TOAST table, and one block for its index.
 std::int64_t table_bytes(CatalogView& session, const RelationDescriptor& table) {
     if (table.sequence) return kBlockBytes;
+    // The estimate for an empty key range depends on its neighbours.
+    if (table.partition_key || table.storage == 0) return 0;
     return stored_bytes(session, table.storage) +
            (table.overflow != 0 ? stored_bytes(session, table.overflow) + kBlockBytes : 0);
 }
@@ -71,7 +73,7 @@ Result<Value> relation_size(CatalogView& session, const std::vector<Value>& argu
 Result<Value> relation_fork_size(CatalogView& session, const std::vector<Value>& arguments) {
     const RelationPtr table = session.catalog().relation(oid_at(arguments, 0));
     Value size;
-    if (table && table->overflow != 0)
+    if (table && table->overflow != 0 && !table->partition_key)
         size = Value::int8(stored_bytes(session, table->storage));
     else
         size = TRY((relation_size<true, false>(session, arguments)));
