@@ -161,6 +161,12 @@ struct StatementState {
     std::uint64_t rows_affected = 0;
 };
 
+/// A scan whose parent locks all of its rows; see lock_on_read().
+struct LockOnRead {
+    const PhysicalScan* scan = nullptr;
+    RowLockMode mode = RowLockMode::kUpdate;
+};
+
 /// The state that the operators and evaluators of one operator tree pass to each other. The statement's fiber and each
 /// parallel worker have their own.
 struct WorkerState {
@@ -175,6 +181,7 @@ struct WorkerState {
     /// In a parallel worker: the number of its current scan range or join partition.
     std::size_t partition = 0;
     ReadBatcher batcher;  // see ExecContext::reads()
+    LockOnRead lock_on_read;
     /// Set in the dry run of a CorrelatedLoop: the batcher of the tree that the loop belongs to.
     ReadBatcher* dry_run_for = nullptr;
     /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets

@@ -34,6 +34,14 @@ double cursor_fraction(EvalContext& eval) {
     return fraction.ok() ? std::max(kMinFraction, std::atof(fraction->c_str())) : 1;
 }
 
+/// A join can read a WITH query, which runs when it is first read.
+bool has_effects_below_join(const LogicalOp& op) {
+    if (op.kind == LogicalKind::kJoin) return !is_repeatable(op);
+    if (op.kind == LogicalKind::kCte && !is_repeatable(op.child())) return true;
+    return std::ranges::any_of(
+        op.children, [](const LogicalPtr& child) { return has_effects_below_join(*child); });
+}
+
 void note_changed_tables(std::span<const TableUse> tables, PhysicalPlan& plan) {
     plan.changes_stored_rows = true;
     for (const auto& [table, access] : tables) {
@@ -59,6 +67,8 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     if (deeper_than(*plan, kMaxPlanDepth)) return failing_plan(stack_depth_exceeded());
     Status constants = check_constants(*plan, eval);
     const bool in_turn = needs_row_at_a_time(*plan);
+    const SnapshotUse snapshot_use = find_snapshot_use(*plan);
+    const bool has_repeatable_joins = !has_effects_below_join(*plan);
     const bool can_rerun = is_for_cursor && is_repeatable(*plan);
     Estimator estimator(eval);
     estimator.learn(*plan);
@@ -69,7 +79,14 @@ PhysicalPlanPtr plan_query(LogicalPtr plan, std::span<const TableUse> tables, Ev
     // Join reordering can permute the output columns, so restore the order that the query specified.
     if (!wanted.empty()) built.root = project_columns(std::move(built.root), wanted);
     if (is_for_cursor && built.read_only) built.rewind = cursor_rewind(*built.root, can_rerun);
-    if (built.read_only) add_parallelism(built.root, parallel_settings(eval));
+    if (built.read_only || (eval.other_nodes() > 0 && !in_turn)) {
+        ParallelSettings settings = parallel_settings(eval);
+        settings.may_run_ahead = built.read_only;
+        settings.may_repeat_builds = has_repeatable_joins;
+        settings.may_push_down = !is_for_cursor;
+        add_parallelism(built.root, settings);
+    }
+    built.snapshot_use = snapshot_use;
     built.in_turn = in_turn;
     built.has_risky_estimate |= estimator.has_ignored_skew();
     built.depends_on_setting = estimator.has_read_setting();

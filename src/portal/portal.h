@@ -12,6 +12,7 @@
 #include "portal/client.h"
 #include "portal/cursor_rows.h"
 #include "portal/cursor_run.h"
+#include "portal/restart_backoff.h"
 
 namespace aerolith {
 
@@ -59,6 +60,7 @@ struct Prepared {
     bool prunes_by_values = false, has_pruned_by_values = false;
     std::vector<Value> known_values;  ///< if not empty, the plan is valid only for these parameters
     std::int64_t generic_runs = 0, custom_runs = 0;
+    RestartBackoff restarts;
     std::shared_ptr<PlanInstance> instance;  // execution state kept from the last run
     std::vector<TableUse> tables;
     std::vector<RelationAccess> accesses;

@@ -139,6 +139,9 @@ Status Transaction::protect_past(Timestamp moment, HistoryScope reach) {
 Status Transaction::check_kept(const Snapshot& snapshot, std::string_view key) const {
     if (reads_retained_ && snapshot.timestamp < manager_.store_.horizon_of(key)) [[unlikely]]
         return too_old();
+    // Only the leaders of commit groups check reads.
+    if (is_provisional(snapshot) && !GroupLayout::is_data(key)) [[unlikely]]
+        return read_restart();
     return {};
 }
 
@@ -192,19 +195,20 @@ Result<bool> Transaction::get(const Snapshot& snapshot, std::string_view key, Ro
         if (point_row_.row) out.assign(*point_row_.row);
         return point_row_.row.has_value();
     }
-    if (const auto* locked = find_locked(key, snapshot.timestamp);
+    const ReadTime time = read_time(snapshot);
+    if (const auto* locked = find_locked(key, time.ticket ? LockedRowCache::kForever : time.at);
         locked && !basis_ && locked->found && locked->commit <= snapshot.timestamp) {
         if (!locked->deleted) out.assign(locked->row);
         return !locked->deleted;
     }
-    return manager_.rows_.get(key, snapshot.timestamp, out, session_.cancel_, batcher, next_keys);
+    return manager_.rows_.get(key, time, out, session_.cancel_, batcher, next_keys);
 }
 
 Result<std::unique_ptr<ScanCursor>> Transaction::scan(const Snapshot& snapshot, KeySpan span,
                                                       Direction direction, const ScanHints& hints) {
     TRY(check_kept(snapshot, span.start));
     std::unique_ptr<ScanCursor> cursor =
-        manager_.rows_.scan(span, snapshot.timestamp, direction, session_.cancel_, hints);
+        manager_.rows_.scan(span, read_time(snapshot), direction, session_.cancel_, hints);
     if (write_set_) {
         cursor = std::make_unique<MergedCursor>(std::move(cursor), *write_set_, span, direction,
                                                 snapshot.visible_before);
@@ -222,6 +226,7 @@ const PrefetchedVersions::Version* Transaction::find_locked(std::string_view key
 }
 
 Status Transaction::note_read(const Snapshot& snapshot, const KeySpan& span) {
+    if (is_provisional(snapshot)) return read_restart();
     if (read_spans_) read_spans_->add(span.start, span.end);
     return check_kept(snapshot, span.start);
 }
@@ -246,7 +251,7 @@ Status Transaction::scan_own_writes(
 SegmentPiece Transaction::first_piece(const Snapshot& snapshot, const SegmentRequest& request,
                                       const KeySpan& span) {
     if (!check_kept(snapshot, span.start).ok()) return {span};
-    SegmentPiece piece = manager_.rows_.first_piece(request, span, snapshot.timestamp);
+    SegmentPiece piece = manager_.rows_.first_piece(request, span, read_time(snapshot));
     if (has_written_in(piece.span)) piece.cursor.reset();
     if (piece.cursor && read_spans_) read_spans_->add(piece.span.start, piece.span.end);
     return piece;

@@ -131,7 +131,18 @@ class Transaction {
     /// REQUIRES: lock_relations_locally() has returned true for this statement.
     Result<Snapshot> begin_point_statement(std::string_view key, std::optional<RowLockMode> lock);
     /// Like begin_point_statement(), for a statement that reads no row at its snapshot. Sends no message.
-    Result<Snapshot> begin_insert_statement();
+    Result<Snapshot> begin_blind_statement();
+    /// Calls `run`, which may read at the snapshot of begin_blind_statement() after all. A read fails with read_restart()
+    /// if the snapshot may miss an acknowledged commit that affects it, and so does a request for a row lock that would
+    /// wait. See docs/internals/provisional-snapshots.md.
+    Status with_provisional_reads(const std::function<Status()>& run);
+    bool is_provisional(const Snapshot& snapshot) const { return read_time(snapshot).ticket != 0; }
+    /// Returns, for another node, what it needs to read `spans` as this transaction does. Returns nullopt if the
+    /// transaction's writes in them are too large.
+    Result<std::optional<std::string>> export_view(const Snapshot& snapshot,
+                                                   std::span<const KeySpan> spans);
+    /// Makes this new, read-only transaction see what export_view() has returned, and returns the snapshot for that.
+    Result<Snapshot> import_view(std::string_view view);
     /// Returns a timestamp that includes all commits acknowledged before the statement began, and all that are visible
     /// on this node. Contacts the oracle if the statement has not done so.
     Result<Timestamp> current_timestamp();
@@ -293,14 +304,15 @@ class Transaction {
     bool has_commit_groups() const;
     /// Returns the reader of committed rows, which knows where they are stored.
     CommittedRows& committed_rows() const;
-    /// Locks and fetches, in one call, a table row for which get() and then lock_row() are about to be called. Does
-    /// nothing if the row is absent, locked, or newer than the snapshot.
-    /// REQUIRES: has_commit_groups(), and `mode` is stronger than FOR KEY SHARE.
-    Status lock_if_unchanged(const Snapshot& snapshot, std::string_view key, RowLockMode mode);
+    /// Like lock_ahead(), for table rows for which get() and then lock_row() are about to be called. Also stops at a row
+    /// that is absent or newer than the snapshot. Locks nothing unless that saves a round trip.
+    /// REQUIRES: `mode` is stronger than FOR KEY SHARE.
+    void lock_if_unchanged(const Snapshot& snapshot, std::span<const std::string_view> keys,
+                           RowLockMode mode);
     /// Returns all locks of the transaction. Fails with 54000 if this node no longer has the complete list.
     Result<std::vector<LockName>> held_locks();
-    /// Returns whether the row is locked in any mode. May be false for old locks of a large transaction.
-    bool has_locked(std::string_view key) const;
+    /// Returns whether the row is locked in `mode` or a stronger one. May be false for old locks of a large transaction.
+    bool has_locked(std::string_view key, RowLockMode mode = RowLockMode::kKeyShare) const;
     /// Takes FOR UPDATE locks on a batch of keys to be inserted, without waiting. Returns false if some keys were not
     /// locked; the caller must then use lock_row().
     bool claim_rows(std::span<const std::string_view> keys);
@@ -405,6 +417,9 @@ class Transaction {
                                                     std::optional<RowLockMode> lock);
     Result<bool> lock_under_catalog_lease(std::span<const RelationToLock> relations);
     Result<Snapshot> begin_without_oracle(Timestamp timestamp);
+    ReadTime read_time(const Snapshot& snapshot) const {
+        return snapshot.timestamp == provisional_.at ? provisional_ : snapshot.timestamp;
+    }
     /// Ends the CatalogLease of every node, and prevents new ones until the transaction ends.
     Status recall_catalog_leases();
     bool locked_for_update(std::string_view key) const;
@@ -448,6 +463,7 @@ class Transaction {
     SessionSlot& session_;
     TransactionOptions options_;
     Snapshot snapshot_;
+    ReadTime provisional_{Timestamp()};
     CommandId command_ = 0;
     std::uint64_t log_index_ = 0;
     bool active_ = true;

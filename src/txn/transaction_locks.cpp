@@ -64,6 +64,12 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
             TRY(note_locked_row(key));
         return outcome;
     };
+    // The result after a wait must not depend on when a restart took its snapshot.
+    if (provisional_.ticket != 0 && policy == WaitPolicy::kBlock) {
+        const LockOutcome outcome = TRY(lock_row(key, mode, WaitPolicy::kNoWait));
+        if (outcome == LockOutcome::kNotAvailable) return read_restart();
+        return outcome;
+    }
     if (!needs_system_lock(key))
         return noted(
             TRY(group_locks().acquire({std::string(key), mode, {}}, policy, history_needed())));
@@ -106,11 +112,16 @@ bool Transaction::has_commit_groups() const {
     return manager_.rows_.groups() != nullptr;
 }
 
-Status Transaction::lock_if_unchanged(const Snapshot& snapshot, std::string_view key,
-                                      RowLockMode mode) {
-    if (basis_ || needs_system_lock(key)) return {};
-    TRY(before_row_locks());
-    return group_locks().acquire_if_unchanged({std::string(key), mode, {}}, snapshot.timestamp);
+void Transaction::lock_if_unchanged(const Snapshot& snapshot,
+                                    std::span<const std::string_view> keys, RowLockMode mode) {
+    if (basis_ || keys.empty() || needs_system_lock(keys.front()) || !before_row_locks().ok())
+        return;
+    // begin_point_statement() has tried already.
+    if (point_row_.at == snapshot.timestamp && point_row_.key == keys.front()) return;
+    std::vector<KeyLock> wanted;
+    for (const std::string_view key : keys)  // the group does not have this transaction's rows
+        if (!has_written_in(KeySpan::of_key(key))) wanted.push_back({std::string(key), mode, {}});
+    group_locks().acquire_available(wanted, snapshot.timestamp, true);
 }
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
@@ -223,13 +234,13 @@ Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t
                                    static_cast<std::uint8_t>(mode), policy, session_.cancel_);
 }
 
-bool Transaction::has_locked(std::string_view key) const {
-    if (manager_.rows_.is_in_group(key))
-        return group_locks_ && group_locks_->holds(key, RowLockMode::kKeyShare);
+bool Transaction::has_locked(std::string_view key, RowLockMode mode) const {
+    if (manager_.rows_.is_in_group(key)) return group_locks_ && group_locks_->holds(key, mode);
     const LockTag row = LockManager::row_tag(key);
-    for (const RowLockMode mode : {RowLockMode::kUpdate, RowLockMode::kNoKeyUpdate,
+    for (const RowLockMode held : {RowLockMode::kUpdate, RowLockMode::kNoKeyUpdate,
                                    RowLockMode::kShare, RowLockMode::kKeyShare}) {
-        if (manager_.locks_.holds(session_.locks_, row, static_cast<std::uint8_t>(mode)))
+        if (held >= mode &&
+            manager_.locks_.holds(session_.locks_, row, static_cast<std::uint8_t>(held)))
             return true;
     }
     return false;

@@ -42,8 +42,21 @@ Result<Snapshot> Transaction::begin_point_statement(std::string_view key,
     return snapshot ? begin_without_oracle(*snapshot) : begin_statement();
 }
 
-Result<Snapshot> Transaction::begin_insert_statement() {
+Result<Snapshot> Transaction::begin_blind_statement() {
     return begin_without_oracle(visible());
+}
+
+Status Transaction::with_provisional_reads(const std::function<Status()>& run) {
+    point_row_ = {};
+    const ScopedValue checked(
+        provisional_, ReadTime(snapshot_.timestamp, manager_.rows_.groups()->rows().next_ticket()));
+    Status outcome = run();
+    // The group may have collected the snapshot's versions before this node could protect them.
+    if (outcome.ok() ||
+        (!is_read_restart(outcome.error()) && outcome.error().state() != SqlState::kSnapshotTooOld))
+        return outcome;
+    manager_.rows_.groups()->read_restarts().fetch_add(1, std::memory_order_relaxed);
+    return read_restart();
 }
 
 Result<Snapshot> Transaction::begin_without_oracle(Timestamp timestamp) {
@@ -65,7 +78,7 @@ Result<std::optional<Timestamp>> Transaction::point_snapshot(std::string_view ke
     if (!GroupLayout::is_data(key)) return none;
     // A grant raises visible() above the row's newest version.
     if (lock && !has_locked(key)) {
-        TRY(lock_if_unchanged({{UINT64_MAX}, 0}, key, *lock));
+        lock_if_unchanged({{UINT64_MAX}, 0}, {&key, 1}, *lock);
         if (has_locked(key)) return std::optional(visible());
     }
     if (find_locked(key, LockedRowCache::kForever)) return std::optional(visible());

@@ -3,7 +3,8 @@ import itertools
 import json
 import re
 
-from round_trips import *  # its tests run first
+from pushdown import *  # the tests of these two modules run first
+from round_trips import *
 from servers import BINARY, WORK, Cluster, Node, equal, run, run_tests, wait_until
 
 ROWS = 1200

@@ -1,7 +1,10 @@
-"""Tests the statements that need no snapshot from the oracle; see docs/internals/point-statements.md.
+"""Tests the statements that need no snapshot from the oracle; see point-statements.md and
+provisional-snapshots.md in docs/internals.
 
 They kill no node, and share the cluster of commit_groups_test.py.
 """
+import itertools
+
 import psycopg2
 
 from servers import equal, wait_until
@@ -50,17 +53,24 @@ def test_which_statements_qualify(cluster):
                 "ALTER TABLE item SPLIT AT VALUES (2)", "INSERT INTO item SELECT generate_series(1, 100), 0",
                 "CREATE FUNCTION total() RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN sum(n) FROM item; END'",
                 "CREATE DOMAIN low AS int CHECK (VALUE > total()); CREATE TYPE pair AS (a low, b int)",
-                "CREATE TABLE counted (id serial PRIMARY KEY, many low[], pair pair)")
+                "CREATE TABLE counted (id serial PRIMARY KEY, many low[], pair pair)",
+                "CREATE TABLE base (id int); CREATE TABLE heir () INHERITS (base); CREATE TABLE ruled (id int)",
+                "CREATE TRIGGER same BEFORE UPDATE ON heir FOR EACH ROW EXECUTE FUNCTION suppress_redundant_updates_trigger()",
+                "CREATE RULE copy AS ON INSERT TO ruled DO ALSO DELETE FROM base")
     session = Session(cluster, "PREPARE by_key AS SELECT * FROM item WHERE id = $1")
     for statement in [READ, READ + " LIMIT 1", READ + " FOR UPDATE", "EXECUTE by_key(2)", "DELETE FROM item WHERE id = 9",
-                      "UPDATE item SET n = n * 1, at = current_timestamp WHERE id = 1 RETURNING n"]:
+                      "UPDATE item SET n = n * 1, at = current_timestamp WHERE id = 1 RETURNING n",
+                      READ + " OR id = 2", READ + " AND n = (SELECT n FROM item WHERE id = 2)", "SELECT sum(n) FROM item",
+                      "UPDATE item SET n = n WHERE id < 5", "SELECT nextval('counted_id_seq') FROM generate_series(1, 3)"]:
         session.await_lease(statement)
-    for statement in [READ + " OR id = 2", READ + " AND n = (SELECT n FROM item WHERE id = 2)", READ + " AND n = total()",
+    for statement in [READ + " AND n = total()", "SELECT nextval('counted_id_seq') FROM item", "SELECT FROM pg_class",
+                      "MERGE INTO base USING (VALUES (1)) s (n) ON id = n WHEN MATCHED THEN UPDATE SET id = n",
+                      "INSERT INTO ruled VALUES (1)",
                       "SELECT query_to_xml('TABLE item', true, true, '') FROM item WHERE id = 1",
                       *(f"INSERT INTO counted ({column}) VALUES ({value})"
                         for column, value in [("many", "'{1}'"), ("many", "ARRAY[1]"), ("pair", "'(1,2)'"), ("pair.a", 1)]),
                       f"BEGIN ISOLATION LEVEL REPEATABLE READ; {READ}; COMMIT"]:
-        session.await_lease("SELECT FROM counted WHERE id = 1")
+        session.await_lease("SELECT FROM counted, base, ruled WHERE false")
         session.await_lease()
         assert not session.is_point(statement), statement
 
@@ -81,6 +91,38 @@ def test_acknowledged_writes_are_visible(cluster):
     equal(session.run(READ), [(1,)])
     session.other.fails("55P03", "BEGIN; LOCK item NOWAIT")
     session.run("COMMIT")
+
+
+def test_an_outdated_snapshot_restarts_the_statement(cluster):
+    cluster.sql("CREATE TABLE stock (id int PRIMARY KEY, kind int, n int)", "CREATE INDEX ON stock (kind)",
+                "ALTER TABLE stock SPLIT AT VALUES (50)", "INSERT INTO stock SELECT g, g % 2, 0 FROM generate_series(1, 99) g")
+    session = Session(cluster, "SET enable_seqscan = off")
+    writer = session.other.connect().cursor()
+    before = session.metric("read_restarts")
+
+    def has_restarted():
+        # Each text has its own backoff, and this one has no failures yet.
+        name = f"run{next(runs)}"
+        session.await_lease("SELECT FROM stock WHERE id = 1")
+        session.await_lease("DELETE FROM stock WHERE id = 0")
+        for change, statement, expected in [
+                ("INSERT INTO stock VALUES (100, 7, 1)", f"SELECT id {name} FROM stock WHERE kind = 7", [(100,)]),
+                ("UPDATE stock SET n = 2 WHERE id IN (1, 100)", f"SELECT sum(n) {name} FROM stock", [(4,)]),
+                ("DELETE FROM stock WHERE id = 100", f"SELECT count(*) {name} FROM stock WHERE id > 90", [(9,)]),
+                # The first shard is written before the second turns out to have changed.
+                ("UPDATE stock SET n = 2 WHERE id = 99",
+                 f"UPDATE stock SET n = n + 1 WHERE n = 2 OR n = 3 RETURNING id, n {name}", [(1, 3), (99, 3)])]:
+            writer.execute(change)
+            equal(session.run(statement), expected)
+        writer.execute("UPDATE stock SET n = 0")
+        return session.metric("read_restarts") > before or session.metric("leader") == session.node_id
+
+    runs = itertools.count()
+    wait_until(has_restarted, "a restart")
+    # A result that is too large to hold back arrives once.
+    session.await_lease("SELECT FROM stock WHERE id = 1")
+    equal(len(session.run("SELECT a.id, b.id FROM stock a, stock b, stock c WHERE a.n + b.n = c.n AND c.id < 3")), 2 * 99 * 99)
+    cluster.sql("DROP TABLE stock")
 
 
 def test_constraints_see_acknowledged_writes(cluster):

@@ -24,7 +24,7 @@ SCHEMA = [
     "ANALYZE",
 ]
 LOOPS = "SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off"
-# The round trips that each statement needs beyond its snapshot. {n} is a number of rows, and {ids} a list of as many.
+# The round trips that each statement needs. {n} is a number of rows, and {ids} a list of as many.
 STATEMENTS = [
     (2, "SELECT id, total FROM orders WHERE account_id IN ({ids})"),
     (2, "SELECT id FROM accounts WHERE email = ANY (ARRAY(SELECT g || '@example.org' FROM generate_series(1, {n}) g))"),
@@ -46,16 +46,16 @@ STATEMENTS = [
            JOIN orgs g ON g.id = a.org_id WHERE created < 3000 ORDER BY created DESC, o.id DESC LIMIT {n} / 4"""),
     (7, """WITH RECURSIVE staff AS (SELECT id FROM accounts WHERE id BETWEEN 30 AND 30 + {n}
            UNION SELECT a.id FROM staff s JOIN accounts a ON a.boss = s.id) SELECT count(*) FROM staff"""),
-    (3, "UPDATE orders SET total = total + 1 WHERE account_id IN ({ids}) RETURNING id, total"),
+    (2, "UPDATE orders SET total = total + 1 WHERE account_id IN ({ids}) RETURNING id, total"),
     (3, "UPDATE accounts SET email = 'new' || email WHERE id <= {n} RETURNING email"),
-    (3, "SELECT id FROM orders WHERE account_id IN ({ids}) FOR UPDATE"),
+    (2, "SELECT id FROM orders WHERE account_id IN ({ids}) FOR UPDATE"),
     (6, "DELETE FROM orders WHERE id BETWEEN 4500 AND 4500 + {n} RETURNING id"),
-    (3, """INSERT INTO accounts (id, org_id, email) SELECT -g, g, 'x' || g FROM generate_series(1, {n}) g
+    (2, """INSERT INTO accounts (id, org_id, email) SELECT -g, g, 'x' || g FROM generate_series(1, {n}) g
            RETURNING id"""),
 ]
 STATE = "SELECT (SELECT sum(total) FROM orders), (SELECT sum(id) FROM items), (SELECT count(boss) FROM accounts)"
-# The snapshot, and table locks whose lease has just ended. Without batching, a statement takes 160 trips or more.
-OVERHEAD = 5
+# A restart, and table locks whose lease has just ended. Without batching, a statement takes 160 trips or more.
+OVERHEAD = 3
 
 
 def with_rows(statement, rows):

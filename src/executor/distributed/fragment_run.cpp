@@ -122,7 +122,7 @@ void FragmentRun::cancel() {
 
 Status FragmentRun::prepare(CancelToken& cancel) {
     transaction_ = host_.transactions.begin(*slot_, {.read_only = true});
-    snapshot_ = TRY(transaction_->snapshot_as_of(request_.snapshot, HistoryScope::kRetainedTables));
+    snapshot_ = TRY(transaction_->import_view(request_.view));
     TRY(decode(cancel));
     if (plan_->kind == PlanKind::kAggregate)
         types_ = partial_types(static_cast<const PhysicalAggregate&>(*plan_));
@@ -213,7 +213,8 @@ Result<std::shared_ptr<FragmentRun::Part>> FragmentRun::run_part(const RunPart& 
         for (const RowRun& partition : rows.partitions) part->kept += partition.rows;
         exchange_rows_->add(request.part, std::move(rows));
     } else {
-        SpoolTarget spool(part->rows);
+        BoundedSpoolTarget spool(
+            part->rows, plan_->kind == PlanKind::kAggregate ? UINT64_MAX : request_.row_bound);
         TRY(tree->run(spool));
     }
     TRY(part->rows.finish());

@@ -44,6 +44,8 @@ class FragmentRun {
     Result<PartRows> fetch(std::uint32_t part);
     /// Returns the hash-partitioned rows kept on this node, if the fragment is one input of a partitioned join.
     const std::shared_ptr<ExchangeRows>& exchange_rows() const { return exchange_rows_; }
+    /// Whether the fragment was opened by a RunPart, and so ends with the last rows of that work unit.
+    std::atomic<bool> has_one_part{false};
     /// Interrupts all running and waiting calls. Does not wait for them to return.
     void cancel();
     /// Returns the trace span under which the fragment's work is traced, if any.

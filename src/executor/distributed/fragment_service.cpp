@@ -187,6 +187,13 @@ Result<std::string> FragmentService::called(RaftNode from, std::string_view byte
     return metered(use, [&] { return answer(from, kind, reader, cancel); });
 }
 
+Result<std::string> FragmentService::answer_rows(const Key& key, const FragmentRun& run,
+                                                 Result<PartRows> rows) {
+    if (!rows.ok()) return rows.take_error();
+    if (run.has_one_part && rows->last) close([&](const Key& of) { return of == key; });
+    return encode_answer(*rows);
+}
+
 Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
                                             FieldReader& reader, CancelToken& cancel) {
     switch (kind) {
@@ -194,18 +201,19 @@ Result<std::string> FragmentService::answer(RaftNode from, FragmentRequest kind,
             return open(from, TRY(read_request<OpenFragment>(reader)), cancel);
         case FragmentRequest::kRun: {
             auto request = TRY(read_request<RunPart>(reader));
+            if (request.open) TRY(open(from, std::move(*request.open), cancel));
             RunPtr run = TRY(find(from, request.fragment));
+            if (request.open) run->has_one_part = true;
             Span span(run->trace(), "fragment", SpanRecord::Kind::kServer);
             if (span.record()) span.record()->attributes = {{"aerolith.part", request.part}};
-            const Result<PartRows> rows = run->run(request, cancel);
+            Result<PartRows> rows = run->run(request, cancel);
             span.note_outcome(rows);
-            if (!rows.ok()) return rows.error().clone();
-            return encode_answer(*rows);
+            return answer_rows({from, request.fragment}, *run, std::move(rows));
         }
         case FragmentRequest::kFetch: {
             auto request = TRY(read_request<FetchRows>(reader));
             RunPtr run = TRY(find(from, request.fragment));
-            return encode_answer(TRY(run->fetch(request.part)));
+            return answer_rows({from, request.fragment}, *run, run->fetch(request.part));
         }
         case FragmentRequest::kFetchPartition: {
             auto request = TRY(read_request<FetchPartition>(reader));

@@ -23,6 +23,9 @@ class FragmentService final : public PeerHandler {
     /// `owner`. Fails with SQLSTATE 08P01 if there is no such fragment.
     Result<std::shared_ptr<ExchangeRows>> exchange_rows(RaftNode owner, std::uint64_t number) const;
 
+    /// REQUIRES: start() has been called, and stop() has not.
+    WorkerPool& workers() const { return host_->workers; }
+
     void received(RaftNode from, std::string_view message) override;
     Result<std::string> called(RaftNode from, std::string_view request,
                                CancelToken& cancel) override;
@@ -36,6 +39,8 @@ class FragmentService final : public PeerHandler {
     Result<std::string> answer(RaftNode from, FragmentRequest kind, FieldReader& request,
                                CancelToken& cancel);
     Result<std::string> open(RaftNode from, OpenFragment request, CancelToken& cancel);
+    /// Encodes the rows, and closes a fragment that ends with them.
+    Result<std::string> answer_rows(const Key& key, const FragmentRun& run, Result<PartRows> rows);
     Result<RunPtr> find(RaftNode from, std::uint64_t fragment) const;
     void close(const std::function<bool(const Key&)>& which);
 

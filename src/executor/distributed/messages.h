@@ -32,7 +32,7 @@ enum class FragmentRequest : std::uint8_t {
     kSearchVectors = 8,  ///< belongs to no fragment; see vectors/vector_search.h
 };
 
-inline constexpr std::uint8_t kFragmentVersion = 3;
+inline constexpr std::uint8_t kFragmentVersion = 4;
 inline constexpr std::size_t kAnswerBytes = 1 << 20;
 
 /// The work units (scan ranges or join partitions) of one join input whose output rows are stored on `node`.
@@ -51,12 +51,12 @@ struct ExchangeSide {
 struct OpenFragment {
     static constexpr FragmentRequest kKind = FragmentRequest::kOpen;
     std::uint64_t fragment = 0;  ///< unique id, assigned by the coordinator
-    Timestamp snapshot;
+    std::string view;            ///< from Transaction::export_view()
     Oid database = kInvalidOid;
     std::int32_t process_id = 0;  ///< of the coordinating session
     std::string plan;
-    std::uint64_t row_bound = 0;       ///< row limit if the plan's root is a sort
-    std::string parameters;            ///< the statement's encoded parameter values
+    std::uint64_t row_bound = 0;  ///< limit on the rows of a work unit, unless the root aggregates
+    std::string parameters;       ///< the statement's encoded parameter values
     std::vector<std::string> shipped;  ///< build-side rows of each join in the plan
     /// Locations of the left and right input rows, if the plan reads from a partitioned join.
     std::vector<ExchangeSide> sides;
@@ -81,8 +81,8 @@ struct OpenFragment {
     bool named_zone = false;
 
     void fields(auto& archive) {
-        archive(fragment, snapshot, database, process_id, plan, row_bound, parameters, shipped,
-                sides, partners, filter_bytes, work_mem, hash_mem, temp_file_limit, measures,
+        archive(fragment, view, database, process_id, plan, row_bound, parameters, shipped, sides,
+                partners, filter_bytes, work_mem, hash_mem, temp_file_limit, measures,
                 transaction_time, statement_time, date_style, date_order, interval_style,
                 bytea_output, extra_float_digits, time_zone, seconds_east, named_zone);
     }
@@ -93,7 +93,9 @@ struct RunPart {
     std::uint64_t fragment = 0;
     std::uint32_t part = 0;  ///< number of the scan range or join partition to run
     std::string start, end;
-    void fields(auto& archive) { archive(fragment, part, start, end); }
+    /// If set, the node opens the fragment first, and closes it after the last rows. That saves a round trip.
+    std::optional<OpenFragment> open{};
+    void fields(auto& archive) { archive(fragment, part, start, end, open); }
 };
 
 struct FetchRows {

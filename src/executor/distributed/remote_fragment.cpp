@@ -13,6 +13,11 @@ namespace {
 /// Timeout for opening a fragment. A node that lags by more than this is of no use.
 constexpr std::chrono::seconds kOpening{2};
 
+Error node_unavailable() {
+    return Error(SqlState::kConnectionFailure,
+                 "cannot open plan fragment: the remote node is unavailable");
+}
+
 }  // namespace
 
 std::uint64_t new_fragment_number() {
@@ -33,12 +38,16 @@ EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context) {
     const FormatSettings& format = context.eval.format();
     OpenFragment request;
     request.fragment = parts.number;
-    request.snapshot = context.snapshot.timestamp;
+    request.view = std::move(parts.view);
     request.database = session.locks().database;
     request.process_id = session.process_id();
-    request.plan = encode_plan(fragment);
+    std::set<std::uint32_t> used;
+    request.plan = encode_plan(fragment, &used);
+    // The other variables of a routine can be large, or have types that only its session knows.
+    std::vector<Value> parameters(used.empty() ? 0 : *used.rbegin() + 1, Value::int4(0));
+    for (const std::uint32_t index : used) parameters[index] = context.parameter(index);
     request.row_bound = parts.bound;
-    request.parameters = encode_values(context.statement.parameters);
+    request.parameters = encode_values(parameters);
     request.shipped = std::move(parts.shipped);
     request.sides = std::move(parts.sides);
     request.partners = parts.filtering.partners.encode();
@@ -57,14 +66,15 @@ EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context) {
     request.time_zone = format.time_zone_name;
     request.seconds_east = format.fixed_offset_seconds;
     request.named_zone = format.time_zone != nullptr;
-    EncodedFragment order{request.fragment, encode_fragment_request(request), fragment.types};
+    EncodedFragment order{std::move(request), fragment.types};
     if (fragment.kind == PlanKind::kAggregate)
         order.types = partial_types(static_cast<const PhysicalAggregate&>(fragment));
     return order;
 }
 
-RemoteFragment::RemoteFragment(const EncodedFragment& order, RaftNode node, ExecContext& context)
-    : order_(order), node_(node), context_(context) {}
+RemoteFragment::RemoteFragment(const EncodedFragment& order, RaftNode node, bool is_short,
+                               ExecContext& context)
+    : order_(order), node_(node), is_short_(is_short), context_(context) {}
 
 Result<std::string> RemoteFragment::call(std::string request, Deadline deadline) {
     Result<std::string> answer =
@@ -79,31 +89,34 @@ Status RemoteFragment::open() {
     if (opened_.load(std::memory_order_acquire)) return {};
     std::lock_guard lock(opening_);
     if (opened_.load(std::memory_order_relaxed)) return {};
-    if (lost())
-        return Error(SqlState::kConnectionFailure,
-                     "cannot open plan fragment: the remote node is unavailable");
+    if (lost()) return node_unavailable();
     asked_.store(true, std::memory_order_relaxed);
-    TRY(call(order_.request, Deadline::after(kOpening * failure_timeout_scale)));
+    TRY(call(encode_fragment_request(order_.request),
+             Deadline::after(kOpening * failure_timeout_scale)));
     if (context_.session.trace)
         context_.node.cluster->network().send(
             node_, PeerService::kFragments,
-            encode_fragment_request(TraceFragment{order_.fragment, context_.session.trace}));
+            encode_fragment_request(
+                TraceFragment{order_.request.fragment, context_.session.trace}));
     opened_.store(true, std::memory_order_release);
     return {};
 }
 
 void RemoteFragment::stop() {
-    if (opened_.load(std::memory_order_acquire)) close();
+    if (opened_.load(std::memory_order_acquire)) close(order_.request.fragment);
+    const std::lock_guard lock(mutex_);
+    for (const std::uint64_t fragment : short_runs_) close(fragment);
 }
 
 // Close again: the fragment may have been opened after stop().
 RemoteFragment::~RemoteFragment() {
-    if (asked_.load(std::memory_order_relaxed)) close();
+    if (asked_.load(std::memory_order_relaxed)) close(order_.request.fragment);
+    for (const std::uint64_t fragment : short_runs_) close(fragment);
 }
 
-void RemoteFragment::close() {
+void RemoteFragment::close(std::uint64_t fragment) {
     context_.node.cluster->network().send(node_, PeerService::kFragments,
-                                          encode_fragment_request(CloseFragment{order_.fragment}));
+                                          encode_fragment_request(CloseFragment{fragment}));
 }
 
 template <class Request>
@@ -125,18 +138,33 @@ RowSpool RemoteFragment::new_spool() const {
 
 Result<RemoteFragment::PartResult> RemoteFragment::run(std::size_t part, const KeySpan& span,
                                                        RowSpool& rows, EvalContext& eval) {
-    TRY(open());
+    if (!is_short_) TRY(open());
     TRY(eval.check_interrupts());
+    RunPart request{order_.request.fragment, static_cast<std::uint32_t>(part), span.start,
+                    span.end};
+    if (!is_short_) return collect(request, rows);
+    if (lost()) return node_unavailable();
+    request.fragment = request.open.emplace(order_.request).fragment = new_fragment_number();
+    {
+        const std::lock_guard lock(mutex_);
+        short_runs_.insert(request.fragment);
+    }
+    PartResult result = TRY(collect(request, rows));
+    const std::lock_guard lock(mutex_);
+    short_runs_.erase(request.fragment);
+    return result;
+}
+
+Result<RemoteFragment::PartResult> RemoteFragment::collect(const RunPart& first, RowSpool& rows) {
     SpoolTarget spool(rows);
     PartResult result;
-    const auto number = static_cast<std::uint32_t>(part);
-    PartRows answer = TRY(ask(RunPart{order_.fragment, number, span.start, span.end}));
+    PartRows answer = TRY(ask(first));
     result.nanoseconds = answer.nanoseconds;
     for (;;) {
         result.bytes += answer.rows.size();
         TRY(push_chunks(answer.rows, order_.types, spool));
         if (answer.last) break;
-        answer = TRY(ask(FetchRows{order_.fragment, number}));
+        answer = TRY(ask(FetchRows{first.fragment, first.part}));
     }
     TRY(rows.finish());
     result.rows = rows.rows() + answer.kept;

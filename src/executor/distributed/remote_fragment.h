@@ -1,6 +1,7 @@
 #pragma once
 
 #include <atomic>
+#include <set>
 
 #include "executor/distributed/key_filter.h"
 #include "executor/distributed/messages.h"
@@ -12,10 +13,9 @@
 
 namespace aerolith {
 
-/// A serialized request to open a plan fragment, identical for all nodes that run it.
+/// The request to open a plan fragment, identical for all nodes that run it.
 struct EncodedFragment {
-    std::uint64_t fragment = 0;
-    std::string request;      // an encoded OpenFragment
+    OpenFragment request;
     std::vector<Type> types;  // of the result rows
 };
 /// Returns a fresh fragment id. Ids start at a random value in each process. Thread-safe.
@@ -25,7 +25,8 @@ std::uint64_t new_fragment_number();
 struct FragmentParts {
     std::uint64_t number = 0;
     const PhysicalNode& plan;
-    std::uint64_t bound = 0;           ///< row limit if the root is a sort
+    std::string view;                  ///< see OpenFragment
+    std::uint64_t bound = 0;           ///< see OpenFragment::row_bound
     std::vector<std::string> shipped;  ///< build-side rows of each hash join
     std::vector<ExchangeSide> sides;   ///< inputs of a partitioned join
     const KeyFiltering& filtering;     ///< used if the root is an exchange
@@ -40,7 +41,9 @@ bool is_node_failure(const Error& error);
 /// The coordinator's handle to a plan fragment on one other node. Several fibers may call run() concurrently.
 class RemoteFragment {
   public:
-    RemoteFragment(const EncodedFragment& order, RaftNode node, ExecContext& context);
+    /// With `is_short`, each run() sends the plan along, under an ID of its own. That pays if there are few runs.
+    RemoteFragment(const EncodedFragment& order, RaftNode node, bool is_short,
+                   ExecContext& context);
     ~RemoteFragment();
     RemoteFragment(const RemoteFragment&) = delete;
     RemoteFragment& operator=(const RemoteFragment&) = delete;
@@ -65,15 +68,20 @@ class RemoteFragment {
 
   private:
     Status open();
-    void close();
+    void close(std::uint64_t fragment);
+    /// Appends the rows of a work unit to `rows`. `first` is the request that runs it.
+    Result<PartResult> collect(const RunPart& first, RowSpool& rows);
     Result<std::string> call(std::string request, Deadline deadline);
     template <class Request>
     Result<PartRows> ask(const Request& request);
 
     const EncodedFragment& order_;
     const RaftNode node_;
+    const bool is_short_;
     ExecContext& context_;
     FiberMutex opening_;
+    std::mutex mutex_;
+    std::set<std::uint64_t> short_runs_;  // the IDs that may be open on the node; under mutex_
     std::atomic<bool> asked_{false}, opened_{false}, lost_{false};
 };
 

@@ -4,6 +4,7 @@
 #include "catalog/partitions.h"
 #include "catalog/value_bytes.h"
 #include "executor/foreign_keys/exclusion.h"
+#include "executor/foreign_keys/referenced_rows.h"
 #include "executor/rows/key_columns.h"
 #include "types/range/user_order.h"
 #include "types/type_info.h"
@@ -91,6 +92,28 @@ Status ForeignKeyEventCollector::add_referencing(const ForeignKeyUse& use, std::
                                              : ConstraintEvent::Kind::kUnique;
     context_.statement.events.add(ConstraintEvent{kind, use, std::move(key), {}});
     return {};
+}
+
+Result<std::vector<std::string>> ForeignKeyEventCollector::referenced_row_keys(const Chunk& rows) {
+    std::vector<std::string> keys;
+    std::set<std::string> seen;
+    for (const ForeignKeyUse& use : node_.references) {
+        const ConstraintDescriptor& constraint = use.constraint();
+        // The new rows of a table can reference each other.
+        if (is_disabled() || constraint.kind != 'f' || constraint.deferrable ||
+            use.referenced->oid == use.table->oid)
+            continue;
+        const std::size_t before = keys.size();
+        for (std::size_t row = 0; row < rows.size; ++row) {
+            auto key = referenced_row_key(use, values_of(constraint.columns, node_.row, rows, row));
+            if (key && seen.insert(*key).second) keys.push_back(std::move(*key));
+        }
+        const Transaction::RelationToLock table{use.referenced->oid, RelationLockMode::kRowShare};
+        // Waiting for the table now would change the order of the locks.
+        if (keys.size() > before && !TRY(context_.transaction.lock_relations_locally({&table, 1})))
+            keys.resize(before);
+    }
+    return keys;
 }
 
 Status ForeignKeyEventCollector::inserted(const Chunk& rows) {

@@ -12,6 +12,9 @@ class ForeignKeyEventCollector {
     ForeignKeyEventCollector(const PhysicalModify& node, ExecContext& context)
         : node_(node), context_(context) {}
 
+    /// Returns the keys of the rows that the immediate checks of these new rows lock, if they reference a primary key.
+    /// Locks the tables of those checks.
+    Result<std::vector<std::string>> referenced_row_keys(const Chunk& rows);
     Status inserted(const Chunk& rows);
     Status updated(const Chunk& before, const Chunk& after);
     void deleted(const Chunk& rows);

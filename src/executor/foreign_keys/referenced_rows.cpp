@@ -7,11 +7,12 @@ namespace {
 
 constexpr std::size_t kMaxAhead = 4096;
 
-/// Returns nullopt unless the constraint references exactly the table's primary key, with values of the same types.
-std::optional<std::string> referenced_row_key(const ConstraintEvent& event) {
-    if (event.kind != ConstraintEvent::Kind::kReferencing) return std::nullopt;
-    const RelationDescriptor& table = *event.use.referenced;
-    const std::vector<std::int16_t>& referenced = event.use.constraint().referenced_columns;
+}  // namespace
+
+std::optional<std::string> referenced_row_key(const ForeignKeyUse& use,
+                                              std::span<const Value> values) {
+    const RelationDescriptor& table = *use.referenced;
+    const std::vector<std::int16_t>& referenced = use.constraint().referenced_columns;
     if (table.key_columns.empty() || table.partition_key ||
         referenced.size() != table.key_columns.size())
         return std::nullopt;
@@ -20,7 +21,7 @@ std::optional<std::string> referenced_row_key(const ConstraintEvent& event) {
     for (std::int16_t number : table.key_columns) {
         const auto at = std::ranges::find(referenced, number);
         if (at == referenced.end()) return std::nullopt;
-        const Value& value = event.key[static_cast<std::size_t>(at - referenced.begin())];
+        const Value& value = values[static_cast<std::size_t>(at - referenced.begin())];
         const Oid type = table.column(number).type.oid;
         if (value.is_null() || value.type().oid != type) return std::nullopt;
         append_key_column({KeyNulls::kNotNull, false}, type, false, value.datum(), key);
@@ -29,11 +30,9 @@ std::optional<std::string> referenced_row_key(const ConstraintEvent& event) {
     return key;
 }
 
-}  // namespace
-
 void ReferencedRowLocks::add(const ConstraintEvent& check) {
-    if (is_blocked_) return;
-    if (std::optional<std::string> key = referenced_row_key(check))
+    if (is_blocked_ || check.kind != ConstraintEvent::Kind::kReferencing) return;
+    if (std::optional<std::string> key = referenced_row_key(check.use, check.key))
         keys_.push_back(std::move(*key));
     if (keys_.size() == kMaxAhead) flush();
 }

@@ -5,6 +5,11 @@
 
 namespace aerolith {
 
+/// Returns the key of the row that `values` reference. Returns nullopt unless the constraint references exactly the
+/// table's primary key, with values of the same types.
+std::optional<std::string> referenced_row_key(const ForeignKeyUse& use,
+                                              std::span<const Value> values);
+
 /// Acquires in batches the KEY SHARE locks that foreign key checks will need, and with them the referenced rows. That
 /// saves round trips if locks are managed by another node. Stops at the first lock that would block.
 class ReferencedRowLocks {

@@ -59,7 +59,20 @@ Result<std::size_t> RowInserter::insert_batched(const Chunk& proposed, PushTarge
     return rows.size;
 }
 
+/// Returns whether the plan yields at most one chunk.
+static bool is_short_list(const PhysicalNode& source) {
+    if (source.kind == PlanKind::kProject) return is_short_list(source.child());
+    if (source.kind != PlanKind::kValues) return source.kind == PlanKind::kEmpty;
+    const auto& values = static_cast<const PhysicalValues&>(source);
+    return !values.from_copy && !values.past && values.tuples.size() <= kVectorSize;
+}
+
 Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
+    // The checks take these locks after all others, so the statement must have no more rows to wait for.
+    if (context_.transaction.has_commit_groups() && !node_.children.empty() && triggers_.empty() &&
+        !context_.statement.in_turn && context_.statement.ctes.empty() &&
+        is_short_list(node_.child()))
+        writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_row_keys(rows)));
     TRY(writer_->insert(rows));
     TRY(note(Change::kInsert, nullptr, &rows));
     return push_returning(rows, nullptr, target);
@@ -69,8 +82,7 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
     const bool by_row = triggers_.fires_before(Change::kInsert);
     if (!by_row) TRY(check_rows(Change::kInsert, rows));
     const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
-    writer_->prelock_conflicts(rows, node_.arbiters,
-                               locks_others ? std::optional(conflict_lock_) : std::nullopt);
+    writer_->prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
     for (std::size_t row = 0; row < rows.size; ++row) {
         TRY(context_.eval.check_interrupts());
         Chunk one = row_at(rows, row);
@@ -93,7 +105,7 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
 
 Result<std::optional<TableWriter::Conflict>> RowInserter::find_and_lock(const Chunk& one) {
     for (;;) {
-        auto conflict = TRY(writer_->find_conflict(one, 0, node_.arbiters));
+        auto conflict = TRY(writer_->find_conflict(one, 0, node_.arbiters, lock_of_conflicts()));
         if (!conflict || node_.conflict == ConflictClause::Action::kNothing) return conflict;
         TRY(context_.transaction.lock_row(conflict->row_key, conflict_lock_));
         if (TRY(writer_->persists(*conflict))) return conflict;

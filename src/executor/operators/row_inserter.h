@@ -27,6 +27,10 @@ class RowInserter : protected ModifyBase {
     /// Inserts the rows with ON CONFLICT handling. Works row by row, because a row may conflict with an earlier one of
     /// the same statement.
     Result<bool> insert_or_resolve(Chunk& rows, PushTarget& target);
+    std::optional<RowLockMode> lock_of_conflicts() const {
+        if (node_.conflict != ConflictClause::Action::kUpdate) return std::nullopt;
+        return conflict_lock_;
+    }
     /// Returns the conflicting row, if any. Locks it for ON CONFLICT DO UPDATE.
     Result<std::optional<TableWriter::Conflict>> find_and_lock(const Chunk& one);
     /// Returns whether the row conflicts under an arbiter that is an exclusion constraint without a unique index.

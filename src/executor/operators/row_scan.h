@@ -51,6 +51,7 @@ class RowScan final : public BatchSource {
 
     /// Looks up one unique key without an iterator. Returns false if `target` needs no more rows.
     Result<bool> look_up(std::string key, PushTarget& target) {
+        if (const std::string_view row_key = key; !scan_.index) lock_if_wanted({&row_key, 1});
         if (!TRY(get(key, row_))) return true;
         if (scan_.index && may_have_reused_keys(*scan_.table, context_))
             return run(KeySpan::of_key(key), target);
@@ -59,6 +60,8 @@ class RowScan final : public BatchSource {
             !TRY(decode_entries(&entry, &value, 1, chunk))) {
             if (scan_.index) {
                 key = TRY(format_.row_key_of(key, row_.view()));
+                const std::string_view found = key;
+                lock_if_wanted({&found, 1});
                 if (!TRY(get(key, row_)))
                     return context_.is_dry_run() ? Result<bool>(true) : missing_row();
             }
@@ -135,6 +138,11 @@ class RowScan final : public BatchSource {
     Result<bool> get(std::string_view key, RowBuffer& row,
                      std::span<const std::string_view> next_keys = {}) {
         return context_.transaction.get(context_.snapshot, key, row, &context_.reads(), next_keys);
+    }
+
+    void lock_if_wanted(std::span<const std::string_view> keys) {
+        if (const LockOnRead& wanted = context_.worker.lock_on_read; wanted.scan == &scan_)
+            context_.transaction.lock_if_unchanged(context_.snapshot, keys, wanted.mode);
     }
 
     Result<std::unique_ptr<ScanCursor>> open_span() {
@@ -221,7 +229,10 @@ class RowScan final : public BatchSource {
     /// Fetches the next rows, stopping at about kVectorBytes so that wide rows are passed on early.
     Status fetch_rows(Chunk& chunk) {
         PendingRowFetch& pending = *pending_;
-        if (pending.views.empty()) pending.views.assign(pending.keys.begin(), pending.keys.end());
+        if (pending.views.empty()) {
+            pending.views.assign(pending.keys.begin(), pending.keys.end());
+            lock_if_wanted(pending.views);
+        }
         pending.buffers.clear();
         pending.buffers.reserve(pending.keys.size() - pending.fetched);  // views point into them
         std::vector<std::string_view> keys, rows;

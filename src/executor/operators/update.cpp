@@ -1,8 +1,8 @@
 #include "executor/expression/slices.h"
+#include "executor/operators/lock_on_read.h"
 #include "executor/operators/modify.h"
 #include "executor/operators/modifying_cte.h"
 #include "executor/operators/operators.h"
-#include "executor/operators/point_lock.h"
 #include "executor/rows/key_columns.h"
 #include "executor/rows/row_locker.h"
 
@@ -56,8 +56,11 @@ class UpdateOperator final : public ReusableOperator, ModifyBase {
         begin_statement();
         if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kUpdate, context_);
         // An update that may change a key must not hold a weaker lock while it waits, which could cause a deadlock.
-        if (node_.mark.strength != RowLockStrength::kUpdate)
-            TRY(lock_point_row(node_.child(), RowLockMode::kNoKeyUpdate, context_));
+        const auto locking = lock_on_read(node_.child(),
+                                          node_.mark.strength == RowLockStrength::kUpdate
+                                              ? std::nullopt
+                                              : std::optional(RowLockMode::kNoKeyUpdate),
+                                          context_);
         return run_between(Change::kUpdate, *child_, sink);
     }
 
@@ -203,7 +206,7 @@ class DeleteOperator final : public ReusableOperator, ModifyBase {
         } sink(*this, target);
         begin_statement();
         if (!locker_) locker_.emplace(node_.mark, node_.recheck, RowLocker::For::kDelete, context_);
-        TRY(lock_point_row(node_.child(), RowLockMode::kUpdate, context_));
+        const auto locking = lock_on_read(node_.child(), RowLockMode::kUpdate, context_);
         return run_between(Change::kDelete, *child_, sink);
     }
 
@@ -265,6 +268,11 @@ class LockRowsOperator final : public ReusableOperator {
                 lockers_.push_back(std::make_unique<RowLocker>(mark, node_.recheck,
                                                                RowLocker::For::kSelect, context_));
         }
+        const bool locks_all = target.wanted() == UINT64_MAX && node_.marks.size() == 1 &&
+                               node_.marks[0].strength > RowLockStrength::kKeyShare;
+        const auto locking = lock_on_read(
+            node_.child(),
+            locks_all ? std::optional(lock_mode(node_.marks[0].strength)) : std::nullopt, context_);
         return child_->run(transform);
     }
 

@@ -1,3 +1,4 @@
+#include "executor/expression/batch_sizer.h"
 #include "executor/operators/operators.h"
 #include "executor/parallel/pipeline.h"
 #include "executor/spill/row_spool.h"
@@ -11,13 +12,10 @@ class GatherOperator final : public Operator {
         : node_(node), context_(context) {}
 
     Status run(PushTarget& target) override {
-        ParallelPipeline pipeline({node_.child(), node_.division, node_.child()}, context_);
-        bool parallel = TRY(pipeline.prepare());
-        if (parallel) {
-            TRY(gather(pipeline, target));
-        } else {
-            TRY(make_operator_tree(node_.child(), context_)->run(target));
-        }
+        ParallelPipeline pipeline({node_.child(), node_.division, node_.child(), bound()},
+                                  context_);
+        const bool parallel = TRY(pipeline.prepare()) && TRY(gather(pipeline, target));
+        if (!parallel) TRY(make_operator_tree(node_.child(), context_)->run(target));
         if (context_.worker.statistics) {
             context_.note(node_, parallel ? pipeline.report()
                                           : std::vector<std::string>{"Workers Launched: 0"});
@@ -26,24 +24,38 @@ class GatherOperator final : public Operator {
     }
 
   private:
-    /// Buffers each part's rows in a spool, so that parts are pushed in order.
-    Status gather(ParallelPipeline& pipeline, PushTarget& target) {
-        std::size_t ahead = 4 * pipeline.workers().size();
+    std::uint64_t bound() const { return node_.row_bound > 0 ? node_.row_bound : UINT64_MAX; }
+
+    /// Buffers each part's rows in a spool, so that parts are pushed in order. Returns false, without having pushed a row,
+    /// if the plan must run serially.
+    Result<bool> gather(ParallelPipeline& pipeline, PushTarget& target) {
+        const std::size_t ahead =
+            pipeline.is_pushed_down() ? pipeline.parts() : 4 * pipeline.workers().size();
         std::vector<std::unique_ptr<RowSpool>> rows(pipeline.parts());
         for (auto& worker : pipeline.workers()) {
             worker->work = [&, worker = worker.get()](std::size_t part) -> Status {
                 rows[part] = std::make_unique<RowSpool>(
                     node_.types, context_.temp,
                     std::max<std::size_t>(context_.settings.work_mem_bytes / ahead, 1 << 16));
-                SpoolTarget spool(*rows[part]);
+                BoundedSpoolTarget spool(*rows[part], bound());
                 TRY(worker->run(part, spool));
                 return rows[part]->finish();
             };
         }
-        return pipeline.run(ahead, [&](std::size_t part) -> Result<bool> {
+        const auto push = [&](std::size_t part) -> Result<bool> {
             std::unique_ptr<RowSpool> ready = std::move(rows[part]);
             return ready->read(target, context_.eval);
-        });
+        };
+        if (!pipeline.is_pushed_down()) {
+            TRY(pipeline.run(ahead, push));
+            return true;
+        }
+        Status status = pipeline.run(ahead, [](std::size_t) -> Result<bool> { return true; });
+        // The target may not need the row that has failed.
+        if (!status.ok() && BatchSizer::is_data_exception(status.error())) return false;
+        TRY(std::move(status));
+        for (std::size_t part = 0; part < rows.size() && TRY(push(part));) ++part;
+        return true;
     }
 
     const PhysicalGather& node_;

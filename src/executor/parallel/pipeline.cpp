@@ -1,8 +1,10 @@
 #include "executor/parallel/pipeline.h"
 
 #include "common/metered.h"
+#include "executor/distributed/fragment_service.h"
 #include "executor/distributed/rows_codec.h"
 #include "executor/joins/hash_join.h"
+#include "executor/parallel/fragment_reads.h"
 #include "executor/parallel/morsels.h"
 #include "executor/parallel/partitioned_sides.h"
 #include "planner/fragment/fragment.h"
@@ -51,28 +53,75 @@ ParallelPipeline::~ParallelPipeline() {
     drain();
 }
 
-/// A transaction's uncommitted writes, and the read set of a serializable one, exist only on this node.
-std::vector<RaftNode> ParallelPipeline::helper_nodes() const {
-    const Transaction& transaction = context_.transaction;
-    if (divided_.division.nodes == 0 || !context_.node.cluster || transaction.has_writes() ||
-        transaction.must_track_reads())
-        return {};
-    return context_.node.cluster->scan_helpers();
+Result<bool> ParallelPipeline::prepare() {
+    if (context_.worker.scope) return false;
+    const Parallelism& division = divided_.division;
+    // Where threads must not run ahead, an aggregation or a sort can still run at the rows.
+    const bool consumes_all =
+        divided_.fragment.kind == PlanKind::kAggregate || divided_.fragment.kind == PlanKind::kSort;
+    is_pushed_down_ =
+        division.is_pushed_down || (!context_.node.workers && division.nodes > 0 && consumes_all);
+    broadcast_ = find_broadcast_joins(divided_.pipeline, scope_);
+    if (!TRY(is_pushed_down_ ? push_down() : spread())) return false;
+    for (const std::unique_ptr<Worker>& worker : workers_) idle_.push_back(worker.get());
+    for (std::size_t part = 0; part < parts_.size(); ++part) queued_.insert(part);
+    return true;
 }
 
-Result<bool> ParallelPipeline::prepare() {
-    if (!context_.node.workers || context_.worker.scope) return false;
-    const std::vector<RaftNode> nodes = helper_nodes();
+Result<bool> ParallelPipeline::push_down() {
+    constexpr std::size_t kMaxRunsPerNode = 8;
+    if (!context_.node.cluster || !context_.node.fragments || !context_.session.use ||
+        scope_.source->kind != PlanKind::kScan)
+        return false;
+    pool_ = &context_.node.fragments->workers();
+    TRY(divide_scans(1));
+    const std::vector<RaftNode> helpers = context_.node.cluster->scan_helpers();
+    const RowLocator locator(context_.transaction.committed_rows());
+    std::map<RaftNode, std::vector<std::size_t>> parts_at;
+    for (std::size_t part = 0; part < spans_.size(); ++part) {
+        // Another member would first have to ask the leader for a read index.
+        const RowLocator::Range range = locator.first_range(spans_[part]);
+        if (!range.is_local && std::ranges::count(helpers, range.leader) > 0)
+            parts_at[range.leader].push_back(part);
+    }
+    // A serial scan reads the short ranges of a list in one request.
+    const bool is_list = static_cast<const PhysicalScan*>(scope_.source)->range.arrays != 0;
+    if (parts_at.empty() || (is_list && spans_.size() > kMaxRunsPerNode) || !TRY(build_joins()))
+        return false;
+    const auto nodes = std::views::keys(parts_at);
+    TRY(create_remote_fragments({nodes.begin(), nodes.end()}));
+    if (remotes_.empty()) return false;
+    parts_ = std::vector<Part>(spans_.size());
+    for (Part& part : parts_) part.replicas = {nullptr};
+    workers_.push_back(std::make_unique<Worker>(*this, nullptr));
+    for (const std::unique_ptr<RemoteFragment>& remote : remotes_) {
+        const std::vector<std::size_t>& parts = parts_at.at(remote->node());
+        for (const std::size_t part : parts) parts_[part].replicas = {remote.get()};
+        for (std::size_t i = 0; i < std::min(parts.size(), kMaxRunsPerNode); ++i)
+            workers_.push_back(std::make_unique<Worker>(*this, remote.get()));
+    }
+    return true;
+}
+
+Result<bool> ParallelPipeline::spread() {
+    if (!(pool_ = context_.node.workers)) return false;
+    const std::vector<RaftNode> nodes = divided_.division.nodes > 0 && context_.node.cluster
+                                            ? context_.node.cluster->scan_helpers()
+                                            : std::vector<RaftNode>();
     const auto threads = static_cast<std::size_t>(divided_.division.workers) + 1;
     const std::size_t wanted = nodes.empty()
                                    ? kPartsPerWorker * threads
                                    : shared_parts(divided_.fragment, threads * (1 + nodes.size()));
     if (threads == 1 && nodes.empty()) return false;
-    if (!TRY(divide(std::max(wanted, divided_.min_parts)))) return false;
+    if (scope_.source->kind == PlanKind::kScan) {
+        TRY(divide_scans(std::max(wanted, divided_.min_parts)));
+        if (spans_.size() < 2) return false;
+    }
+    if (!TRY(build_joins())) return false;
     parts_ = std::vector<Part>(spans_.size());
     for (std::size_t i = 0; i < std::min(threads, spans_.size()); ++i)
         workers_.push_back(std::make_unique<Worker>(*this, nullptr));
-    create_remote_fragments(nodes);
+    TRY(create_remote_fragments(nodes));
     // Keep two requests in flight per remote thread to hide the round trip. Not if each request needs a hash table.
     const std::size_t asked_at_once =
         sides_ || !scope_.colocated.empty() ? std::max<std::size_t>(threads, 2) : 2 * threads;
@@ -80,33 +129,29 @@ Result<bool> ParallelPipeline::prepare() {
         for (const std::unique_ptr<RemoteFragment>& remote : remotes_)
             workers_.push_back(std::make_unique<Worker>(*this, remote.get()));
     }
-    for (const std::unique_ptr<Worker>& worker : workers_) idle_.push_back(worker.get());
-    for (std::size_t part = 0; part < parts_.size(); ++part) queued_.insert(part);
     find_replicas();
     return true;
 }
 
-Result<bool> ParallelPipeline::divide(std::size_t wanted) {
-    const bool joins = scope_.source->kind == PlanKind::kHashJoin;
-    const std::vector<const PhysicalHashJoin*> broadcast =
-        find_broadcast_joins(divided_.pipeline, scope_);
-    if (!joins) {
-        const auto& scan = static_cast<const PhysicalScan&>(*scope_.source);
-        // In an index search each part costs seeks, however few of its rows match.
-        constexpr double kSearchedRowsPerPart = 6000;
-        if (scan.search)
-            wanted = std::clamp(static_cast<std::size_t>(scan.scanned_rows / kSearchedRowsPerPart),
-                                wanted / 4, wanted);
-        spans_ = TRY(scope_.colocated.empty() ? divide_scan(scan, wanted, context_)
-                                              : divide_by_slots(scope_, wanted, context_));
-        if (spans_.size() < 2) return false;
-    }
-    for (const PhysicalHashJoin* join : broadcast) {
+Status ParallelPipeline::divide_scans(std::size_t wanted) {
+    const auto& scan = static_cast<const PhysicalScan&>(*scope_.source);
+    // In an index search each part costs seeks, however few of its rows match.
+    constexpr double kSearchedRowsPerPart = 6000;
+    if (scan.search)
+        wanted = std::clamp(static_cast<std::size_t>(scan.scanned_rows / kSearchedRowsPerPart),
+                            wanted / 4, wanted);
+    spans_ = TRY(scope_.colocated.empty() ? divide_scan(scan, wanted, context_)
+                                          : divide_by_slots(scope_, wanted, context_));
+    return {};
+}
+
+Result<bool> ParallelPipeline::build_joins() {
+    for (const PhysicalHashJoin* join : broadcast_) {
         builds_.push_back(TRY(build_hash_join(*join, context_)));
         if (builds_.back()->resident() < Partitions::kCount) return false;
         scope_.joins[join] = &builds_.back()->table();
     }
-    if (!joins) return true;
+    if (scope_.source->kind != PlanKind::kHashJoin) return true;
     sides_ = std::make_unique<PartitionedSides>(
         static_cast<const PhysicalHashJoin&>(*scope_.source), divided_.division, context_);
     TRY(sides_->run());
@@ -115,20 +160,26 @@ Result<bool> ParallelPipeline::divide(std::size_t wanted) {
     return true;
 }
 
-void ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& nodes) {
+Status ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& nodes) {
     std::size_t bytes = 0;
     for (const std::unique_ptr<HashJoinBuild>& build : builds_) bytes += build->table().bytes();
-    if (nodes.empty() || bytes > kMaxShippedBytes) return;
+    if (nodes.empty() || bytes > kMaxShippedBytes) return {};
+    std::optional<std::string> view = TRY(export_view(scope_, context_));
+    if (!view) return {};
     std::vector<std::string> shipped;
     shipped.reserve(builds_.size());
     for (const std::unique_ptr<HashJoinBuild>& build : builds_)
         shipped.push_back(shipped_rows(build->table().rows()));
     order_ = encode_fragment(
-        {divided_.number, divided_.fragment, divided_.bound, std::move(shipped),
+        {divided_.number, divided_.fragment, std::move(*view), divided_.bound, std::move(shipped),
          sides_ ? sides_->places() : std::vector<ExchangeSide>(), divided_.filtering},
         context_);
+    constexpr std::size_t kMaxRepeatedBytes = 64u << 10;
+    const bool is_short = is_pushed_down_ && !context_.session.trace &&
+                          bytes + order_.request.view.size() <= kMaxRepeatedBytes;
     for (RaftNode node : nodes)
-        remotes_.push_back(std::make_unique<RemoteFragment>(order_, node, context_));
+        remotes_.push_back(std::make_unique<RemoteFragment>(order_, node, is_short, context_));
+    return {};
 }
 
 void ParallelPipeline::find_replicas() {
@@ -172,10 +223,10 @@ ParallelPipeline::Worker* ParallelPipeline::take_idle(std::size_t part) {
 /// Work that waits for another node runs on a fiber.
 void ParallelPipeline::start_part(Worker& worker, std::size_t part) {
     auto body = [this, &worker, part] { run_part(worker, part); };
-    if (worker.remote || sides_)
-        Fiber::start(*context_.node.workers, std::move(body));
+    if (worker.remote || sides_ || is_pushed_down_)
+        Fiber::start(*pool_, std::move(body));
     else
-        context_.node.workers->post(std::move(body));
+        pool_->post(std::move(body));
 }
 
 void ParallelPipeline::run_part(Worker& worker, std::size_t part) {

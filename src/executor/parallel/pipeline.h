@@ -15,8 +15,8 @@ namespace aerolith {
 struct ParallelSpec {
     const PhysicalNode& pipeline;
     const Parallelism& division;
-    /// The subtree that other nodes run: `pipeline` or its parent. If that is a sort, `bound` is the number of rows
-    /// needed from each work unit.
+    /// The subtree that other nodes run: `pipeline` or its parent. Unless that aggregates, `bound` is the number
+    /// of rows needed from each work unit.
     const PhysicalNode& fragment;
     std::uint64_t bound = UINT64_MAX;
     std::uint64_t number = new_fragment_number();
@@ -67,6 +67,9 @@ class ParallelPipeline {
     /// Splits the input and creates the workers. Returns false if the caller must run the plan serially, for example
     /// because the input is too small or a hash table does not fit in memory.
     Result<bool> prepare();
+    /// Returns whether each key range runs at a node that stores it. The statement may then write, so the caller must not
+    /// pass on any row before run() has returned.
+    bool is_pushed_down() const { return is_pushed_down_; }
     std::size_t parts() const { return parts_.size(); }
     std::vector<std::unique_ptr<Worker>>& workers() { return workers_; }
 
@@ -87,11 +90,15 @@ class ParallelPipeline {
         /// The nodes that store the scan range; nullptr stands for this node.
         std::vector<const RemoteFragment*> replicas;
     };
-    std::vector<RaftNode> helper_nodes() const;
-    /// Splits the input into about `wanted` work units. Returns false if it is too small to split or a hash table does
-    /// not fit in memory.
-    Result<bool> divide(std::size_t wanted);
-    void create_remote_fragments(const std::vector<RaftNode>& nodes);
+    /// These implement prepare(): for all threads and nodes of the plan, and for the nodes that store the rows.
+    Result<bool> spread();
+    Result<bool> push_down();
+    /// Splits the scan into about `wanted` key ranges, which end wherever the nodes that store the rows change.
+    Status divide_scans(std::size_t wanted);
+    /// Builds the hash tables and partitions the sides of a join. Returns false if a table does not fit in memory.
+    Result<bool> build_joins();
+    /// Creates none if the other nodes cannot run the plan for this transaction.
+    Status create_remote_fragments(const std::vector<RaftNode>& nodes);
     void find_replicas();
     void start_parts(std::size_t limit);
     /// Takes an idle worker on a node that stores the rows of `part`, or on any node if none of those takes part. Returns
@@ -106,8 +113,11 @@ class ParallelPipeline {
 
     const ParallelSpec divided_;
     ExecContext& context_;
+    WorkerPool* pool_ = nullptr;
+    bool is_pushed_down_ = false;
     std::atomic<bool> stop_{false};
     ParallelScope scope_;
+    std::vector<const PhysicalHashJoin*> broadcast_;  // see find_broadcast_joins()
     std::vector<KeySpan> spans_;
     std::vector<std::unique_ptr<HashJoinBuild>> builds_;
     std::unique_ptr<PartitionedSides> sides_;

@@ -1,3 +1,4 @@
+#include "executor/parallel/fragment_reads.h"
 #include "executor/parallel/partitioned_sides.h"
 
 namespace aerolith {
@@ -48,6 +49,7 @@ ParallelPipeline::Worker::Worker(ParallelPipeline& pipeline, RemoteFragment* rem
               {pipeline.context_.node.row_ids}} {
     context.settings = pipeline.context_.settings;
     context.statement.parameters = pipeline.context_.statement.parameters;
+    context.statement.variables = pipeline.context_.statement.variables;
     context.worker.correlations = pipeline.context_.worker.correlations;
     context.worker.filters = pipeline.context_.worker.filters;
     context.node.cluster = pipeline.context_.node.cluster;
@@ -81,6 +83,7 @@ Status ParallelPipeline::Worker::run_there(std::size_t part, PushTarget& target)
     passes_rows = false;
     RowSpool rows = remote->new_spool();
     RemoteFragment::PartResult result = TRY(remote->run(part, pipeline.spans_[part], rows, eval));
+    TRY(note_remote_reads(pipeline.scope_, pipeline.spans_[part], context));
     passes_rows = true;
     TRY(rows.read(target, eval));
     counted.rows += result.rows;
@@ -134,9 +137,9 @@ std::vector<std::string> ParallelPipeline::report() {
         of.nanoseconds += worker->counted.nanoseconds;
     }
     std::vector<std::string> lines;
-    if (divided_.division.workers > 0)
+    if (divided_.division.workers > 0 && !is_pushed_down_)
         lines.push_back(fmt::format("Workers Launched: {}", divided_.division.workers));
-    if (divided_.division.nodes == 0) return lines;
+    if (divided_.division.nodes == 0 && !is_pushed_down_) return lines;
     lines.push_back(fmt::format("Nodes Launched: {}", nodes.size()));
     for (const auto& [node, of] : nodes) {
         const std::string time = fmt::format("{:.3f}", static_cast<double>(of.nanoseconds) / 1e6);

@@ -164,7 +164,7 @@ void OrderedWriter::prepare_missing(std::span<const IndexedRow> rows) {
         const Result<LatestVersion> latest = transaction.latest(entry.key, buffer_, prepared_);
         if (latest.ok() && !latest->exists()) absent.push_back(std::move(entry.key));
     }
-    prelock_absent_keys(absent, transaction);
+    prelock_absent_keys(absent, {}, transaction);
 }
 
 Result<bool> OrderedWriter::add_missing(const IndexedRow& row, WaitPolicy policy) {

@@ -6,12 +6,6 @@
 namespace aerolith {
 namespace {
 
-RowLockMode lock_mode(RowLockStrength strength) {
-    static constexpr RowLockMode kModes[] = {RowLockMode::kKeyShare, RowLockMode::kShare,
-                                             RowLockMode::kNoKeyUpdate, RowLockMode::kUpdate};
-    return kModes[static_cast<int>(strength)];
-}
-
 WaitPolicy wait_policy(LockWait wait) {
     static constexpr WaitPolicy kPolicies[] = {WaitPolicy::kBlock, WaitPolicy::kSkipLocked,
                                                WaitPolicy::kNoWait};
@@ -19,6 +13,12 @@ WaitPolicy wait_policy(LockWait wait) {
 }
 
 }  // namespace
+
+RowLockMode lock_mode(RowLockStrength strength) {
+    static constexpr RowLockMode kModes[] = {RowLockMode::kKeyShare, RowLockMode::kShare,
+                                             RowLockMode::kNoKeyUpdate, RowLockMode::kUpdate};
+    return kModes[static_cast<int>(strength)];
+}
 
 Error merged_twice() {
     return Error(SqlState::kCardinalityViolation, "MERGE command cannot affect row a second time")

@@ -7,6 +7,8 @@
 
 namespace aerolith {
 
+RowLockMode lock_mode(RowLockStrength strength);
+
 /// Returns the error (SQLSTATE 21000) for a MERGE in which several source rows modify one target row.
 Error merged_twice();
 /// Returns the error (SQLSTATE 27000) for a row that a function or trigger has changed before the statement could.

@@ -34,6 +34,15 @@ Status check_composite_columns(const TableFormat& format, const IndexedRow& row)
     return {};
 }
 
+bool are_ascending(const std::vector<std::string_view>& keys) {
+    return std::ranges::adjacent_find(keys, std::greater_equal<>()) == keys.end();
+}
+
+bool are_distinct(std::vector<std::string_view> keys) {
+    std::ranges::sort(keys);
+    return are_ascending(keys);
+}
+
 PrefetchedVersions prefetch_proposed(const std::vector<TableWriter::Conflict>& proposed,
                                      bool with_rows, Transaction& transaction) {
     std::vector<std::string_view> keys;
@@ -100,7 +109,8 @@ Error TableWriter::duplicate_row(const IndexedRow& row) {
 }
 
 Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
-    const Chunk& rows, std::size_t row, const std::vector<Oid>& indexes) {
+    const Chunk& rows, std::size_t row, const std::vector<Oid>& indexes,
+    std::optional<RowLockMode> others) {
     auto wanted = [&](const IndexDescriptor& index) {
         return index.unique &&
                (indexes.empty() || std::ranges::find(indexes, index.oid) != indexes.end());
@@ -110,6 +120,9 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
         Conflict conflict{&index, {}, {}};
         if (index.storage == format_->table().storage) {
             format_->encode_key(rows, row, 0, conflict.row_key);
+            // The key is needed whether or not it has a row, so one request suffices.
+            if (others && locks_ahead(2))
+                TRY(context_.transaction.lock_row(conflict.row_key, *others));
             // A trigger may have deleted the row since prelock_conflicts().
             const bool is_known =
                 taken_.contains(conflict.row_key) &&
@@ -178,21 +191,22 @@ Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
     constexpr std::size_t kWorthwhile = 8;
     if (keys.size() < kWorthwhile) return false;
     Transaction& transaction = context_.transaction;
-    const bool ascend = std::ranges::adjacent_find(keys, std::greater_equal<>()) == keys.end();
-    std::vector<std::string_view> sorted;
-    if (!ascend) {
-        sorted = keys;
-        std::ranges::sort(sorted);
-        if (std::ranges::adjacent_find(sorted) != sorted.end()) return false;
-    }
-    if (!transaction.claim_rows(keys)) return false;
-    const bool is_remote = may_be_remote(format_->table()) || transaction.has_commit_groups();
-    if (ascend && !is_remote) return transaction.untouched(keys.front(), keys.back());
-    const PrefetchedVersions versions = transaction.prefetch_latest(keys);
-    for (std::string_view key : ascend ? keys : sorted) {
-        if (TRY(transaction.latest(key, buffer_, versions)).exists()) return false;
-    }
+    const bool ascend = are_ascending(keys);
+    if ((!ascend && !are_distinct(keys)) || !transaction.claim_rows(keys)) return false;
+    if (ascend) return transaction.untouched(keys.front(), keys.back());
+    for (std::string_view key : keys)
+        if (TRY(transaction.latest(key, buffer_)).exists()) return false;
     return true;
+}
+
+Result<bool> TableWriter::lock_new_rows(const Chunk& rows,
+                                        const std::vector<std::string_view>& keys) {
+    // A commit group grants the locks of all indexes in one request, and checks the keys with it.
+    const bool is_fresh = format_->has_hidden_key() ||
+                          (!context_.transaction.has_commit_groups() && TRY(all_new(keys)));
+    if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
+    const bool are_absent = prelock_new_keys(rows, keys, !is_fresh);
+    return is_fresh || (are_absent && (are_ascending(keys) || are_distinct(keys)));
 }
 
 bool TableWriter::locks_ahead(std::size_t rows) const {
@@ -351,16 +365,17 @@ std::vector<Transaction::RowToLock> TableWriter::locks_of_new_keys(
 
 // The locks are in the order in which the rows are written, and the batch stops at the first that would block. It
 // therefore causes no deadlock with a transaction that writes the same rows in the same order.
-void TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
+bool TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
                                    bool locks_rows, const Chunk* old_rows) {
     const RelationDescriptor& table = format_->table();
     if (!context_.transaction.locks_are_remote() ||
         std::ranges::any_of(table.indexes, has_opaque_unique_key))
-        return;
+        return false;
+    const std::vector<std::string> referenced = std::exchange(referenced_, {});
     std::vector<const IndexDescriptor*> unique;
     for (const IndexDescriptor& index : table.indexes)
         if (index.unique && index.storage != table.storage) unique.push_back(&index);
-    if (rows.size * (unique.size() + locks_rows) < 2) return;
+    if (rows.size * (unique.size() + locks_rows) + referenced.size() < 2) return false;
     std::vector<std::string> wanted;
     for (std::size_t row = 0; row < rows.size; ++row) {
         if (locks_rows) wanted.emplace_back(keys[row]);
@@ -369,7 +384,7 @@ void TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::str
             Result<std::string> key = unique_entry_key(*index, {rows, row, keys[row]});
             const Result<std::string> old_key =
                 old_rows ? unique_entry_key(*index, {*old_rows, row, keys[row]}) : std::string();
-            if (!key.ok() || !old_key.ok()) return;  // the index writer raises the error
+            if (!key.ok() || !old_key.ok()) return false;  // the index writer raises the error
             if (key->empty()) continue;
             if (*key != *old_key)
                 wanted.push_back(std::move(*key));
@@ -377,7 +392,7 @@ void TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::str
                 index = nullptr;  // most updates keep their entries, and the first row shows that
         }
     }
-    prelock_absent_keys(wanted, context_.transaction);
+    return prelock_absent_keys(wanted, referenced, context_.transaction);
 }
 
 /// The journal value differs for every change: of two transactions that change the same row, the second has another
@@ -437,9 +452,7 @@ void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
 Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* inserted) {
     Transaction& transaction = context_.transaction;
     std::vector<std::string_view> keys = TRY(new_keys(rows));
-    bool fresh = format_->has_hidden_key() || TRY(all_new(keys));
-    if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
-    prelock_new_keys(rows, keys, !fresh);
+    const bool fresh = TRY(lock_new_rows(rows, keys));
     for (std::size_t row = 0; row < rows.size; ++row) {
         const IndexedRow after{rows, row, keys[row]};
         if (!fresh && TRY(claims_.is_duplicate_row(keys[row]))) return duplicate_row(after);

@@ -37,18 +37,21 @@ class TableWriter {
         std::string entry_key;  // empty if the index is the primary key
     };
     /// Returns a conflict of the proposed row in one of `indexes` (all unique indexes if empty), or nullopt. Takes the
-    /// locks that an insert would take, but does not lock the conflicting row.
+    /// locks that an insert would take, and may lock the conflicting row in the mode `others`.
     Result<std::optional<Conflict>> find_conflict(const Chunk& rows, std::size_t row,
-                                                  const std::vector<Oid>& indexes);
+                                                  const std::vector<Oid>& indexes,
+                                                  std::optional<RowLockMode> others);
     /// If locks are managed by another node, acquires in one batch the locks that the new unique index entries of `rows`
     /// would otherwise take one by one, and with `locks_rows` those of `keys` too. `keys` has the storage key of each
-    /// row. For an update, `old_rows` has the rows that are replaced.
-    void prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
+    /// row. For an update, `old_rows` has the rows that are replaced. Returns true if all are locked and absent.
+    bool prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
                           bool locks_rows, const Chunk* old_rows = nullptr);
     /// Like prelock_new_keys(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
     /// unless that is nullopt.
     void prelock_conflicts(const Chunk& rows, const std::vector<Oid>& indexes,
                            std::optional<RowLockMode> others);
+    /// Makes the next insert() lock these rows FOR KEY SHARE in the request for its own locks, if there is one.
+    void lock_with_next_insert(std::vector<std::string> keys) { referenced_ = std::move(keys); }
     /// Returns true if the conflict still exists. Call after locking the conflicting row.
     Result<bool> persists(const Conflict& conflict);
     /// Inserts all rows of the chunk. Fails with SQLSTATE 23505 on a unique violation. If `keys` is set, it receives
@@ -75,6 +78,8 @@ class TableWriter {
     /// Returns the storage keys of new rows, as views into key_bytes_.
     Result<std::vector<std::string_view>> new_keys(const Chunk& rows);
     Result<bool> all_new(const std::vector<std::string_view>& keys);
+    /// Takes the locks of the new rows in batches. Returns true if no key needs a check of its own.
+    Result<bool> lock_new_rows(const Chunk& rows, const std::vector<std::string_view>& keys);
     /// If the row's key comes from a block of sequence values that the TriggerBatch has reserved, locks the keys of the
     /// whole block at once.
     void lock_reserved_keys(Chunk row, std::string_view key);
@@ -108,6 +113,7 @@ class TableWriter {
     std::string key_, key_bytes_, row_bytes_, noted_;
     std::vector<WrittenRow>* written_ = nullptr;
     TransactionCounts* counts_ = nullptr;
+    std::vector<std::string> referenced_;       // see lock_with_next_insert()
     std::set<std::string, std::less<>> taken_;  // keys of rows known to conflict
     /// Keys of unique index entries known to conflict, mapped to the keys of their rows.
     std::map<std::string, std::string, std::less<>> taken_entries_;

@@ -14,8 +14,11 @@ Result<bool> UniqueKeyChecker::exists(std::string_view key) {
 
 Result<bool> UniqueKeyChecker::row_taken(std::string_view key) {
     // No other transaction can delete a row that this one has locked, so skip the round trip.
-    if (transaction_.locks_are_remote() && transaction_.has_locked(key) && TRY(exists(key)))
-        return true;
+    if (transaction_.locks_are_remote() && transaction_.has_locked(key)) {
+        if (TRY(exists(key))) return true;
+        // This mode already makes a second inserter wait.
+        if (transaction_.has_locked(key, RowLockMode::kNoKeyUpdate)) return false;
+    }
     SavepointId before = transaction_.savepoint();
     if (TRY(transaction_.lock_row(key, RowLockMode::kUpdate, WaitPolicy::kNoWait)) ==
         LockOutcome::kNotAvailable) {
@@ -85,12 +88,15 @@ Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> lo
     return locked;
 }
 
-void prelock_absent_keys(std::span<const std::string> keys, Transaction& transaction) {
-    if (keys.size() < 2) return;
+bool prelock_absent_keys(std::span<const std::string> keys, std::span<const std::string> referenced,
+                         Transaction& transaction) {
+    if (keys.empty() || keys.size() + referenced.size() < 2) return false;
     const std::vector<std::string_view> views(keys.begin(), keys.end());
     std::vector<Transaction::RowToLock> locks;
     for (const std::string_view key : views) locks.push_back({key, RowLockMode::kUpdate});
-    std::ignore = lock_while_absent(locks, views, transaction);
+    for (const std::string_view key : referenced) locks.push_back({key, RowLockMode::kKeyShare});
+    const Result<std::size_t> locked = lock_while_absent(locks, views, transaction);
+    return locked.ok() && *locked >= keys.size();
 }
 
 }  // namespace aerolith

@@ -65,4 +65,21 @@ class SpoolTarget final : public RowSink {
     RowSpool& spool_;
 };
 
+/// A target that appends rows to a spool until that has at least `bound`.
+class BoundedSpoolTarget final : public PushTarget {
+  public:
+    BoundedSpoolTarget(RowSpool& spool, std::uint64_t bound) : spool_(spool), bound_(bound) {}
+    Result<bool> push(Chunk& chunk) override {
+        TRY(spool_.add(chunk));
+        return spool_.rows() < bound_;
+    }
+    std::uint64_t wanted() const override {
+        return bound_ == UINT64_MAX ? bound_ : bound_ - std::min(spool_.rows(), bound_ - 1);
+    }
+
+  private:
+    RowSpool& spool_;
+    const std::uint64_t bound_;
+};
+
 }  // namespace aerolith

@@ -18,6 +18,8 @@ class PlanWriter : public BasicFieldWriter<PlanWriter> {
         if (expr) write(expr);
     }
 
+    std::set<std::uint32_t> parameters;  ///< the indexes of those that the written expressions use
+
   private:
     friend BasicFieldWriter;
     using BasicFieldWriter::write;

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <string_view>
 
@@ -14,7 +15,7 @@ namespace aerolith {
 // Functions, operators and types are sent as OIDs, and tables as an OID and a digest of their descriptor. A scan's
 // range is not included, because the executing node receives its key ranges separately.
 
-inline constexpr std::uint8_t kPlanVersion = 2;
+inline constexpr std::uint8_t kPlanVersion = 3;
 
 /// Returns this node's descriptor of table `oid`, or an error unless it matches `digest`.
 using FindRelation = std::function<Result<RelationPtr>(Oid oid, std::uint64_t digest)>;
@@ -24,8 +25,9 @@ std::uint64_t relation_digest(const RelationDescriptor& relation);
 /// Returns whether the plan can be serialized. The right sides of broadcast joins are not checked, because they
 /// are sent as rows.
 bool can_encode_plan(const PhysicalNode& root);
-/// Serializes a plan fragment for execution on another node. REQUIRES: can_encode_plan(root).
-std::string encode_plan(const PhysicalNode& root);
+/// Serializes a plan fragment for execution on another node. Stores the indexes of the parameters that it uses in
+/// `parameters`, if given. REQUIRES: can_encode_plan(root).
+std::string encode_plan(const PhysicalNode& root, std::set<std::uint32_t>* parameters = nullptr);
 /// Deserializes and validates a fragment. Safe on arbitrary input: a returned plan can be executed. Fails with 08P01
 /// for malformed bytes, 0A000 for another format version, or the error of `relations`.
 Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations);

@@ -14,10 +14,10 @@ namespace {
 template <class Archive, class Scan>
 void serialize_scan(Archive& archive, Scan& scan) {
     Oid index = scan.index ? scan.index->oid : kInvalidOid;
-    archive(scan.table, index, scan.output, scan.filter);
+    archive(scan.table, index, scan.index_only, scan.output, scan.filter, scan.unread);
     if constexpr (Archive::kReads) {
         scan.index = archive.failed() ? nullptr : scan.table->find_index(index);
-        if (index != kInvalidOid && !scan.index) archive.fail();
+        if ((index != kInvalidOid || scan.index_only) && !scan.index) archive.fail();
     }
 }
 
@@ -290,10 +290,11 @@ ShippedSize shipped_size(const PhysicalNode& root) {
     return {size.rows + more.rows, size.bytes + more.bytes};
 }
 
-std::string encode_plan(const PhysicalNode& root) {
+std::string encode_plan(const PhysicalNode& root, std::set<std::uint32_t>* parameters) {
     PlanWriter writer;
     writer(kPlanVersion);
     writer.write_node(root);
+    if (parameters) *parameters = std::move(writer.parameters);
     return writer.take();
 }
 
@@ -306,6 +307,7 @@ Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& rela
                      "plan from another node has an unsupported format version");
     PhysicalPtr root;
     reader(root);
+    if (!reader.failed() && !can_encode_plan(*root)) reader.fail();
     TRY(reader.finish());
     return root;
 }
@@ -326,14 +328,29 @@ bool can_encode_all(const std::vector<ExprPtr>& exprs) {
     return std::ranges::all_of(exprs, [](const ExprPtr& expr) { return can_encode_plan(*expr); });
 }
 
+/// No expression may get the reference to a large value, which a scan returns in an unread slot.
+bool can_encode_scan(const PhysicalScan& scan) {
+    bool reads_reference = std::ranges::any_of(
+        scan.unread, [&](std::uint32_t slot) { return slot >= scan.output.size(); });
+    for (const ExprPtr& condition : scan.filter)
+        walk(*condition, [&](const Expr& node) {
+            reads_reference |=
+                node.kind == ExprKind::kSlot && std::ranges::count(scan.unread, node.column()) > 0;
+        });
+    return !scan.search && !reads_reference && can_encode_all(scan.filter);
+}
+
+bool returns_references(const PhysicalPtr& node) {
+    return node->kind == PlanKind::kScan && !static_cast<const PhysicalScan&>(*node).unread.empty();
+}
+
 }  // namespace
 
 bool can_encode_plan(const PhysicalNode& node) {
+    if (std::ranges::any_of(node.children, returns_references)) return false;
     switch (node.kind) {
-        case PlanKind::kScan: {
-            const auto& scan = static_cast<const PhysicalScan&>(node);
-            return !scan.search && scan.unread.empty() && can_encode_all(scan.filter);
-        }
+        case PlanKind::kScan:
+            return can_encode_scan(static_cast<const PhysicalScan&>(node));
         case PlanKind::kProject:
             return can_encode_all(static_cast<const PhysicalProject&>(node).exprs) &&
                    can_encode_plan(node.child());

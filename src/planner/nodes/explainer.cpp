@@ -62,6 +62,8 @@ void add_division(ExplainedNode& out, const Parallelism& division) {
     if (division.nodes > 0)
         out.details.emplace_back("Nodes Planned",
                                  JsonTree::number(std::to_string(division.nodes + 1)));
+    if (division.is_pushed_down)
+        out.details.emplace_back("Runs At", JsonTree::string("the nodes that store the rows"));
 }
 
 ExplainedNode estimated(const PhysicalNode& plan, double startup_cost) {

@@ -9,6 +9,8 @@ namespace aerolith {
 struct PhysicalGather : PhysicalNode {
     PhysicalGather() : PhysicalNode(PlanKind::kGather) {}
     Parallelism division;
+    /// If not 0, the parent needs no more rows than this. Only set with Parallelism::is_pushed_down.
+    std::uint64_t row_bound = 0;
 
     void derive() override;
     SlotNames describe(Explainer& explainer, ExplainedNode& out) const override;

@@ -48,7 +48,9 @@ enum class PlanKind : std::uint8_t {
 struct Parallelism {
     int workers = 0;  // threads per node, in addition to the statement's own
     int nodes = 0;    // other cluster nodes
-    bool any() const { return workers > 0 || nodes > 0; }
+    /// Instead of the above: each key range runs once, at a node that stores it, so that fewer rows cross the network.
+    bool is_pushed_down = false;
+    bool any() const { return workers > 0 || nodes > 0 || is_pushed_down; }
 };
 
 struct PhysicalNode;

@@ -57,8 +57,7 @@ struct PhysicalScan : PhysicalNode {
     bool unique_lookup = false;  // at most one row matches, so a point read replaces the iterator
     bool by_ctid = false;        // TID scan: `range.equal` is a ctid or an array of them
     bool reverse = false;
-    // True for an index-only scan: the index entries contain all columns that are read. Not sent to other nodes with
-    // the plan.
+    // True for an index-only scan: the index entries contain all columns that are read.
     bool index_only = false;
     std::vector<std::int16_t> output;  // per slot: a user or system attnum, or kRowKeyColumn
     std::vector<ExprPtr> filter;  // the conditions that a row must satisfy, over the output slots
@@ -80,8 +79,8 @@ struct PhysicalScan : PhysicalNode {
     /// For each output slot with a large jsonb document: the paths of the only nested values that must be read. Not
     /// sent to other nodes with the plan.
     std::map<std::size_t, std::vector<DocumentPath>> parts;
-    /// The output slots whose large out-of-line values are not loaded. A scan with such slots is not sent to other
-    /// nodes.
+    /// The output slots whose large out-of-line values are not loaded. A scan with such slots is sent to other
+    /// nodes only without its parents.
     std::vector<std::uint32_t> unread;
 
     /// Returns whether EXPLAIN shows an index scan rather than a sequential scan. Meaningless if `search` or `by_ctid`

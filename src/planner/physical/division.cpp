@@ -13,12 +13,13 @@ namespace {
 /// The bytes that a pipeline scans, the rows that it repartitions, and the scanned rows that this node lacks.
 struct Input {
     double bytes = 0, exchanged = 0, remote = 0;
+    double rows = 0;  // that it scans
 };
 Input input_of(const PhysicalNode& pipeline, const ParallelSettings& settings) {
     if (pipeline.kind == PlanKind::kScan) {
         const auto& scan = static_cast<const PhysicalScan&>(pipeline);
-        return {scan.scanned_bytes, 0,
-                scan.scanned_rows * remote_row_fraction(*scan.table, settings.eval)};
+        return {scan.scanned_bytes, 0, scan.scanned_rows * remote_row_fraction(scan, settings.eval),
+                scan.scanned_rows};
     }
     Input left = input_of(pipeline.child(), settings);
     if (pipeline.kind == PlanKind::kExchange) left.exchanged += pipeline.rows;
@@ -26,7 +27,8 @@ Input input_of(const PhysicalNode& pipeline, const ParallelSettings& settings) {
     const auto& join = static_cast<const PhysicalHashJoin&>(pipeline);
     if (!join.is_colocated && !join.is_partitioned()) return left;
     const Input right = input_of(join.child(1), settings);
-    return {left.bytes + right.bytes, left.exchanged + right.exchanged, left.remote + right.remote};
+    return {left.bytes + right.bytes, left.exchanged + right.exchanged, left.remote + right.remote,
+            left.rows + right.rows};
 }
 
 /// Returns the storage parameter parallel_workers of the table that `source` scans, or nullopt if there is none.
@@ -52,14 +54,35 @@ int worker_count(const PhysicalNode& source, double bytes, const ParallelSetting
     return std::min(workers, settings.workers);
 }
 
-/// Returns the number of other nodes that may take part; 0 if the plan cannot be distributed or the scan is too small.
-int node_count(double bytes, const PhysicalNode& fragment, EvalContext& eval) {
-    const auto nodes = static_cast<int>(eval.other_nodes());
-    if (nodes == 0 || !can_encode_plan(fragment)) return 0;
+bool has_join(const PhysicalNode& pipeline) {
+    return pipeline.kind == PlanKind::kHashJoin ||
+           (!pipeline.children.empty() && has_join(pipeline.child()));
+}
+
+bool can_distribute(const PhysicalNode& fragment, EvalContext& eval) {
+    if (eval.other_nodes() == 0 || !can_encode_plan(fragment)) return false;
     Result<std::string> enabled = eval.setting("aerolith.enable_distributed", true);
-    if (!enabled.ok() || *enabled != "on") return 0;
-    if (shipped_size(fragment).bytes > static_cast<double>(kMaxShippedBytes)) return 0;
-    return bytes < number_setting(eval, "aerolith.min_distributed_scan_size") ? 0 : nodes;
+    return enabled.ok() && *enabled == "on" &&
+           shipped_size(fragment).bytes <= static_cast<double>(kMaxShippedBytes);
+}
+
+double transfer_cost(double rows, double bytes) {
+    return 0.15 * rows + 0.004 * bytes;
+}
+
+/// Returns the cost that pushing the pipeline down saves, which is negative if it would add cost.
+double pushdown_gain(const Exchange& exchange, const PhysicalNode& fragment, const Input& input) {
+    constexpr double kSetupCost = 2 * kRemoteCallCost;
+    const auto* scan = dynamic_cast<const PhysicalScan*>(exchange.pipeline.pipeline_source());
+    // The rows of an index entry would cross the network to the index's node.
+    if (!scan || input.exchanged > 0 || input.remote == 0 || (scan->index && !scan->index_only))
+        return -1;
+    const double read = exchange.share_read * transfer_cost(input.rows, input.bytes);
+    const double sent =
+        transfer_cost(exchange.rows_sent, exchange.rows_sent * row_bytes(fragment.types));
+    const ShippedSize shipped = shipped_size(exchange.pipeline);
+    return (read - sent) * input.remote / input.rows - transfer_cost(shipped.rows, shipped.bytes) -
+           kSetupCost;
 }
 
 }  // namespace
@@ -115,7 +138,7 @@ Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragm
                              const ParallelSettings& settings) {
     Parallelism best;
     const PhysicalNode* source = exchange.pipeline.pipeline_source();
-    if (!source) return best;
+    if (!source || (!settings.may_repeat_builds && has_join(exchange.pipeline))) return best;
     const Input input = input_of(exchange.pipeline, settings);
     // The threads also share the work of the aggregation itself.
     const double own =
@@ -128,14 +151,21 @@ Parallelism best_parallelism(const Exchange& exchange, const PhysicalNode& fragm
         best = division;
         least = cost;
     };
-    const int workers = worker_count(*source, input.bytes, settings);
+    const bool may_spread = settings.may_run_ahead && exchange.share_read == 1;
+    const int workers = may_spread ? worker_count(*source, input.bytes, settings) : 0;
     if (workers > 0) consider({workers, 0});
-    if (input.remote > 0)
-        least += input.remote * number_setting(settings.eval, "aerolith.distributed_tuple_cost");
-    // The minimum size only saves the setup for rows that this node could read itself.
-    if (const int nodes =
-            node_count(input.remote > 0 ? HUGE_VAL : input.bytes, fragment, settings.eval))
-        consider({workers, nodes});
+    if (!can_distribute(fragment, settings.eval)) return best;
+    if (input.remote > 0) {
+        least += transfer_cost(input.remote, input.bytes * input.remote / input.rows);
+        const double gain = settings.may_push_down ? pushdown_gain(exchange, fragment, input) : -1;
+        if (gain > 0) {
+            best = {.is_pushed_down = true};
+            least -= gain;
+        }
+    }
+    if (may_spread &&
+        input.bytes >= number_setting(settings.eval, "aerolith.min_distributed_scan_size"))
+        consider({workers, static_cast<int>(settings.eval.other_nodes())});
     return best;
 }
 

@@ -10,6 +10,7 @@ struct Exchange {
     const PhysicalNode& pipeline;
     double rows_passed = 0;
     double rows_sent = 0;
+    double share_read = 1;  ///< the fraction of the input after which a LIMIT ends the pipeline
 };
 
 /// Returns the cheapest number of workers and nodes for the pipeline, which may be none. `fragment` is the part of the

@@ -251,7 +251,9 @@ class LoopFinder {
         const PlanPath& path = *inner.path;
         // The reads of a chunk of outer rows travel together: first the index entries, then the rows. In the inner
         // side of another loop, they travel with those of that loop.
-        const double calls = outer.is_parameterized ? 0 : 2 * std::ceil(outer.rows / kVectorSize);
+        const double calls = outer.is_parameterized ? 0
+                                                    : (path.is_key_lookup ? 1 : 2) *
+                                                          std::ceil(outer.rows / kVectorSize);
         const double remote = outer.rows * (path.is_key_lookup ? kRemoteRowCost : kRemoteScanCost) +
                               calls * kRemoteCallCost;
         return outer.rows * (kLoopCost + path.cost_at(inner.fraction())) +

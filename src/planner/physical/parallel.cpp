@@ -39,7 +39,7 @@ void enter_builds(PhysicalNode& pipeline, const ParallelSettings& settings) {
 /// `fragment` is the plan that other nodes would run: the pipeline or the node on top of it.
 Parallelism divide(PhysicalNode& pipeline, const Exchange& exchange, const PhysicalNode& fragment,
                    const ParallelSettings& settings) {
-    partition_joins(pipeline, settings.eval);
+    if (settings.may_run_ahead) partition_joins(pipeline, settings.eval);
     const Parallelism division = best_parallelism(exchange, fragment, settings);
     if (!division.any()) unpartition_joins(pipeline);
     return division;
@@ -51,16 +51,34 @@ constexpr double kMinPartitionedGroups = 1000;
 /// Partitions are temporary files, so other nodes cannot help.
 void divide_by_groups(PhysicalAggregate& node, const ParallelSettings& settings) {
     node.division = divide(*node.children[0], {node.child(), 0, node.child().rows}, node, settings);
-    node.division.nodes = 0;
+    node.division = {node.division.workers, 0};
     node.is_partitioned = node.division.any();
     if (!node.is_partitioned) unpartition_joins(*node.children[0]);
 }
 
-void add_gather(PhysicalPtr& node, const ParallelSettings& settings) {
-    const Exchange exchange{*node, node->rows, node->rows};
-    const Parallelism division = divide(*node, exchange, *node, settings);
+/// Returns the number of rows that the node takes from its child, or 0 if that is not known.
+std::uint64_t row_bound(const PhysicalLimit& node) {
+    const auto count = [](const ExprPtr& expr) {
+        return expr->is_constant() && !expr->value().is_null() ? expr->value().as<std::int64_t>()
+                                                               : -1;
+    };
+    const std::int64_t limit = node.limit ? count(node.limit) : -1;
+    const std::int64_t offset = node.offset ? count(node.offset) : 0;
+    if (node.with_ties || limit <= 0 || offset < 0) return 0;
+    return static_cast<std::uint64_t>(limit) + static_cast<std::uint64_t>(offset);
+}
+
+/// `bound` is the number of rows that the parent needs, or 0 for all.
+void add_gather(PhysicalPtr& node, const ParallelSettings& settings, std::uint64_t bound = 0) {
+    const double rows = bound > 0 ? std::min(node->rows, static_cast<double>(bound)) : node->rows;
+    // Even a limit above the estimate must not let threads run ahead.
+    const double share = bound > 0 ? std::min(0.99, rows / node->rows) : 1;
+    const Exchange exchange{*node, rows, rows, share};
+    const Parallelism division = bound > 0 ? best_parallelism(exchange, *node, settings)
+                                           : divide(*node, exchange, *node, settings);
     if (!division.any()) return;
     auto gather = std::make_unique<PhysicalGather>();
+    gather->row_bound = bound;
     gather->division = division;
     gather->startup_cost = parallelism_setup_cost(division, settings);
     gather->cost = parallel_cost(exchange, division, settings);
@@ -99,12 +117,21 @@ void add_parallelism(PhysicalPtr& node, const ParallelSettings& settings) {
     if (begins_pipeline(*node)) {
         PhysicalNode& pipeline = *node;
         add_gather(node, settings);
+        // The scan of a change can keep references to large values, which only a bare scan returns from other nodes.
+        if (node->kind == PlanKind::kProject && !settings.may_run_ahead)
+            return add_parallelism(node->children[0], settings);
         if (pipeline.pipeline_source()) return enter_builds(pipeline, settings);
     }
     // Do not parallelize below a LIMIT, which stops early, or in recursion and the right side of a correlated loop,
     // which run many times.
-    if (node->kind == PlanKind::kLimit && node->child().pipeline_source()) return;
+    if (node->kind == PlanKind::kLimit && node->child().pipeline_source()) {
+        if (const std::uint64_t bound = row_bound(static_cast<PhysicalLimit&>(*node)))
+            add_gather(node->children[0], settings, bound);
+        return;
+    }
     if (node->kind == PlanKind::kRecursive) return;
+    // A queue takes its first unlocked rows, however many match.
+    if (node->kind == PlanKind::kLimit && node->child().kind == PlanKind::kLockRows) return;
     bool correlated = node->kind == PlanKind::kNestedLoopJoin &&
                       !static_cast<PhysicalNestedLoopJoin&>(*node).correlations.empty();
     const auto* merged = node->kind == PlanKind::kSetOperation

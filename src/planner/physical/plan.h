@@ -29,6 +29,7 @@
 #include "planner/nodes/virtual_scan.h"
 #include "planner/nodes/window.h"
 #include "planner/physical/plan_fwd.h"
+#include "planner/rules/snapshot_use.h"
 
 namespace aerolith {
 
@@ -81,6 +82,7 @@ struct PhysicalPlan {
     CursorRewind rewind = CursorRewind::kNone;  // for a cursor with neither SCROLL nor NO SCROLL
     bool in_turn = false;     // rows are processed one at a time; see needs_row_at_a_time()
     std::vector<Oid> tables;  // the tables that the plan uses
+    SnapshotUse snapshot_use;
     /// The error from evaluating a constant expression during planning. It must be raised before the plan runs and
     /// before its result columns are described to the client.
     std::optional<Error> constant_error;

@@ -168,11 +168,13 @@ void add_costs(const LogicalScan& scan, const AccessPath& path, const ScanChoice
 
 /// Returns the cost of fetching the rows that a scan reads from other nodes. Paths include it. Plan nodes do not,
 /// because a large scan can be distributed later, which also limits the cost.
-double transfer_cost(const AccessPath& path, double table_rows) {
+double transfer_cost(const AccessPath& path, bool is_parameterized, double table_rows) {
     constexpr double kTransferRowCost = 1, kMaxCost = 5000;
-    if (path.unique_lookup) return 0;
-    // No loop can batch the calls of these scans.
-    const double calls = path.range.skips_first ? path.seeks : path.search || path.distance ? 2 : 0;
+    // The loop around a parameterized scan pays for the calls that it can batch.
+    const double calls = path.range.skips_first         ? path.seeks
+                         : path.search || path.distance ? 2
+                                                        : !is_parameterized;
+    if (path.unique_lookup) return calls * kRemoteCallCost;
     return calls * kRemoteCallCost +
            std::min(kMaxCost, table_rows * path.selectivity * kTransferRowCost);
 }
@@ -351,7 +353,8 @@ PathSet scan_paths(const LogicalScan& op, const FilterConditions& own, const Pat
             .has_open_range = order.has_open_range};
         const bool is_risky = goal.stops_early && order.sorted_keys > 0 && !path.unique_lookup &&
                               properties.rows < table_rows * path.selectivity * kRareMatchShare;
-        const double transfer = is_remote ? transfer_cost(path, table_rows) : 0;
+        const double transfer =
+            is_remote ? transfer_cost(path, properties.is_parameterized, table_rows) : 0;
         const auto offer = [&](const ScanChoice& way) {
             add_costs(op, path, way, table_rows, by_rows, properties);
             properties.total_cost += transfer;

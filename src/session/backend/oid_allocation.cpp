@@ -100,9 +100,9 @@ bool uses_oid_counter(NodeStorage& storage) {
 }  // namespace
 
 Result<std::int64_t> OidAllocator::next(NodeStorage& storage, std::int64_t statement_time) {
-    constexpr std::int64_t kOidsPerCommit = 16;
+    constexpr std::int64_t kOidsPerCall = 16;
     if (unused_.count == 0 || statement_time != statement_time_) {
-        unused_ = TRY(allocate_oids(storage, uses_oid_counter(storage) ? kOidsPerCommit : 1));
+        unused_ = TRY(allocate_oids(storage, storage.cluster() ? kOidsPerCall : 1));
         statement_time_ = statement_time;
     }
     --unused_.count;

@@ -60,7 +60,7 @@ Result<std::int64_t> SessionTransaction::durable_id() {
 
 Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> newest,
                                                      bool is_nested) {
-    // A function that polls for the commit of another session sees it at most this much later.
+    // A function that polls for the commit of another session sees it at most this much, and a round trip, later.
     constexpr std::int64_t kMaxAgeNanos = 20'000'000;
     if (!transaction_->locks_are_remote()) return transaction_->begin_statement(newest);
     const std::int64_t now = system_clock().monotonic_nanos();
@@ -68,7 +68,7 @@ Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> ne
         now - leader_asked_at_->second < kMaxAgeNanos)
         return transaction_->begin_statement(backend_.storage().transactions().visible());
     const Snapshot snapshot = TRY(transaction_->begin_statement(newest));
-    leader_asked_at_ = {count_, now};
+    leader_asked_at_ = {count_, system_clock().monotonic_nanos()};
     return snapshot;
 }
 

@@ -303,10 +303,12 @@ void add_commit_groups(CommitGroups* groups, MetricList& list) {
              groups ? static_cast<std::uint64_t>(groups->resolved_lag().count()) : 0, "us",
              "Age of the oldest resolved timestamp of the commit groups; 0 until each has reported "
              "one.");
-    if (groups)
-        list.count(
-            "point_statements", groups->point_statements().load(), "",
-            "Number of single-row statements that needed no snapshot from the timestamp oracle.");
+    if (!groups) return;
+    list.count("point_statements", groups->point_statements().load(), "",
+               "Number of statements that began without a snapshot from the timestamp oracle.");
+    list.count(
+        "read_restarts", groups->read_restarts().load(), "",
+        "Number of statements that ran again because their provisional snapshot was outdated.");
 }
 
 void add_peers(ClusterNode& cluster, MetricList& list) {

@@ -86,7 +86,9 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
     const NestedStatement counter(statement, backend);
     const PreparedPtr narrow = plan_for_values(statement, variables, backend);
     Prepared& prepared = narrow ? *narrow : statement;
-    StatementRun run = TRY(StatementRun::begin(prepared, backend));
+    using enum StatementRun::Start;
+    StatementRun run =
+        TRY(StatementRun::begin(prepared, backend, reads_as_caller ? kLater : kInRoutine));
     if (reads_as_caller) TRY(check_allowed_in_stable_function(prepared));
     const std::optional<Snapshot>& callers = backend.frame().snapshot;
     if (reads_as_caller && callers)

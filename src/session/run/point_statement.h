@@ -7,18 +7,15 @@
 
 namespace aerolith {
 
-struct Prepared;
-
-/// A statement whose result depends on one stored row, which it finds by the primary key, or on none. See
+/// A statement whose result depends on one stored row, which it finds by the primary key. See
 /// docs/internals/point-statements.md.
 struct PointStatement {
-    const PhysicalScan* scan =
-        nullptr;  ///< points into the statement's generic plan; null for an INSERT
-    std::optional<RowLockMode>
-        lock;  ///< set if the statement is certain to lock the row, should it exist
+    const PhysicalScan* scan;  ///< points into the plan
+    /// Set if the statement is certain to lock the row, should it exist.
+    std::optional<RowLockMode> lock;
 };
 
-/// Returns nullopt if the statement may read anything else at its snapshot. REQUIRES: the statement is planned.
-std::optional<PointStatement> as_point_statement(const Prepared& prepared);
+/// Returns nullopt if the plan may read anything else at its snapshot.
+std::optional<PointStatement> as_point_statement(const PhysicalPlan& plan);
 
 }  // namespace aerolith

@@ -118,7 +118,7 @@ bool changes_rows(const Prepared& prepared) {
 Status run_query(Portal& portal, bool describes, Client& client, Backend& backend) {
     const PreparedPtr narrow = plan_for_values(*portal.statement, portal.parameters, backend);
     Prepared& prepared = narrow ? *narrow : *portal.statement;
-    StatementRun run = TRY(StatementRun::begin(prepared, backend, /*runs_at_once=*/true));
+    StatementRun run = TRY(StatementRun::begin(prepared, backend, StatementRun::Start::kAtOnce));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
     ExecContext* context = TRY(run.open(portal.parameters));
     if (run.plan()->constant_error) return run.plan()->constant_error->clone();

@@ -13,6 +13,7 @@
 #include "session/run/local_reads.h"
 #include "session/run/plan_instance.h"
 #include "session/run/prepare.h"
+#include "session/run/provisional_run.h"
 #include "session/system_time.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/type_info.h"
@@ -63,9 +64,9 @@ bool writes_only_temporary_tables(const Prepared& prepared) {
 
 }  // namespace
 
-Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend, bool runs_at_once) {
-    if (!backend.audit().is_on()) return begin_unaudited(prepared, backend, runs_at_once);
-    Result<StatementRun> run = begin_unaudited(prepared, backend, runs_at_once);
+Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend, Start start) {
+    if (!backend.audit().is_on()) return begin_unaudited(prepared, backend, start);
+    Result<StatementRun> run = begin_unaudited(prepared, backend, start);
     if (run.ok() || run.error().state() == SqlState::kReadOnlySqlTransaction)
         TRY(audit_query(prepared, backend));
     else if (run.error().state() == SqlState::kInsufficientPrivilege)
@@ -74,10 +75,10 @@ Result<StatementRun> StatementRun::begin(Prepared& prepared, Backend& backend, b
 }
 
 Result<StatementRun> StatementRun::begin_unaudited(Prepared& prepared, Backend& backend,
-                                                   bool runs_at_once) {
+                                                   Start start) {
     StatementRun run(nullptr, backend);
     run.prepared_ = &prepared;
-    run.runs_at_once_ = runs_at_once;
+    run.start_ = start;
     // A deferrable transaction waits for others, so take its snapshot before it holds any lock.
     if (Transaction& transaction = backend.transaction();
         transaction.options().deferrable && transaction.read_only() &&
@@ -130,7 +131,7 @@ Status StatementRun::plan_and_hold_tables() {
 Status StatementRun::hold_tables() {
     follower_snapshot_.reset();
     newest_.reset();
-    point_.reset();
+    source_ = SnapshotSource::kOracle;
     if (reads_from_follower()) {
         follower_snapshot_ = TRY(take_snapshot());
         return {};
@@ -141,14 +142,32 @@ Status StatementRun::hold_tables() {
         relations.push_back({use.table->oid, lock_mode(use.access)});
     Transaction& transaction = backend_->transaction();
     // The checks and actions of foreign keys choose their own snapshots.
-    if (!prepared_->generated.tables.empty() && !prepared_->generated.only_inspects)
+    if (transaction.fixed_snapshot() ||
+        (!prepared_->generated.tables.empty() && !prepared_->generated.only_inspects))
         return transaction.hold_relations(relations);
-    if (runs_at_once_ && transaction.has_commit_groups()) {
-        const std::optional<PointStatement> point = as_point_statement(*prepared_);
-        if (point && TRY(transaction.lock_relations_locally(relations))) point_ = point;
-    }
-    if (!point_) newest_ = TRY(transaction.lock_relations(relations));
+    const SnapshotSource source = choose_snapshot_source();
+    if (source != SnapshotSource::kOracle && TRY(transaction.lock_relations_locally(relations)))
+        source_ = source;
+    else
+        newest_ = TRY(transaction.lock_relations(relations));
     return {};
+}
+
+StatementRun::SnapshotSource StatementRun::choose_snapshot_source() {
+    const PhysicalPlan& plan = *prepared_->plan;
+    if (start_ == Start::kLater || !backend_->transaction().has_commit_groups() ||
+        prepared_->as_of || !prepared_->routines.empty() || plan.snapshot_use.is_unknown ||
+        plan.constant_error)
+        return SnapshotSource::kOracle;
+    if (plan.snapshot_use.scans == 0) return SnapshotSource::kNone;
+    point_ = as_point_statement(plan);
+    // The reads of a function share recent snapshots, at which the local replicas can often answer.
+    if (start_ == Start::kInRoutine)
+        return point_ && point_->lock ? SnapshotSource::kPointRead : SnapshotSource::kOracle;
+    if (point_) return SnapshotSource::kPointRead;
+    return suits_provisional_snapshot(plan) && prepared_->restarts.admits()
+               ? SnapshotSource::kProvisional
+               : SnapshotSource::kOracle;
 }
 
 /// A transaction that has written, or is serializable, must read through the leader.
@@ -177,16 +196,15 @@ Result<Snapshot> StatementRun::take_snapshot() {
     return transaction.begin_statement(transactions.visible());
 }
 
-Result<Snapshot> StatementRun::take_point_snapshot(const std::vector<Value>& parameters) {
-    if (!point_->scan) {
-        backend_->transaction_state().has_queried = true;
-        return backend_->transaction().begin_insert_statement();
-    }
+Result<Snapshot> StatementRun::take_snapshot_from_source(const std::vector<Value>& parameters) {
+    if (source_ == SnapshotSource::kOracle) return take_snapshot();
+    backend_->transaction_state().has_queried = true;
+    if (source_ != SnapshotSource::kPointRead)
+        return backend_->transaction().begin_blind_statement();
     ExecContext context = backend_->exec_context(backend_->transaction().snapshot());
     context.statement.variables = &parameters;
     const Result<std::string> key = lookup_key(*point_->scan, context);
     if (!key.ok()) return take_snapshot();  // the scan reports the error, if it runs
-    backend_->transaction_state().has_queried = true;
     return backend_->transaction().begin_point_statement(*key, point_->lock);
 }
 
@@ -199,9 +217,8 @@ Result<Timestamp> StatementRun::choose_moment(const std::vector<Value>& paramete
 
 Result<Snapshot> StatementRun::prepare_snapshot(const std::vector<Value>& parameters) {
     SessionCatalog& catalog = backend_->catalog_state();
-    Snapshot snapshot = follower_snapshot_
-                            ? *follower_snapshot_
-                            : TRY(point_ ? take_point_snapshot(parameters) : take_snapshot());
+    Snapshot snapshot =
+        follower_snapshot_ ? *follower_snapshot_ : TRY(take_snapshot_from_source(parameters));
     // The snapshot may have waited for changes of the catalog: system tables show them, and a REVOKE
     // at another node applies.
     if (!follower_snapshot_ && !catalog.is_newest()) {
@@ -227,7 +244,7 @@ Result<ExecContext*> StatementRun::open(std::vector<Value> parameters) {
 
 Result<ExecContext*> StatementRun::open_with_variables(const std::vector<Value>& variables) {
     is_nested_ = true;
-    return &open_at(TRY(prepare_snapshot({})), variables);
+    return &open_at(TRY(prepare_snapshot(variables)), variables);
 }
 
 Status StatementRun::run_within(const ExecContext& outer, PushTarget& target) {
@@ -273,11 +290,22 @@ void StatementRun::allow_workers() {
         instance_->context().node.workers = backend_->parts().workers.get();
 }
 
+Status StatementRun::run_instance(PushTarget& target) {
+    if (source_ != SnapshotSource::kProvisional) return instance_->run(target);
+    if (TRY(run_provisionally(*instance_, target))) {
+        prepared_->restarts.note_success();
+        return {};
+    }
+    prepared_->restarts.note_restart();
+    backend_->frame().snapshot = instance_->context().snapshot = TRY(take_snapshot());
+    return instance_->run(target);
+}
+
 Status StatementRun::run(PushTarget& target) {
     const ScopedValue<std::optional<Snapshot>> innermost(backend_->frame().snapshot,
                                                          instance_->context().snapshot);
     const auto execute = [&]() -> Status {
-        TRY(instance_->run(target));
+        TRY(run_instance(target));
         return process_statement_events(instance_->context());
     };
     if (!plan_->changes_stored_rows) return execute();

@@ -21,14 +21,20 @@ class Backend;
 /// A run is opened once and run once, within one transaction.
 class StatementRun {
   public:
+    /// When the caller runs the statement. In the last two cases, open() may already read and lock a row.
+    enum class Start : std::uint8_t {
+        kLater,
+        kAtOnce,     ///< with run(), into a target that takes all rows
+        kInRoutine,  ///< at once, as a statement of a function
+    };
+
     /// Replans the statement if needed, locks its tables, checks privileges and audits it. Describe the result columns
     /// only afterwards, because they may change during a lock wait. `prepared` must stay alive through open().
-    /// With `runs_at_once`, open() may already read and lock the row of a PointStatement.
     static Result<StatementRun> begin(Prepared& prepared, Backend& backend,
-                                      bool runs_at_once = false);
+                                      Start start = Start::kLater);
     /// Like begin(), but writes no audit records. For a plan that is only explained.
     static Result<StatementRun> begin_unaudited(Prepared& prepared, Backend& backend,
-                                                bool runs_at_once = false);
+                                                Start start = Start::kLater);
     /// Creates a run that can be opened only with open_at().
     /// REQUIRES: the plan's tables are locked and its privileges are checked.
     StatementRun(PhysicalPlanPtr plan, Backend& backend)
@@ -60,6 +66,8 @@ class StatementRun {
     Result<EventQueue> run_operators(PushTarget& target);
 
   private:
+    enum class SnapshotSource : std::uint8_t { kOracle, kNone, kPointRead, kProvisional };
+
     /// Plans the statement and locks its tables. Repeats until the catalog did not change meanwhile.
     Status plan_and_hold_tables();
     Status hold_tables();
@@ -67,7 +75,11 @@ class StatementRun {
     /// for table locks.
     bool reads_from_follower() const;
     Result<Snapshot> take_snapshot();
-    Result<Snapshot> take_point_snapshot(const std::vector<Value>& parameters);
+    /// Returns the cheapest source of a snapshot for the statement, provided that the catalog lease is valid.
+    SnapshotSource choose_snapshot_source();
+    Result<Snapshot> take_snapshot_from_source(const std::vector<Value>& parameters);
+    /// Runs the operators, and again if a provisional snapshot turns out to be outdated.
+    Status run_instance(PushTarget& target);
     /// Returns the snapshot to read. If it is a historical one (AS OF SYSTEM TIME), plans the statement for the catalog
     /// of that time.
     Result<Snapshot> prepare_snapshot(const std::vector<Value>& parameters);
@@ -82,8 +94,9 @@ class StatementRun {
     std::optional<Snapshot> follower_snapshot_;
     /// The newest commit timestamp at the time that the table locks were granted.
     std::optional<Timestamp> newest_;
-    std::optional<PointStatement> point_;  // set if the statement needs no snapshot from the oracle
-    bool runs_at_once_ = false;
+    SnapshotSource source_ = SnapshotSource::kOracle;
+    std::optional<PointStatement> point_;  // for kPointRead
+    Start start_ = Start::kLater;
     bool is_nested_ = false;                  // whether the statement is inside a function
     std::shared_ptr<PlanInstance> instance_;  // set when the run is opened
 };

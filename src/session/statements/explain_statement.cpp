@@ -187,7 +187,9 @@ Result<PlanLines> explain_query(const ast::Statement& query, ExplainRequest requ
     if (!prepared->is_query) return not_supported("EXPLAIN of this statement");
     std::int64_t planned = system_clock().monotonic_nanos();
     const std::uint64_t trips_before = session_round_trips();
-    StatementRun run = TRY(request.analyze ? StatementRun::begin(*prepared, session)
+    using enum StatementRun::Start;
+    StatementRun run = TRY(request.analyze ? StatementRun::begin(*prepared, session,
+                                                                 from.values ? kInRoutine : kAtOnce)
                                            : StatementRun::begin_unaudited(*prepared, session));
     if (request.memory)
         request.output.planning_bytes = static_cast<std::uint64_t>(

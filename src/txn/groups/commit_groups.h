@@ -66,8 +66,10 @@ class CommitGroups final : public PeerHandler {
     GroupRoutes& routes() { return routes_; }
     MemberQuorum& quorum() { return quorum_; }
     CatalogLease& catalog_lease() { return catalog_lease_; }
-    /// Counts the statements of this node that got their snapshot from a commit group instead of the oracle.
+    /// Counts the statements of this node that began without a snapshot from the oracle.
     std::atomic<std::uint64_t>& point_statements() { return point_statements_; }
+    /// Counts those of them that had to run again; see Transaction::with_provisional_reads().
+    std::atomic<std::uint64_t>& read_restarts() { return read_restarts_; }
     /// Returns for how long the slowest group has not resolved the newest timestamps; 0 until each group has reported one.
     std::chrono::microseconds resolved_lag();
     /// Waits briefly until the shards that begin at `starts` are in their groups, so that a new table gets there before
@@ -148,7 +150,7 @@ class CommitGroups final : public PeerHandler {
     MemberReads member_reads_{*this};
     GroupRows rows_;
     CatalogLease catalog_lease_;
-    std::atomic<std::uint64_t> point_statements_{0};
+    std::atomic<std::uint64_t> point_statements_{0}, read_restarts_{0};
     std::atomic<std::int64_t> all_resolved_at_{0};  // wall microseconds
     // Used by publish_resolved()
     OraclePoller oracle_{host_};

@@ -59,6 +59,8 @@ enum class GroupGuard : std::uint8_t {
     kMatchingReplies,
     kHandoverCheck,
     kLoggedRevocation,
+    kRestartForNewer,
+    kRestartForPending,
 };
 
 }  // namespace aerolith

@@ -4,6 +4,7 @@
 #include "common/mutex_held.h"
 #include "txn/groups/group_rows.h"
 #include "txn/leader/leader_errors.h"
+#include "txn/rows/execute_row_read.h"
 
 namespace aerolith {
 
@@ -114,6 +115,7 @@ ResolvedTimestamp GroupLeader::resolved_at(Timestamp issued) {
 Result<ResolvedTimestamp> GroupLeader::advance(OracleTime now) {
     const Lock lock(mutex_);
     newest_.raise(now);
+    if (last_commit_.timestamp == Timestamp()) last_commit_ = now;  // covers the earlier leaders
     TRY(check_lease());
     return resolved_at(now.timestamp);
 }
@@ -146,11 +148,24 @@ Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
         }
     }
     answer.resolved = resolved_at(read.seen);
+    answer.last_commit = last_commit_;
+    // The client of a commit with a `Prepare` record can be answered while the commit is still pending here.
+    const auto may_be_acknowledged = [&](const PendingCommitPtr& writer) {
+        return (writer->share.participants.size() > 1 || writer->is_large()) &&
+               pending_.contains(writer) && guards(GroupGuard::kRestartForPending);
+    };
+    const bool is_provisional = read.ticket != 0 && !request.only_index;
+    answer.is_outdated = is_provisional && std::ranges::any_of(writers, may_be_acknowledged);
     lock.unlock();
+    if (answer.is_outdated) return answer;
     if (request.only_index) {
         replica_->announce_commits();
     } else {
         answer.rows = TRY(read_group_rows(host_.store, read));
+        if (is_provisional && answer.last_commit.timestamp > read.at &&
+            guards(GroupGuard::kRestartForNewer))
+            answer.is_outdated = TRY(has_newer_version(host_.store, read, *answer.rows));
+        if (answer.is_outdated) answer.rows.reset();
         lock.lock();
         // The keys may also have left and returned.
         if (!owns(read) || (releases != releases_ && adoptions != adoptions_)) return moved;

@@ -132,7 +132,12 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
 
     bool guards(GroupGuard guard) const { return host_.disabled != guard; }
     Status check_lease() const;
-    void undo_grant(const LockKeys& request);
+    /// Records that the group has, or is about to have, rows with this commit timestamp. REQUIRES: mutex_ is held.
+    void note_commit(const OracleTime& time) {
+        newest_.raise(time);
+        last_commit_.raise(newest_);
+    }
+    void undo_grant(const LockKeys& request, std::size_t kept);
     /// Returns the name of the record with the timestamp of the last commit that locked `key` without writing it. Many
     /// keys share a record. The record kLockRecord itself applies to all keys.
     static std::string lock_record(std::string_view key);
@@ -232,6 +237,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     PendingCommitPtr next_large_;
     /// At or above every applied commit. Never decreases.
     OracleTime newest_;
+    /// At or above all commits of the group that have a timestamp. Unlike `newest_`, it stays while the group is idle.
+    OracleTime last_commit_;
     /// The newest timestamp that a reader or the oracle has reported. At or above every resolved timestamp.
     Timestamp issued_;
     /// The last period before which forget_votes_before() has found no vote. Never decreases.

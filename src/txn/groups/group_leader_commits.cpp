@@ -126,7 +126,7 @@ void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
     const Lock lock(mutex_);
     DEBUG_ASSERT(!is_checked_);
     DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kMarked && pending_.contains(commit));
-    newest_.raise(time);
+    note_commit(time);
     if (time.timestamp > commit->expires || std::ranges::none_of(epochs, covers)) {
         locks_.holder(commit->id.transaction).is_committing = false;
         holds_.set_committing(commit->share, false);
@@ -189,7 +189,7 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
         guards(GroupGuard::kKeptVote))
         entry.records.push_back({kVoteRecord + commit->id.name(), encode_group_fields(vote)});
     if (!vote.is_refusal()) {
-        newest_.raise(vote.time);
+        note_commit(vote.time);
         entry.commit = vote.time.timestamp;
         if (!entry.logged) entry.writes = commit->share.writes;
     }

@@ -190,21 +190,21 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
         is_pending[i] = has_pending_write(request.locks[i].key);
     lock.unlock();
     TRY(add_locked_rows(host_.store, request, is_pending, answer));
-    if (request.read_at &&
-        !(answer.rows.size() == 1 && is_live_at(answer.rows[0], *request.read_at))) {
-        answer.versions.clear();
-        answer.rows.clear();
-        undo_grant(request);
+    if (request.read_at) {
+        const auto is_live = [&](const auto& row) { return is_live_at(row, *request.read_at); };
+        answer.rows.erase(std::ranges::find_if_not(answer.rows, is_live), answer.rows.end());
+        if (answer.rows.size() < answer.versions.size()) undo_grant(request, answer.rows.size());
+        answer.versions.resize(answer.rows.size());
     }
     TRY(check_lease());
     return answer;
 }
 
-void GroupLeader::undo_grant(const LockKeys& request) {
+void GroupLeader::undo_grant(const LockKeys& request, std::size_t kept) {
     const Lock lock(mutex_);
     KeyLockTable::Holder& holder = locks_.holder(request.transaction);
     if (holder.is_committing || holder.request > request.number) return;
-    locks_.truncate(holder, request.held.count);
+    locks_.truncate(holder, request.held.count + kept);
     if (holder.count() == 0) locks_.remove(request.transaction);
 }
 

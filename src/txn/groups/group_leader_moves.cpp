@@ -207,7 +207,7 @@ Result<bool> GroupLeader::serve(const AdoptKeys& request, CancelToken& cancel) {
     TRY(await_ownership(lock, cancel));
     if (ownership_.clock.of(request.from) >= request.clock.of(request.from)) return true;
     ++adoptions_;
-    newest_.raise(request.time);
+    note_commit(request.time);
     map_index_ = std::max(map_index_, request.map_index);
     ChangeOwnership entry{ownership_, request.rows};
     GroupOwnership& next = entry.next;

@@ -48,7 +48,7 @@ void GroupLeader::apply_parts(const PendingCommitPtr& commit, OracleTime time, s
     DEBUG_ASSERT(commit->phase ==
                  (next == 0 ? PendingCommit::Phase::kPrepared : PendingCommit::Phase::kApplying));
     commit->phase = PendingCommit::Phase::kApplying;
-    newest_.raise(time);
+    note_commit(time);
     for (; next < commit->share.parts.size(); ++next) {
         const auto part = staged_.find(commit->id.transaction, commit->share.parts[next]);
         if (!part) continue;

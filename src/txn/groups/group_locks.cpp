@@ -175,24 +175,6 @@ Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy, 
     return outcome;
 }
 
-Status GroupLocks::acquire_if_unchanged(const KeyLock& lock, Timestamp since) {
-    bound_memory();
-    if (by_key_.contains(lock.key)) return {};
-    const GroupId group = groups_.routes().group_of(lock.key);
-    LockKeys request = new_request(group, since);
-    request.locks = {lock};
-    request.read_at = since;
-    for (;;) {
-        const Sent sent = sending();
-        Result<LockKeys::Answer> answer = ask(group, request);
-        if (!answer.ok()) {
-            release_unrecorded({group});
-            return answer.take_error();
-        }
-        if (answer->versions.empty() || record(group, request, *answer, 0, sent)) return {};
-    }
-}
-
 bool GroupLocks::is_any_running(std::span<const GlobalTransactionId> transactions) {
     return std::ranges::any_of(transactions, [&](GlobalTransactionId id) {
         if (!groups_.host().network.is_responsive(id.node)) return false;
@@ -262,7 +244,8 @@ Result<bool> GroupLocks::check_deadlock(bool may_abort) {
     return reply.as<bool>();
 }
 
-std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks, Timestamp since) {
+std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks, Timestamp since,
+                                          bool if_unchanged) {
     bound_memory();
     std::map<GroupId, LockKeys> requests;
     std::vector<GroupId> asked;  // for each lock; 0 if it is held
@@ -273,25 +256,34 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks, Timest
         if (!requests.contains(group)) requests[group] = new_request(group, since);
         requests[group].locks.push_back(lock);
     }
-    for (auto& [group, request] : requests) request.number = last_request_;
+    for (auto& [group, request] : requests) {
+        request.number = last_request_;
+        if (if_unchanged) request.read_at = since;
+    }
     const Sent sent = sending();
     auto answers = groups_.client().call_all(requests, cancel_);
-    for (auto& [group, answer] : answers)
-        if (!answer.ok() || !groups_.host().system.reach(answer->time, cancel_).ok())
-            answer = LockKeys::Answer();
+    // Keeping the locks after a gap would change the locking order, and cause deadlocks.
+    std::set<GroupId> surplus;
+    for (auto& [group, answer] : answers) {
+        if (answer.ok() && groups_.host().system.reach(answer->time, cancel_).ok() &&
+            answer->state != LockKeys::Answer::State::kWaiting)
+            continue;
+        answer = LockKeys::Answer();
+        surplus.insert(group);
+    }
     std::map<GroupId, std::size_t> recorded;
     std::size_t count = 0;
     for (; count < locks.size(); ++count) {
         const GroupId group = asked[count];
         if (group == 0) continue;
         if (recorded[group] == answers.at(group)->versions.size() ||
-            !record(group, requests[group], *answers.at(group), recorded[group]++, sent))
+            !record(group, requests[group], *answers.at(group), recorded[group], sent))
             break;
+        ++recorded[group];
     }
-    // Keeping the locks after a gap would change the locking order, and cause deadlocks.
-    std::set<GroupId> surplus(asked.begin() + static_cast<std::ptrdiff_t>(count), asked.end());
-    surplus.erase(0);
-    release_unrecorded(surplus);
+    for (const auto& [group, answer] : answers)
+        if (recorded[group] < answer->versions.size()) surplus.insert(group);
+    if (!surplus.empty()) release_unrecorded(surplus);
     return count;
 }
 

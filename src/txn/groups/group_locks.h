@@ -14,13 +14,13 @@ class GroupLocks {
     ~GroupLocks();
     GroupLocks(const GroupLocks&) = delete;
 
-    // The replies to the next three methods fill rows(). `since` is the transaction's snapshot, if it has one.
+    // The replies to the next two methods fill rows(). `since` is the transaction's snapshot, if it has one.
     /// Like LockManager::acquire(). Fails with 40001 if earlier locks in the key's group were lost.
     Result<LockOutcome> acquire(const KeyLock& lock, WaitPolicy policy, Timestamp since);
-    /// Like LockManager::lock_ahead(), with one request to each group.
-    std::size_t acquire_available(std::span<const KeyLock> locks, Timestamp since);
-    /// Implements Transaction::lock_if_unchanged().
-    Status acquire_if_unchanged(const KeyLock& lock, Timestamp since);
+    /// Like LockManager::lock_ahead(), with one request to each group. With `if_unchanged`, it also stops at the first
+    /// key that has no live row, or one that is newer than `since`.
+    std::size_t acquire_available(std::span<const KeyLock> locks, Timestamp since,
+                                  bool if_unchanged = false);
     LockedRowCache& rows() { return rows_; }
     /// Returns whether the key is locked in `mode` or a stronger one. May return false for the older locks of a large
     /// transaction.

@@ -129,7 +129,7 @@ struct LockKeys {
     std::vector<KeyLock> locks;
     bool queues = false;
     std::uint32_t wait_millis = 0;
-    /// If set, the one lock is granted only if it is free and this snapshot sees the key's newest version, a live row.
+    /// If set, a lock is granted only if it is free and this snapshot sees the key's newest version, a live row.
     std::optional<Timestamp> read_at{};
     /// If set, the answer has the locked rows. The value is the `since` of read_newest_version().
     std::optional<Timestamp> rows_since{};
@@ -176,7 +176,12 @@ struct ReadGroupRows {
         ResolvedTimestamp resolved;
         bool has_moved = false;            ///< the group does not own all of the keys
         bool awaits_large_commit = false;  ///< the wait may be long although the group is available
-        void fields(auto& archive) { archive(rows, resolved, has_moved, awaits_large_commit); }
+        /// The snapshot is provisional, and misses a commit of these keys that may have been acknowledged.
+        bool is_outdated = false;
+        OracleTime last_commit{};  ///< at or above all commits of the group that have a timestamp
+        void fields(auto& archive) {
+            archive(rows, resolved, has_moved, awaits_large_commit, is_outdated, last_commit);
+        }
     };
 };
 

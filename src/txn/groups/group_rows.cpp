@@ -94,12 +94,34 @@ Timestamp GroupRows::resolved() {
     return lowest;
 }
 
-bool GroupRows::can_read_here(GroupId group, Timestamp snapshot) {
+Status GroupRows::note_answer(GroupId group, const RowReadRequest& read,
+                              const ReadGroupRows::Answer& answer, CancelToken& cancel) {
+    if (answer.is_outdated) return read_restart();
+    note_resolved(group, answer.resolved);
+    if (read.ticket == 0 || answer.last_commit.timestamp == Timestamp()) return {};
+    // Otherwise a pending commit can still get a higher timestamp from another group.
+    if (answer.resolved.timestamp >= answer.last_commit.timestamp) {
+        const std::lock_guard lock(mutex_);
+        Progress& progress = progress_[group];
+        if (progress.ticket < read.ticket) {
+            progress.ticket = read.ticket;
+            progress.last_commit = answer.last_commit.timestamp;
+        }
+    }
+    // The next provisional snapshot is then less likely to be outdated.
+    return answer.last_commit.timestamp > read.seen ? system_.reach(answer.last_commit, cancel)
+                                                    : Status();
+}
+
+bool GroupRows::can_read_here(GroupId group, ReadTime time) {
     const auto covers = [&](const ResolvedTimestamp& resolved) {
-        return snapshot <= resolved.timestamp && is_applied(group, resolved);
+        return time.at <= resolved.timestamp && is_applied(group, resolved);
     };
     const std::lock_guard lock(mutex_);
-    return covers(progress_[group].applied) || covers(progress_[group].newest);
+    const Progress& progress = progress_[group];
+    if (time.ticket != 0 && (progress.ticket < time.ticket || progress.last_commit > time.at))
+        return false;
+    return covers(progress.applied) || covers(progress.newest);
 }
 
 bool GroupRows::is_member(GroupId group) const {
@@ -111,7 +133,7 @@ bool GroupRows::is_member(GroupId group) const {
 // If the replica still owns the keys after it has applied a resolved timestamp, their next owner commits above that.
 std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowReadRequest& read) {
     const std::uint64_t rewrites = store_.rewrites();
-    if (!can_read_here(group, newest_version_read(read))) return std::nullopt;
+    if (!can_read_here(group, {newest_version_read(read), read.ticket})) return std::nullopt;
     Result<HandoverClocks> clocks = read_handover_clocks(store_);
     if (!clocks.ok() || is_overtaken(*clocks, group)) return std::nullopt;
     const RaftIndex index = (*clocks)[group].index;
@@ -125,19 +147,24 @@ std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowRe
         if (!stored.ok()) return std::nullopt;
         ownership = std::move(*stored);
     }
+    // The leader's reply does not cover the keys that have arrived since.
+    if (read.ticket != 0 && ownership->adopted_at > read.at) return std::nullopt;
     if (!reads_within(read, ownership->owned) ||
         !check_group_horizon(store_, *ownership, read).ok())
         return std::nullopt;
     return index + rewrites;
 }
 
-void GroupRows::catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel) {
-    if (!is_member(group) || can_read_here(group, snapshot)) return;
+void GroupRows::catch_up(GroupId group, ReadTime time, CancelToken& cancel) {
+    if (!is_member(group) || can_read_here(group, time)) return;
+    const Timestamp snapshot = time.at;
     if (byzantine_) return (void)byzantine_->catch_up(group, snapshot, cancel);
-    const ReadGroupRows request{{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
+    ReadGroupRows request{{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
+    request.read.ticket = time.ticket;
     const auto answer =
         std::move(client_.call_all<ReadGroupRows>({{group, request}}, cancel).at(group));
     if (!answer.ok() || answer->resolved.timestamp < snapshot) return;
+    if (time.ticket != 0 && !note_answer(group, request.read, *answer, cancel).ok()) return;
     for (const Deadline deadline = Deadline::after(kGroupWaitSlice);
          !is_applied(group, answer->resolved); system_.pause())
         if (deadline.passed() || cancel.is_cancelled()) return;
@@ -155,7 +182,7 @@ Result<std::optional<RowReadResponse>> GroupRows::read_here(GroupId group,
     return local_version(group, read) == version ? Rows(std::move(rows)) : Rows();
 }
 
-std::map<GroupId, RowReadResponse> GroupRows::try_read_all(
+Result<std::map<GroupId, RowReadResponse>> GroupRows::try_read_all(
     const std::map<GroupId, RowReadRequest>& requests, CancelToken& cancel) {
     std::map<GroupId, RowReadResponse> results;
     std::map<GroupId, ReadGroupRows> remote;
@@ -168,7 +195,9 @@ std::map<GroupId, RowReadResponse> GroupRows::try_read_all(
     }
     for (auto& [group, answer] : client_.call_all(remote, cancel)) {
         if (!answer.ok()) continue;
-        note_resolved(group, answer->resolved);
+        if (Status noted = note_answer(group, remote.at(group).read, *answer, cancel);
+            !noted.ok() && is_read_restart(noted.error()))
+            return noted.take_error();
         if (answer->rows) results[group] = std::move(*answer->rows);
     }
     return results;
@@ -200,7 +229,7 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
             return check_not_lost(groups_, requests.begin()->second.read.span.start, cancel);
         }));
         for (auto& [group, answer] : answers) {
-            note_resolved(group, answer.resolved);
+            TRY(note_answer(group, requests.at(group).read, answer, cancel));
             if (answer.rows) results[group] = std::move(*answer.rows);
             if (answer.has_moved) requests.erase(group);
             if (answer.awaits_large_commit) deadline = system_.next_leader_deadline();

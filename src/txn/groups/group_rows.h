@@ -43,18 +43,21 @@ class GroupRows {
     Status read_newest(std::vector<std::string> keys, Timestamp since,
                        const RemoteKeyVisitor& visit, CancelToken& cancel);
     /// Sends requests of the kind kRows, all at the same time and only once.
-    /// The result omits the groups that fail or do not answer.
-    std::map<GroupId, RowReadResponse> try_read_all(
+    /// The result omits the groups that fail or do not answer. Fails only with read_restart().
+    Result<std::map<GroupId, RowReadResponse>> try_read_all(
         const std::map<GroupId, RowReadRequest>& requests, CancelToken& cancel);
 
     bool is_member(GroupId group) const;
-    /// Returns whether the local replica has applied all commits of the group up to `snapshot`.
-    bool can_read_here(GroupId group, Timestamp snapshot);
+    /// Returns the ReadTime::ticket for a statement that begins now. Tickets ascend.
+    std::uint64_t next_ticket() { return ++last_ticket_; }
+    /// Returns whether the local replica has applied all commits of the group up to the snapshot. For a provisional
+    /// one, the leader must also have reported, since the statement began, that there is no later commit.
+    bool can_read_here(GroupId group, ReadTime time);
     /// Returns nullopt unless the local store can answer `read`, whose keys are routed to `group`. An answer is valid if
     /// this returns the same number before and after reading it.
     std::optional<std::uint64_t> local_version(GroupId group, const RowReadRequest& read);
-    /// On a member of the group, gets a read index for `snapshot` from the leader, and waits briefly until it is applied.
-    void catch_up(GroupId group, Timestamp snapshot, CancelToken& cancel);
+    /// On a member of the group, gets a read index for the snapshot from the leader, and waits briefly until it is applied.
+    void catch_up(GroupId group, ReadTime time, CancelToken& cancel);
 
     void note_resolved(GroupId group, ResolvedTimestamp resolved);
     /// Returns a recent resolved timestamp that the local replica has applied; 0 if there is none. It never decreases.
@@ -68,11 +71,17 @@ class GroupRows {
         ResolvedTimestamp applied;  ///< an earlier one, which a busy follower has reached
         ResolvedTimestamp
             awaited;  ///< the next `applied` of a follower that never reaches `newest`
+        /// Every commit that was acknowledged before `ticket` was issued is at or below `last_commit`.
+        std::uint64_t ticket = 0;
+        Timestamp last_commit;
         std::optional<GroupOwnership> ownership;  ///< of the local replica, as last read
         std::uint64_t rewrites =
             0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
+    /// Records what the leader's answer to `read` shows about the group. Fails if the statement must restart.
+    Status note_answer(GroupId group, const RowReadRequest& read,
+                       const ReadGroupRows::Answer& answer, CancelToken& cancel);
     /// Returns nullopt if the local store cannot answer.
     Result<std::optional<RowReadResponse>> read_here(GroupId group, const RowReadRequest& read);
     /// Answers the request for the first part of its span that one group owns, and removes that part from the span.
@@ -90,6 +99,7 @@ class GroupRows {
     LeaderClient& system_;
     MemberReads* const
         byzantine_;  // replaces the leaders in byzantine mode, and is otherwise nullptr
+    std::atomic<std::uint64_t> last_ticket_{0};
     std::mutex mutex_;
     std::map<GroupId, Progress> progress_;
 };

@@ -68,7 +68,7 @@ void GroupLeader::release_hold(const std::string& id, GlobalTransactionId holder
     if (found == holds_.all().end() || found->second != holder ||
         std::ranges::any_of(pending_, changes_hold))
         return;
-    newest_.raise(ended);
+    note_commit(ended);
     GroupCommit entry;
     entry.records.push_back({kHoldRecord + id, {}});
     propose(entry, [this, id] { holds_.remove(id); });

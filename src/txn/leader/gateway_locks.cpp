@@ -6,6 +6,7 @@
 #include "common/assert.h"
 #include "common/mutex_held.h"
 #include "runtime/statement_cancel.h"
+#include "txn/groups/commit_groups.h"
 #include "txn/leader/leader_errors.h"
 #include "txn/locks/lock_wait_event.h"
 #include "txn/locks/lock_wait_timer.h"
@@ -141,6 +142,7 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
     LockOutcome outcome = LockOutcome::kNotAvailable;
     const Waiting waiting(wait_event_of(tag.lock_class));
     LockWaitTimer::Scope timed(owner, {tag, mode});
+    OracleTime granted;
     TRY(ask(
         session, cancel,
         [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {
@@ -148,7 +150,9 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
                 AcquireRequest{head, of_session, number, kind, LockName(tag, mode), policy});
         },
         [&](const Reply& reply, std::uint64_t number) -> Status {
-            outcome = TRY(reply.as<AcquireAnswer>()).outcome;
+            const auto answer = TRY(reply.as<AcquireAnswer>());
+            outcome = answer.outcome;
+            granted = {answer.newest, reply.visible};
             // A caller that blocks assumes that it has the lock, and would write without a commit condition.
             if (outcome == LockOutcome::kNotAvailable && policy == WaitPolicy::kBlock &&
                 client_.is_byzantine())
@@ -162,8 +166,11 @@ Result<LockOutcome> GatewayLocks::acquire_as(LockOwner& owner, AcquireKind kind,
             }
             return {};
         }));
-    // The reply covers the commits of earlier holders only in the system group.
-    if (groups_ && !client_.is_byzantine()) TRY(snapshots_.take(cancel));
+    // The commits of earlier holders must be visible, also those in the commit groups.
+    if (groups_ && !client_.is_byzantine()) {
+        if (granted.timestamp == Timestamp()) TRY(snapshots_.take(cancel));
+        TRY(client_.reach(granted, cancel));
+    }
     if (outcome != LockOutcome::kNotAvailable || policy == WaitPolicy::kOutwait)
         timed.set_acquired();
     return outcome;
@@ -223,17 +230,27 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
     const Waiting waiting(wait_event_of(names.front().tag().lock_class));
     LockWaitTimer::Scope timed(owner, names.front(), names.size() - 1);
     TableLeaseId lease;
+    OracleTime granted;
+    CatalogLease::Confirmation confirmation{
+        {}, origins_.drops(), Deadline::after(CatalogLease::kDuration)};
     TRY(ask_for_many<AcquireAllRequest>(
         session, names, cancel, [&](const Reply& reply) -> Result<std::size_t> {
             const auto answer = TRY(reply.as<AcquireAllAnswer>());
             if (answer.newest != Timestamp() && client_.trusts_snapshots()) newest = answer.newest;
             if (!client_.is_byzantine()) lease = {reply.term, answer.table_lease};
+            if (answer.is_from_oracle) granted = {answer.newest, reply.visible};
             if (lease.number != 0 && !groups_) table_lease_.add(lease, names);
             return names.size();
         }));
     if (groups_ && !client_.is_byzantine()) {
         // Point statements take no snapshot, so they may use the lease only once this node has caught up with the grant.
-        newest = TRY(snapshot_confirming(lease, cancel)).timestamp;
+        if (granted.timestamp == Timestamp()) {
+            newest = TRY(snapshot_confirming(lease, cancel)).timestamp;
+        } else {
+            TRY(client_.reach(granted, cancel));
+            confirmation.lease = lease;
+            if (lease.number != 0) groups()->catalog_lease().confirm(confirmation);
+        }
         if (lease.number != 0) table_lease_.add(lease, names);
     }
     timed.set_acquired();

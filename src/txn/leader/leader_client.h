@@ -111,6 +111,8 @@ class LeaderClient {
         const Timestamp applied = replica_.visible();
         return applied < system ? applied : std::max(applied, reached);
     }
+    /// Returns the newest commit of the system group that this node has applied.
+    Timestamp applied() const { return replica_.visible(); }
     const LeaderTimeouts& timeouts() const { return timeout_; }
 
   private:

@@ -151,6 +151,8 @@ class LeaderTerm {
                           const std::function<std::string()>& read);
     /// Returns the first of `count` new timestamps, which are above all that any leader has issued.
     Result<OracleTime> issue_timestamps(std::uint32_t count, CancelToken& cancel);
+    /// Returns a timestamp that covers the commits of all groups, for the reply to a lock request; 0 if there is none.
+    Timestamp snapshot_of_groups(CancelToken& cancel);
 
     // --- leader_term_activation.cpp
     std::string take(RaftNode from, const ActivateGroupsRequest& request, CancelToken& cancel);

@@ -38,6 +38,12 @@ std::string LeaderTerm::for_session_or(
     }
 }
 
+Timestamp LeaderTerm::snapshot_of_groups(CancelToken& cancel) {
+    if (!uses_commit_groups() || parts_.byzantine) return {};
+    const Result<OracleTime> time = issue_timestamps(1, cancel);
+    return time.ok() ? time->timestamp : Timestamp();
+}
+
 std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, CancelToken& cancel) {
     const bool advisory = request.lock.lock_class == LockClass::kAdvisory;
     const bool relation = request.lock.lock_class == LockClass::kRelation;
@@ -66,7 +72,7 @@ std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, Cance
                 session.record_acquisition(request.number);
             }
         }
-        return done(AcquireAnswer{*outcome});
+        return done(AcquireAnswer{*outcome, snapshot_of_groups(cancel)});
     });
 }
 
@@ -113,6 +119,10 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
         AcquireAllAnswer answer{parts_.source.holds_lease(term_) ? newest : Timestamp()};
         if (!parts_.byzantine && from != parts_.source.self() && is_enabled(FastPath::kLockLease))
             answer.table_lease = table_leases_.try_grant(from, request.locks);
+        if (const Timestamp issued = snapshot_of_groups(cancel);
+            issued != Timestamp() &&
+            (answer.table_lease == 0 || table_leases_.lease_of(from) == answer.table_lease))
+            answer = {issued, answer.table_lease, true};
         return done(answer);
     });
 }

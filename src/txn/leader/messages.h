@@ -185,7 +185,8 @@ struct AcquireRequest {
 };
 struct AcquireAnswer {
     LockOutcome outcome = LockOutcome::kNotAvailable;
-    void fields(auto& archive) { archive(outcome); }
+    Timestamp newest{};  ///< with commit groups, a snapshot from after the grant; otherwise 0
+    void fields(auto& archive) { archive(outcome, newest); }
 };
 
 /// Requests several locks, in the order given. They use consecutive request numbers, starting at `number`.
@@ -213,7 +214,8 @@ struct AcquireAllAnswer {
     Timestamp newest;
     /// The number of the table lease to which the leader has added all the tables; 0 if it has not.
     std::uint64_t table_lease = 0;
-    void fields(auto& archive) { archive(newest, table_lease); }
+    bool is_from_oracle = false;  ///< `newest` also covers the commit groups
+    void fields(auto& archive) { archive(newest, table_lease, is_from_oracle); }
 };
 
 /// Takes FOR UPDATE locks on a batch of rows to be inserted, without waiting; see LockManager::claim_rows().

@@ -72,7 +72,8 @@ Result<bool> CommittedRows::get_placed(const ReadBatcher::Source& source, std::s
         if (*row) out.assign(**row);
         return row->has_value();
     }
-    const RowReadRequest question{RowReadKind::kRow, source.at, {}, KeySpan::of_key(key)};
+    RowReadRequest question{RowReadKind::kRow, source.time.at, {}, KeySpan::of_key(key)};
+    question.ticket = source.time.ticket;
     RowReadResponse answer = TRY(ask(question, source.cancel));
     if (answer.found) out.assign(answer.row);
     return answer.found;
@@ -133,12 +134,14 @@ KeySpan CommittedRows::first_piece(const KeySpan& span) const {
 }
 
 SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const KeySpan& span,
-                                        Timestamp at) {
+                                        ReadTime time) {
+    const Timestamp at = time.at;
     if (is_in_group(span.start)) {
         GroupRows& rows = groups()->rows();
         const auto [group, owned] = groups()->routes().first_piece(span);
-        const RowReadRequest scan{RowReadKind::kScan, at, {}, owned};
-        rows.catch_up(group, at, statement_cancel_token());
+        RowReadRequest scan{RowReadKind::kScan, at, {}, owned};
+        scan.ticket = time.ticket;
+        rows.catch_up(group, time, statement_cancel_token());
         const std::optional<std::uint64_t> version = rows.local_version(group, scan);
         if (!version)
             return {rows.is_member(group) ? owned
@@ -176,7 +179,7 @@ Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::siz
     for (KeySpan rest = span; rest.start < rest.end; rest.start = ranges.back().span.end) {
         RowReadRequest question{RowReadKind::kDivide, kNewest, {}, first_piece(rest)};
         question.count = static_cast<std::uint32_t>(parts);
-        RowReadResponse answer = TRY(ask(question, cancel));
+        RowReadResponse answer = parts > 1 ? TRY(ask(question, cancel)) : RowReadResponse();
         DividedRange range{question.span, answer.size, {question.span.start}};
         for (RowReadEntry& line : answer.lines)
             if (line.key > range.starts.back() && line.key < range.span.end)
@@ -276,11 +279,11 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
 /// Scans a span one group at a time, locally or remotely. `rest_` is the part not yet read.
 class CommittedRows::PlacedCursor final : public ScanCursor {
   public:
-    PlacedCursor(CommittedRows& reader, KeySpan span, Timestamp at, Direction direction,
+    PlacedCursor(CommittedRows& reader, KeySpan span, ReadTime time, Direction direction,
                  CancelToken& cancel, const ScanHints& hints)
         : reader_(reader),
           rest_(std::move(span)),
-          at_(at),
+          time_(time),
           forward_(direction == Direction::kForward),
           cancel_(cancel),
           hints_(hints) {}
@@ -318,7 +321,7 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
                      const auto& is_still_here) {
         const std::string& far_end = forward_ ? piece.end : piece.start;
         if (!here_ || here_end_ != far_end) {
-            here_ = reader_.store_.scan(piece, at_,
+            here_ = reader_.store_.scan(piece, time_.at,
                                         forward_ ? Direction::kForward : Direction::kReverse);
             here_end_ = far_end;
         }
@@ -350,14 +353,23 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
             here_.reset();
         }
         // A read index costs as much as a page, so only a scan that needs a second page requests one.
-        if (++pages_ == 2 && !is_dry_run()) rows.catch_up(group_, at_, cancel_);
-        RowReadRequest question{RowReadKind::kScan, at_, {}, piece, !forward_};
+        if (++pages_ == 2 && !is_dry_run()) {
+            rows.catch_up(group_, time_, cancel_);
+            // With a snapshot from the oracle, a member can read the rest from its own store.
+            if (time_.ticket != 0 && rows.is_member(group_) && !rows.can_read_here(group_, time_))
+                return read_restart();
+        }
+        RowReadRequest question{RowReadKind::kScan, time_.at, {}, piece, !forward_};
+        question.ticket = time_.ticket;
         if (!here_) version_ = rows.local_version(group_, question);
         if (version_)
             return read_here(piece, batch, max_rows,
                              [&] { return rows.local_version(group_, question) == version_; });
         // A member reads the rest of a long scan from its own store.
         constexpr std::size_t kMemberPageRows = 256;
+        // A filter has rejected more rows than expected, or a parent needs more.
+        if (pages_ > 1)
+            max_rows = std::max(max_rows, std::size_t{8} << 2 * std::min<std::size_t>(pages_, 5));
         if (hints_.reads_all)
             max_rows = rows.is_member(group_) ? std::max(max_rows, kMemberPageRows) : SIZE_MAX;
         question.count = static_cast<std::uint32_t>(std::min<std::size_t>(max_rows, UINT32_MAX));
@@ -382,8 +394,8 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
                                   : forward_ ? KeySpan{question.span.end, rest_.end}
                                              : KeySpan{rest_.start, question.span.start};
             const SpanRead scan{{question.span}, question.reverse, question.count};
-            if (auto page =
-                    TRY(hints.batcher->page({*reader_.groups(), at_, cancel_}, scan, later, hints)))
+            if (auto page = TRY(
+                    hints.batcher->page({*reader_.groups(), time_, cancel_}, scan, later, hints)))
                 return page;
         }
         RowReadResponse answer = TRY(reader_.ask(question, cancel_));
@@ -401,7 +413,7 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
 
     CommittedRows& reader_;
     KeySpan rest_;
-    const Timestamp at_;
+    const ReadTime time_;
     const bool forward_;
     CancelToken& cancel_;
     const ScanHints hints_;
@@ -414,11 +426,11 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
     std::optional<std::uint64_t> version_;  // GroupRows::local_version() before here_ was opened
 };
 
-std::unique_ptr<ScanCursor> CommittedRows::scan(KeySpan span, Timestamp at, Direction direction,
+std::unique_ptr<ScanCursor> CommittedRows::scan(KeySpan span, ReadTime time, Direction direction,
                                                 CancelToken& cancel, const ScanHints& hints) {
-    if (!sources_) return store_.scan(std::move(span), at, direction);
+    if (!sources_) return store_.scan(std::move(span), time.at, direction);
     if (span.end.empty()) span.end = kEndOfKeys;
-    return std::make_unique<PlacedCursor>(*this, std::move(span), at, direction, cancel, hints);
+    return std::make_unique<PlacedCursor>(*this, std::move(span), time, direction, cancel, hints);
 }
 
 }  // namespace aerolith

@@ -28,17 +28,17 @@ class CommittedRows {
     /// `sources` is nullptr on a node that stores all rows. Otherwise it must outlive this object.
     CommittedRows(MvccStore& store, const RowSources* sources) : store_(store), sources_(sources) {}
 
-    /// Reads the row at `key` as of `at` into `out`, and returns whether it exists. See Transaction::get() for `batcher`
+    /// Reads the row at `key` as of `time` into `out`, and returns whether it exists. See Transaction::get() for `batcher`
     /// and `next_keys`.
-    Result<bool> get(std::string_view key, Timestamp at, RowBuffer& out, CancelToken& cancel,
+    Result<bool> get(std::string_view key, ReadTime time, RowBuffer& out, CancelToken& cancel,
                      ReadBatcher* batcher = nullptr,
                      std::span<const std::string_view> next_keys = {}) {
         if (!is_in_group(key)) [[likely]] {
-            Result<bool> found = store_.get(key, at, out);
+            Result<bool> found = store_.get(key, time.at, out);
             if (!is_in_group(key)) [[likely]]
                 return found;
         }
-        return get_placed({*groups(), at, cancel}, key, out, batcher, next_keys);
+        return get_placed({*groups(), time, cancel}, key, out, batcher, next_keys);
     }
     /// Returns the newest version of `key` and copies its row to `out`. The read goes to a node that has the row's
     /// history back to `since`.
@@ -58,7 +58,7 @@ class CommittedRows {
     Result<bool> keys_kept_since(std::string_view key, Timestamp at, CancelToken& cancel);
     /// Returns true if no key in `span` has any version.
     Result<bool> untouched(const KeySpan& span, CancelToken& cancel);
-    std::unique_ptr<ScanCursor> scan(KeySpan span, Timestamp at, Direction direction,
+    std::unique_ptr<ScanCursor> scan(KeySpan span, ReadTime time, Direction direction,
                                      CancelToken& cancel, const ScanHints& hints = {});
     /// Calls `each` for every key in `span` modified after `since`, as MvccStore::scan_written() does. Returns false if
     /// the scan is incomplete, which includes the case that this node has not stored the rows for the whole period.
@@ -75,9 +75,10 @@ class CommittedRows {
     bool is_on_all_nodes(const KeySpan& span) const;
     /// Returns the leading subrange of `span` for a columnar scan; see SegmentStore::first_piece(). Only rows stored on
     /// this node get a cursor.
-    SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, Timestamp at);
+    SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, ReadTime time);
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
-    /// Like MvccStore::divide, but also splits wherever the set of nodes that store the rows changes.
+    /// Like MvccStore::divide, but also splits wherever the set of nodes that store the rows changes. Sends no
+    /// message if `parts` is 1.
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts,
                                         CancelToken& cancel);
     /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.

@@ -176,6 +176,31 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
     return FieldReader::corrupt();
 }
 
+Result<bool> has_newer_version(MvccStore& store, const RowReadRequest& question,
+                               const RowReadResponse& answer) {
+    RowBuffer row;
+    const auto in_key = [&](std::string_view key) -> Result<bool> {
+        return TRY(store.latest(key, row)).commit > question.at;
+    };
+    const auto in_page = [&](KeySpan span, bool reverse, const auto& page) -> Result<bool> {
+        if (page.more && !page.lines.empty()) {
+            const KeySpan last = KeySpan::of_key(page.lines.back().key);
+            (reverse ? span.start : span.end) = reverse ? last.start : last.end;
+        }
+        return !TRY(store.scan_written(span, question.at, {UINT64_MAX},
+                                       [](std::string_view, auto) { return false; }));
+    };
+    if (question.kind == RowReadKind::kRow) return in_key(question.span.start);
+    if (question.kind == RowReadKind::kScan)
+        return in_page(question.span, question.reverse, answer);
+    for (std::size_t i = 0; i < answer.size; ++i)
+        if (TRY(in_key(question.keys[i]))) return true;
+    for (std::size_t i = 0; i < answer.pages.size(); ++i)
+        if (TRY(in_page(question.scans[i].span, question.scans[i].reverse, answer.pages[i])))
+            return true;
+    return false;
+}
+
 bool reads_at_snapshot(RowReadKind kind) {
     return kind == RowReadKind::kRow || kind == RowReadKind::kKeysKept ||
            kind == RowReadKind::kScan || kind == RowReadKind::kRows ||

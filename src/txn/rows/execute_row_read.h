@@ -17,4 +17,9 @@ Result<std::optional<PrefetchedVersions::Version>> read_newest_version(MvccStore
 /// Returns whether the request needs the versions that were visible at RowReadRequest::at.
 bool reads_at_snapshot(RowReadKind kind);
 
+/// Returns whether a commit after the snapshot may have written a key that `answer` covers. Such a key need not have a
+/// row. REQUIRES: `answer` is the result of `question`, whose kind is kRow, kRows or kScan.
+Result<bool> has_newer_version(MvccStore& store, const RowReadRequest& question,
+                               const RowReadResponse& answer);
+
 }  // namespace aerolith

@@ -33,7 +33,7 @@ class LocalGroups {
 
     bool contains(GroupId group) {
         const auto [known, is_new] = known_.try_emplace(group);
-        if (is_new) known->second = source_.groups.rows().can_read_here(group, source_.at);
+        if (is_new) known->second = source_.groups.rows().can_read_here(group, source_.time);
         return known->second;
     }
 
@@ -135,7 +135,7 @@ Result<const ReadBatcher::Row*> ReadBatcher::row(const Source& source, std::stri
                                                  std::span<const std::string_view> next_keys) {
     static const Row kNoRow;
     if (!state_ && !innermost_ && next_keys.empty()) return nullptr;
-    State& state = state_at(source.at);
+    State& state = state_at(source.time.at);
     if (const Row* known = state.find_row(key)) return known;
     LocalGroups local(source);
     const GroupId group = source.groups.routes().group_of(key);
@@ -163,7 +163,7 @@ Result<ScanPagePtr> ReadBatcher::page(const Source& source, const SpanRead& scan
     static const ScanPagePtr kNoRows = std::make_shared<ScanPage>();
     if (!state_ && !innermost_ && hints.next_spans.empty() && rest.start >= rest.end)
         return ScanPagePtr();
-    State& state = state_at(source.at);
+    State& state = state_at(source.time.at);
     const std::string name = page_name(scan);
     if (ScanPagePtr known = state.find_page(name)) return known;
     GroupRoutes& routes = source.groups.routes();
@@ -211,10 +211,11 @@ Status ReadBatcher::send(const Source& source, Batch batch) {
     State& state = *state_;
     for (auto& [group, request] : batch.requests) {
         request.kind = RowReadKind::kRows;
-        request.at = source.at;
+        request.at = source.time.at;
+        request.ticket = source.time.ticket;
         request.count = static_cast<std::uint32_t>(kBatchBytes / batch.requests.size());
     }
-    auto replies = source.groups.rows().try_read_all(batch.requests, source.cancel);
+    auto replies = TRY(source.groups.rows().try_read_all(batch.requests, source.cancel));
     TRY(source.cancel.check());
     if (state.newer.bytes >= 2 * kBatchBytes) {
         state.older = std::exchange(state.newer, {});

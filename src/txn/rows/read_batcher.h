@@ -9,7 +9,7 @@
 #include "common/result.h"
 #include "runtime/wait.h"
 #include "storage/encoding/key_value.h"
-#include "storage/timestamp.h"
+#include "txn/rows/read_time.h"
 
 namespace aerolith {
 
@@ -68,7 +68,7 @@ class ReadBatcher {
     // --- For CommittedRows. Both methods return nullptr if the caller must perform the read itself.
     struct Source {
         CommitGroups& groups;
-        Timestamp at;
+        ReadTime time;
         CancelToken& cancel;
     };
     using Row = std::optional<std::string>;  ///< nullopt if the key has no row

@@ -16,6 +16,8 @@ RowLocator::Range RowLocator::first_range(const KeySpan& span) const {
     GroupRoutes::Piece piece = groups_->routes().first_piece(span);
     Range range{std::move(piece.span), groups_->rows().is_member(piece.group)};
     if (const GroupSpec* spec = directory_.find(piece.group)) range.nodes = spec->members;
+    if (const auto replica = groups_->host().find(piece.group))
+        range.leader = replica->leadership().leader;
     return range;
 }
 

@@ -18,6 +18,7 @@ class RowLocator {
         KeySpan span;
         bool is_local = true;
         std::set<RaftNode> nodes{};  ///< empty: all nodes
+        RaftNode leader = 0;         ///< 0 if unknown
 
         bool is_at(RaftNode node) const { return nodes.empty() || nodes.contains(node); }
     };

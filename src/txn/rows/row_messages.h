@@ -34,7 +34,7 @@ enum class RowReadKind : std::uint8_t {
         13,  ///< the fate of the row that had the key in the snapshot; see MvccStore::follow()
 };
 
-inline constexpr std::uint8_t kRowsVersion = 4;
+inline constexpr std::uint8_t kRowsVersion = 5;
 
 /// A scan within a request of the kind kRows.
 struct SpanRead {
@@ -57,6 +57,7 @@ struct RowReadRequest {
     // These replace `span` if has_keys().
     std::vector<std::string> keys{};
     std::vector<SpanRead> scans{};
+    std::uint64_t ticket = 0;  ///< see ReadTime; only for kRow, kRows and kScan
 
     bool has_keys() const { return kind == RowReadKind::kRows || kind == RowReadKind::kNewestRows; }
     /// Returns the value of `seen` for a sender that has applied all commits up to `visible`.
@@ -69,7 +70,7 @@ struct RowReadRequest {
     }
 
     void fields(auto& archive) {
-        archive(kind, at, seen, span.start, span.end, reverse, count);
+        archive(kind, at, seen, span.start, span.end, reverse, count, ticket);
         if (has_keys()) archive(keys, scans);
     }
 };

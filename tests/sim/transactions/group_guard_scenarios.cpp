@@ -214,7 +214,19 @@ class GuardScripts {
     }
 
     /// A commit is acknowledged at the timestamp of one group, while the other group does not know the outcome.
-    bool point_read_is_stale() {
+    bool point_read_is_stale() { return misses_pending_commit(select(a_)); }
+    bool provisional_read_misses_pending() { return misses_pending_commit(select_provisionally()); }
+
+    /// A gateway has not heard of a commit that another one has acknowledged.
+    bool provisional_read_misses_version() {
+        const Cluster::Task reader = cluster_.spawn(kGateway, select_provisionally(true));
+        cluster_.run_until("the snapshot", [&] { return is_paused_; });
+        cluster_.must(kLeaderA, Cluster::update({a_}));
+        is_paused_ = false;
+        return cluster_.join(reader) && first_ != 1;
+    }
+
+    bool misses_pending_commit(ScriptedCluster::Body read) {
         (void)select_at(kLeaderA, a_);  // gets the leases
         cluster_.hold([this](const Message& each) {
             if (!Cluster::is(each, kOneWay, GroupMessage::kResolve) || each.callee != kLeaderA)
@@ -225,7 +237,7 @@ class GuardScripts {
         cluster_.must(kGateway, Cluster::update({a_, b_}));
         cluster_.await_held();
         // The first group's own timestamp is lower, so a read at it misses the commit.
-        const Cluster::Task reader = cluster_.spawn(kLeaderA, select(a_));
+        const Cluster::Task reader = cluster_.spawn(kLeaderA, std::move(read));
         cluster_.run_for(5);
         cluster_.at(kLeaderA).cluster().groups()->received(kGateway, delayed_);
         return cluster_.join(reader) && first_ != 1;
@@ -264,6 +276,20 @@ class GuardScripts {
         return [this, key](Transaction& transaction) -> Status {
             first_ = TRY(Cluster::select(transaction, key));
             return {};
+        };
+    }
+    /// Reads `a_` as a statement with a provisional snapshot does. With `pauses`, that snapshot ages first.
+    Cluster::Body select_provisionally(bool pauses = false) {
+        return [this, pauses](Transaction& transaction) -> Status {
+            const Snapshot snapshot = TRY(transaction.begin_blind_statement());
+            if (pauses) pause_task();
+            const auto read = [&](const Snapshot& at) -> Status {
+                first_ = TRY(Cluster::get(transaction, at, a_));
+                return {};
+            };
+            Status outcome = transaction.with_provisional_reads([&] { return read(snapshot); });
+            if (outcome.ok() || !is_read_restart(outcome.error())) return outcome;
+            return read(TRY(transaction.begin_statement()));
         };
     }
     int select_at(RaftNode gateway, const std::string& key) {
@@ -320,6 +346,10 @@ constexpr GuardScenario kGuardScenarios[] = {
     {GroupGuard::kLeaseCheck, "lease check", &GuardScripts::deposed_leader_reads},
     {GroupGuard::kTableLockFence, "table lock fence", &GuardScripts::locked_table_changes},
     {GroupGuard::kPointReadWait, "point read wait", &GuardScripts::point_read_is_stale},
+    {GroupGuard::kRestartForNewer, "restart for a newer version",
+     &GuardScripts::provisional_read_misses_version},
+    {GroupGuard::kRestartForPending, "restart for a pending commit",
+     &GuardScripts::provisional_read_misses_pending},
     {GroupGuard::kCatalogRecall, "catalog recall", &GuardScripts::catalog_is_stale},
     {GroupGuard::kGracePeriod, "grace period", &GuardScripts::catalog_is_stale},
 };

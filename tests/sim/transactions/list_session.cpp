@@ -209,9 +209,8 @@ Status ListSession::work_for_ssi(Transaction& transaction, history::Transaction&
     return {};
 }
 
-Status ListSession::read(Transaction& transaction, history::Transaction& record, history::Key key) {
-    const history::Instant called = world_.now();
-    const auto [snapshot, where] = TRY(begin_statement(transaction, key, false));
+Result<history::List> ListSession::read_list(Transaction& transaction, const Snapshot& snapshot,
+                                             history::Key key, const std::string& where) {
     RowBuffer row;
     history::List list;
     if (world_.has_commit_groups && random_.below(4) == 0) {
@@ -227,8 +226,20 @@ Status ListSession::read(Transaction& transaction, history::Transaction& record,
     } else if (TRY(transaction.get(snapshot, where, row))) {
         list = decode_list(row.view());
     }
+    return list;
+}
+
+Status ListSession::read(Transaction& transaction, history::Transaction& record, history::Key key) {
+    const history::Instant called = world_.now();
+    std::optional<history::List> list;
+    if (world_.uses_point_statements && random_.below(3) == 0)
+        list = TRY(read_provisionally(transaction, key));
+    if (!list) {
+        const auto [snapshot, where] = TRY(begin_statement(transaction, key, false));
+        list = TRY(read_list(transaction, snapshot, key, where));
+    }
     if (!node_.alive()) return node_is_gone();
-    record.operations.push_back({Operation::Kind::kRead, key, 0, std::move(list), called});
+    record.operations.push_back({Operation::Kind::kRead, key, 0, std::move(*list), called});
     return {};
 }
 
@@ -245,7 +256,7 @@ Status ListSession::append(Transaction& transaction, history::Transaction& recor
         (void)transaction.lock_ahead(
             std::array{Transaction::RowToLock{locked, RowLockMode::kUpdate}});
     if (world_.has_commit_groups && random_.below(2) == 0)
-        TRY(transaction.lock_if_unchanged(snapshot, locked, RowLockMode::kUpdate));
+        transaction.lock_if_unchanged(snapshot, {{locked}}, RowLockMode::kUpdate);
     TRY(transaction.lock_row(locked, RowLockMode::kUpdate));
     if (transaction.isolation() != IsolationLevel::kReadCommitted &&
         TRY(transaction.changed_since(snapshot, where)))

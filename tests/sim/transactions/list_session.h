@@ -101,6 +101,15 @@ class ListSession {
     /// Like begin_statement(), for a point statement. Returns nullopt if the node's leases do not permit one.
     Result<std::optional<std::pair<Snapshot, std::string>>> begin_point_statement(
         Transaction& transaction, history::Key key, bool writes);
+    /// Reads a list at a provisional snapshot. Returns nullopt if the statement needs one from the oracle.
+    Result<std::optional<history::List>> read_provisionally(Transaction& transaction,
+                                                            history::Key key);
+    /// Reads the list at `where` by its key or with a scan.
+    Result<history::List> read_list(Transaction& transaction, const Snapshot& snapshot,
+                                    history::Key key, const std::string& where);
+    /// Returns the key of the list, or nullopt if the node's leases do not permit a statement without the oracle.
+    Result<std::optional<std::string>> hold_table_locally(Transaction& transaction,
+                                                          history::Key key);
     /// As GRANT does: changes the catalog without a table lock.
     Status grant();
     /// Returns the timestamp of the last grant() that this node has applied, and records it in the ListWorld.

@@ -22,9 +22,9 @@ Status ListSession::grant() {
     return {};
 }
 
-Result<std::optional<std::pair<Snapshot, std::string>>> ListSession::begin_point_statement(
-    Transaction& transaction, history::Key key, bool writes) {
-    const std::optional<std::pair<Snapshot, std::string>> none;
+Result<std::optional<std::string>> ListSession::hold_table_locally(Transaction& transaction,
+                                                                   history::Key key) {
+    const std::optional<std::string> none;
     const Transaction::RelationToLock table{ListWorld::kTable, RelationLockMode::kRowExclusive};
     if (transaction.isolation() != IsolationLevel::kReadCommitted || !node_.alive()) return none;
     if (!TRY(transaction.lock_relations_locally({&table, 1}))) {
@@ -36,10 +36,33 @@ Result<std::optional<std::pair<Snapshot, std::string>>> ListSession::begin_point
             fmt::format("node {} runs a statement with an outdated catalog", node_.id());
     const TableState state = TRY(table_state(transaction, {transaction.visible(), 0}));
     if (state.is_frozen) return none;
-    const std::string where = ListWorld::key_of(key, state.generation);
+    return std::optional(ListWorld::key_of(key, state.generation));
+}
+
+Result<std::optional<std::pair<Snapshot, std::string>>> ListSession::begin_point_statement(
+    Transaction& transaction, history::Key key, bool writes) {
+    const std::optional<std::string> where = TRY(hold_table_locally(transaction, key));
+    if (!where) return std::optional<std::pair<Snapshot, std::string>>();
     // append() guards the first two lists with the locks of other keys.
     const auto lock = writes && key >= 2 ? std::optional(RowLockMode::kUpdate) : std::nullopt;
-    return std::optional(std::pair(TRY(transaction.begin_point_statement(where, lock)), where));
+    return std::optional(std::pair(TRY(transaction.begin_point_statement(*where, lock)), *where));
+}
+
+Result<std::optional<history::List>> ListSession::read_provisionally(Transaction& transaction,
+                                                                     history::Key key) {
+    std::optional<history::List> list;
+    const std::optional<std::string> where = TRY(hold_table_locally(transaction, key));
+    if (!where) return list;
+    const Snapshot snapshot = TRY(transaction.begin_blind_statement());
+    Status outcome = transaction.with_provisional_reads([&]() -> Status {
+        // The answer to the first read can let the local replica serve the second.
+        for (auto left = 1 + random_.below(2); left > 0; --left)
+            list = TRY(read_list(transaction, snapshot, key, *where));
+        return {};
+    });
+    if (!outcome.ok() && is_read_restart(outcome.error())) return std::optional<history::List>();
+    TRY(std::move(outcome));
+    return list;
 }
 
 }  // namespace aerolith::sim

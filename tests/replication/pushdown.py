@@ -1,0 +1,85 @@
+"""Tests that scans run at the nodes that store their rows; see docs/internals/pushdown.md.
+
+The tests kill no node, and share the cluster of group_remote_rows_test.py. A standalone node supplies the results.
+"""
+import re
+
+from round_trips import in_transaction
+from servers import Node, equal
+
+SCHEMA = [
+    "CREATE TABLE sale (id int PRIMARY KEY, shop int, price numeric, note text)",
+    """INSERT INTO sale SELECT g, g % 7, g % 1000, CASE g WHEN 1999 THEN (SELECT string_agg(md5(n::text), '')
+       FROM generate_series(1, 2000) n) ELSE md5(g::text) END FROM generate_series(1, 20000) g""",
+    "CREATE TABLE shop AS SELECT g id, 'shop ' || g % 3 AS name FROM generate_series(0, 6) g",
+    """CREATE FUNCTION above(low int) RETURNS bigint LANGUAGE plpgsql
+       AS 'DECLARE unused record; BEGIN RETURN count(*) FROM sale WHERE price > low; END'""",
+    """CREATE FUNCTION total(low int) RETURNS bigint LANGUAGE plpgsql AS 'DECLARE unused record; n bigint;
+       BEGIN SELECT sum(id) INTO n FROM sale WHERE price > low; RETURN n; END'""",
+    "CREATE ROLE cashier; GRANT ALL ON sale, shop TO cashier; ALTER TABLE sale ENABLE ROW LEVEL SECURITY",
+    "CREATE POLICY own ON sale USING (shop <> 2)",
+    "ANALYZE",
+]
+STATEMENTS = [
+    "SELECT count(*), sum(price), max(length(note)) FROM sale",
+    "SELECT name, avg(price) FROM sale JOIN shop ON shop.id = shop GROUP BY 1",
+    "SELECT id, md5(note) FROM sale WHERE price = 999",
+    "SELECT id FROM sale ORDER BY price * shop DESC, id LIMIT 5",
+    "SELECT id FROM sale WHERE price = 999 AND shop = 4 ORDER BY id LIMIT 2",
+    "UPDATE sale SET price = -price WHERE price = 999 RETURNING id, md5(note)",
+    "DELETE FROM sale WHERE price = 999 RETURNING id",
+    "SELECT id FROM sale WHERE price = 999 FOR UPDATE",
+    "INSERT INTO shop SELECT shop, count(*) FROM sale GROUP BY 1 RETURNING *",
+]
+STATE = "SELECT sum(price), sum(hashtext(note)) FROM sale"
+OWN_WRITES = ["UPDATE sale SET price = 999, note = repeat(note, 900) WHERE id % 2500 = 1",
+              "DELETE FROM sale WHERE id IN (999, 6999, 12999, 17999)", "INSERT INTO sale VALUES (0, 4, 999), (30000, 4, 999)",
+              "SAVEPOINT undone", "DELETE FROM sale WHERE id % 100 = 99", "ROLLBACK TO undone"]
+SERIALIZABLE = "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE"
+
+
+def test_pushed_down_scans_give_the_results_of_one_node(cluster, member, outsider):
+    reference = Node()
+    for node in reference, outsider:
+        node.create_database("sales").sql(*SCHEMA)
+    outsider.database("sales").sql("ALTER TABLE sale SPLIT AT VALUES (5000), (10000), (15000)")
+    outsider.wait_for("SELECT count(*) FROM aerolith.jobs WHERE kind = 'shard move' AND state = 'running'", 0)
+    expected, cursor = (node.database("sales").connect().cursor() for node in (reference, outsider))
+    too_many_writes = "UPDATE sale SET price = price + 1, note = note || note"
+    for statement in STATEMENTS + ["SELECT above(990), total(990)"]:
+        for before in [], OWN_WRITES, [SERIALIZABLE, *OWN_WRITES], ["SET LOCAL ROLE cashier"]:
+            equal((statement, in_transaction(cursor, *before, statement, STATE)),
+                  (statement, in_transaction(expected, *before, statement, STATE)))
+            if statement in STATEMENTS:
+                plan = str(in_transaction(cursor, *before, f"EXPLAIN ANALYZE {statement}")[-1])
+                rows = [int(each) for each in re.findall(r"Node \d: parts=[1-9]\d* rows=(\d+)", plan)]
+                assert rows and sum(rows) < 50, (statement, before, plan)
+    for statements in [too_many_writes, STATE], ["ALTER TABLE sale ADD tax int DEFAULT 1", "SELECT sum(tax) FROM sale"]:
+        equal(in_transaction(cursor, *statements), in_transaction(expected, *statements))
+    reference.kill()
+
+
+def test_the_input_of_a_join_runs_once(cluster, member, outsider):
+    join = "SELECT count(*) FROM sale JOIN (SELECT nextval('tickets') k FROM generate_series(1, 3) OFFSET 0) s ON shop = k"
+    # The new sequence keeps the other nodes from running the plan.
+    equal(outsider.database("sales").value("BEGIN", "CREATE SEQUENCE tickets", join, "SELECT currval('tickets')"), 3)
+
+
+def test_only_needed_rows_raise_errors(cluster, member, outsider):
+    sales = outsider.database("sales")
+    query = "SELECT id FROM sale WHERE price = 999 AND shop = 4 AND 1 / (id - 15999) < 1"
+    equal(sales.sql(query + " LIMIT 1"), [(1999,)])
+    sales.fails("22012", query)
+
+
+def test_serializable_transactions_track_pushed_down_reads(cluster, member, outsider):
+    first, second = (outsider.database("sales").connect().cursor() for _ in range(2))
+    for key in 2000, 7000, 12000, 17000:  # one in each shard
+        first.execute(f"BEGIN; {SERIALIZABLE}; SELECT sum(price) FROM sale; UPDATE shop SET name = name WHERE id = 1")
+        second.execute(f"""BEGIN; {SERIALIZABLE}; SELECT name FROM shop;
+                           UPDATE sale SET price = price + 1 WHERE id = {key}; COMMIT""")
+        try:
+            first.execute("COMMIT")
+            raise AssertionError(f"the write skew with row {key} has committed")
+        except first.connection.OperationalError as error:
+            equal(error.pgcode, "40001")
