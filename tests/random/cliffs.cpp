@@ -1,5 +1,7 @@
-// random_cliffs <binary> [first seed] [statements] [scale] [cliffs allowed per 1,000]: see README.md.
+// random_cliffs <binary> [first seed] [statements] [scale] [cliffs allowed per 1,000] [cluster]: see README.md.
 #include <fmt/format.h>
+
+#include <climits>
 
 #include "application_source.h"
 #include "harness/cluster_queries.h"
@@ -13,6 +15,8 @@ namespace {
 
 /// A statement is a cliff if it reads more than this multiple of PostgreSQL's rows, plus the slack.
 constexpr long long kCliffFactor = 10, kSlackRows = 200;
+/// In a cluster, it is one if it needs more round trips than any plan is deep, plus one for each batch of rows.
+constexpr long long kMaxDepth = 12, kRowsPerTrip = 500;
 
 struct Measurement {
     Answer answer;
@@ -52,6 +56,32 @@ class ReadCounter {
     Connection& connection_;
 };
 
+/// Returns a node that is outside the group in which tables start, once each of the six is in one group.
+int await_gateway(Cluster& cluster) {
+    await(cluster, 1,
+          "SELECT count(*) = 6 AND count(DISTINCT node) = 6 AND bool_and(role = 'voter') FROM "
+          "aerolith.replicas WHERE consensus_group > 1",
+          "t");
+    return std::stoi(
+        scalar(cluster, 1, "SELECT max(node) FROM aerolith.replicas WHERE consensus_group = 3"));
+}
+
+/// Returns the fewest round trips of a few runs, or of the first that stays within `limit`. A shard move or the end of a
+/// lease can add trips to any run.
+long long count_round_trips(Connection& connection, const std::string& sql, long long limit) {
+    constexpr std::string_view kLabel = "Round Trips: ";
+    long long fewest = LLONG_MAX;
+    for (int run = 0; run < 3 && fewest > limit; ++run) {
+        const Answer plan = connection.execute("BEGIN; EXPLAIN ANALYZE " + sql);
+        expect(plan.ok() && connection.execute("ROLLBACK").ok(), sql + ": " + plan.summary());
+        long long trips = 0;
+        for (const Answer::Row& line : plan.rows)
+            if (line[0]->starts_with(kLabel)) trips = std::stoll(line[0]->substr(kLabel.size()));
+        fewest = std::min(fewest, trips);
+    }
+    return fewest;
+}
+
 }  // namespace
 
 int main(int argc, char** argv) {
@@ -62,10 +92,16 @@ int main(int argc, char** argv) {
                    scale = argument(4, 1), allowed_per_thousand = argument(5, 1);
     fmt::print("{} statements from seed {} on, at scale {}\n", count, first, scale);
     return run_test([&] {
-        Twins twins(argv[1], {});
+        std::optional<Cluster> cluster;
+        if (argc > 6) cluster.emplace(argv[1], 6, std::vector<std::string>{"--timeout-scale=5"});
+        Twins twins(cluster ? cluster->conninfo(await_gateway(*cluster)) : argv[1], {});
         // PostgreSQL then analyzes every row, so that its plans do not depend on a random sample.
         expect(twins.theirs().execute("SET default_statistics_target = 400").ok(), "SET failed");
         for (const std::string& sql : application_schema(scale)) twins.set_up(sql);
+        for (const char* table : {"users", "orders", "items"})
+            expect(!cluster ||
+                       twins.ours().execute(fmt::format("ALTER TABLE {} SPLIT INTO 4", table)).ok(),
+                   "SPLIT failed");
         // The counters of PostgreSQL's parallel workers arrive only after the transaction.
         twins.set_up(
             "SET max_parallel_workers_per_gather = 0; SET jit = off; SET stats_fetch_consistency = "
@@ -75,7 +111,7 @@ int main(int argc, char** argv) {
                          "pg_stat_get_tuples_fetched(oid) ELSE 0 END");
         ReadCounter theirs(twins.theirs(), "pg_stat_get_xact_tuples_returned(oid)");
         unsigned cliffs = 0;
-        long long our_rows = 0, their_rows = 0;
+        long long our_rows = 0, their_rows = 0, all_trips = 0;
         for (unsigned seed = first; seed < first + count; ++seed) {
             Choices choices(seed);
             const std::string sql = application_statement(choices, scale);
@@ -87,6 +123,16 @@ int main(int argc, char** argv) {
                                expected.answer.summary(), printed_rows(expected.answer)));
             our_rows += actual.rows_read;
             their_rows += expected.rows_read;
+            if (cluster) {
+                const long long limit = kMaxDepth + expected.rows_read / kRowsPerTrip;
+                const long long trips = count_round_trips(twins.ours(), sql, limit);
+                all_trips += trips;
+                if (trips <= limit) continue;
+                ++cliffs;
+                fmt::print("seed {}: {} round trips for {} rows: {}\n", seed, trips,
+                           expected.rows_read, sql);
+                continue;
+            }
             if (actual.rows_read <= kCliffFactor * expected.rows_read + kSlackRows) continue;
             ++cliffs;
             fmt::print("seed {}: {} rows read, PostgreSQL {}: {}\n", seed, actual.rows_read,
@@ -94,6 +140,8 @@ int main(int argc, char** argv) {
         }
         fmt::print("{} cliffs in {} statements; {} rows read, PostgreSQL {}\n", cliffs, count,
                    our_rows, their_rows);
+        if (cluster) fmt::print("{} round trips\n", all_trips);
+        expect(!cluster || all_trips > 0, "the server counted no round trips");
         expect(our_rows > 0, "the server counted no rows");
         expect(cliffs * 1000 <= allowed_per_thousand * count, "too many cliffs");
     });
