@@ -70,7 +70,8 @@ def test_which_statements_qualify(cluster):
                       *(f"INSERT INTO counted ({column}) VALUES ({value})"
                         for column, value in [("many", "'{1}'"), ("many", "ARRAY[1]"), ("pair", "'(1,2)'"), ("pair.a", 1)]),
                       f"BEGIN ISOLATION LEVEL REPEATABLE READ; {READ}; COMMIT"]:
-        session.await_lease("SELECT FROM counted, base, ruled WHERE false")
+        for table in ["counted", "base", "ruled"]:
+            session.await_lease(f"SELECT FROM {table} WHERE id = 1")
         session.await_lease()
         assert not session.is_point(statement), statement
 
