@@ -148,10 +148,6 @@ std::int32_t SessionEval::backend_pid() {
 }
 
 std::size_t SessionEval::other_nodes() {
-    // These settings are not sent with plan fragments, so the query must run locally.
-    if (!format_->array_nulls || format_->quotes_all_names ||
-        format_->abbreviations != AbbreviationSet::kDefault || format_->currency_symbol != ' ')
-        return 0;
     const ClusterNode* cluster = session_.storage().cluster();
     return cluster ? cluster->scan_helpers().size() : 0;
 }

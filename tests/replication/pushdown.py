@@ -70,6 +70,23 @@ def test_only_needed_rows_raise_errors(cluster, member, outsider):
     query = "SELECT id FROM sale WHERE price = 999 AND shop = 4 AND 1 / (id - 15999) < 1"
     equal(sales.sql(query + " LIMIT 1"), [(1999,)])
     sales.fails("22012", query)
+    query = "SELECT id FROM sale WHERE price * id = 100 OR price * id = 15999 * 999 AND (note || '&&')::tsquery IS NULL"
+    equal(sales.sql(query + " LIMIT 1"), [(10,)])
+    sales.fails("42601", query)
+
+
+def test_a_cached_plan_follows_the_format_settings(cluster, member, outsider):
+    cursor = outsider.database("sales").connect().cursor()
+    for setting, condition in [
+            ("quote_all_identifiers = on", "quote_ident('s' || shop) <> 's' || shop"),
+            ("array_nulls = off", "(('{NULL,' || id || '}')::text[])[1] IS NOT NULL"),
+            ("timezone_abbreviations = 'India'",
+             "('2020-01-01 10:00:0' || shop || ' IST')::timestamptz < '2020-01-01 06:00+00'")]:
+        cursor.execute(f"DEALLOCATE ALL; PREPARE matches AS SELECT count(*) FROM sale WHERE {condition}")
+        equal(in_transaction(cursor, "EXECUTE matches")[-1], [(0,)])
+        equal(in_transaction(cursor, f"SET LOCAL {setting}", "EXECUTE matches")[-1], [(20000,)])
+        plan = str(in_transaction(cursor, f"SET LOCAL {setting}", "EXPLAIN ANALYZE EXECUTE matches")[-1])
+        assert re.search(r"Node \d: parts=[1-9]", plan), plan
 
 
 def test_serializable_transactions_track_pushed_down_reads(cluster, member, outsider):

@@ -22,16 +22,8 @@ Error invalid_fragment() {
 }
 
 FormatSettings format_of(const OpenFragment& request) {
-    FormatSettings format;
-    format.date_style = request.date_style;
-    format.date_order = request.date_order;
-    format.interval_style = request.interval_style;
-    format.bytea_output = request.bytea_output;
-    format.extra_float_digits = request.extra_float_digits;
-    format.now = request.transaction_time;
-    format.time_zone_name = request.time_zone;
-    format.fixed_offset_seconds = request.seconds_east;
-    if (request.named_zone) {
+    FormatSettings format = request.format.settings;
+    if (request.format.has_named_zone) {
         // Resolve the name as the TimeZone setting does, where UTC and CET are zones, not abbreviations.
         const std::optional<Zone> zone = find_setting_zone(format.time_zone_name);
         if (zone) format.time_zone = zone->named;
@@ -40,10 +32,12 @@ FormatSettings format_of(const OpenFragment& request) {
 }
 
 bool is_valid(const OpenFragment& request) {
-    return request.date_style <= DateStyle::kGerman && request.date_order <= DateOrder::kYmd &&
-           request.interval_style <= IntervalStyle::kIso8601 &&
-           request.bytea_output <= ByteaOutput::kEscape && request.extra_float_digits >= -15 &&
-           request.extra_float_digits <= 3 && request.filter_bytes <= KeyFilter::kMaxBytes;
+    const FormatSettings& format = request.format.settings;
+    return format.date_style <= DateStyle::kGerman && format.date_order <= DateOrder::kYmd &&
+           format.interval_style <= IntervalStyle::kIso8601 &&
+           format.bytea_output <= ByteaOutput::kEscape && format.extra_float_digits >= -15 &&
+           format.extra_float_digits <= 3 && format.abbreviations <= AbbreviationSet::kIndia &&
+           request.filter_bytes <= KeyFilter::kMaxBytes;
 }
 
 /// Visits the plan in pre-order.
@@ -111,7 +105,7 @@ Result<std::shared_ptr<FragmentRun>> FragmentRun::create(RaftNode owner, OpenFra
                                                          FragmentService& service) {
     if (!is_valid(request)) return invalid_fragment();
     std::shared_ptr<FragmentRun> run(new FragmentRun(owner, std::move(request), host, service));
-    if (run->request_.named_zone && !run->format_.time_zone) return invalid_fragment();
+    if (run->request_.format.has_named_zone && !run->format_.time_zone) return invalid_fragment();
     return run;
 }
 

@@ -32,7 +32,7 @@ enum class FragmentRequest : std::uint8_t {
     kSearchVectors = 8,  ///< belongs to no fragment; see vectors/vector_search.h
 };
 
-inline constexpr std::uint8_t kFragmentVersion = 4;
+inline constexpr std::uint8_t kFragmentVersion = 5;
 inline constexpr std::size_t kAnswerBytes = 1 << 20;
 
 /// The work units (scan ranges or join partitions) of one join input whose output rows are stored on `node`.
@@ -46,6 +46,21 @@ struct ExchangeSide {
     std::uint64_t fragment = 0;
     std::vector<ExchangeShare> shares;
     void fields(auto& archive) { archive(fragment, shares); }
+};
+
+/// A session's format settings. The receiver finds `settings.time_zone` by its name.
+struct SentFormat {
+    FormatSettings settings;
+    bool has_named_zone = false;
+    void fields(auto& archive) {
+        // The binding does not compile if a new setting is missing from it.
+        auto& [date_style, date_order, interval_style, bytea_output, float_digits, array_nulls,
+               quotes_names, xml_is_document, xml_is_hex, abbreviations, currency, zone_name, zone,
+               offset, now] = settings;
+        archive(date_style, date_order, interval_style, bytea_output, float_digits, array_nulls,
+                quotes_names, xml_is_document, xml_is_hex, abbreviations, currency, zone_name,
+                has_named_zone, offset, now);
+    }
 };
 
 struct OpenFragment {
@@ -69,22 +84,13 @@ struct OpenFragment {
     std::int64_t temp_file_limit = 0;  ///< in kB; negative: unlimited
     bool measures = false;             ///< collect statistics for EXPLAIN ANALYZE
     // Session state on which shipped expressions can depend.
-    std::int64_t transaction_time = 0;
     std::int64_t statement_time = 0;
-    DateStyle date_style = DateStyle::kIso;
-    DateOrder date_order = DateOrder::kMdy;
-    IntervalStyle interval_style = IntervalStyle::kPostgres;
-    ByteaOutput bytea_output = ByteaOutput::kHex;
-    std::int32_t extra_float_digits = 0;
-    std::string time_zone;
-    std::int32_t seconds_east = 0;  ///< UTC offset, unless `named_zone`
-    bool named_zone = false;
+    SentFormat format;
 
     void fields(auto& archive) {
         archive(fragment, view, database, process_id, plan, row_bound, parameters, shipped, sides,
                 partners, filter_bytes, work_mem, hash_mem, temp_file_limit, measures,
-                transaction_time, statement_time, date_style, date_order, interval_style,
-                bytea_output, extra_float_digits, time_zone, seconds_east, named_zone);
+                statement_time, format);
     }
 };
 

@@ -14,7 +14,7 @@ std::string sample_request() {
     open.fragment = 7;
     open.plan = "a plan";
     open.shipped = {"rows", "of a join"};
-    open.time_zone = "Europe/Berlin";
+    open.format.settings.time_zone_name = "Europe/Berlin";
     return encode_fragment_request(open);
 }
 
@@ -32,7 +32,7 @@ TEST_CASE("A fragment's request arrives as it was, or not at all") {
         if (size < bytes.size()) continue;
         CHECK(open.fragment == 7);
         CHECK(open.shipped == std::vector<std::string>{"rows", "of a join"});
-        CHECK(open.time_zone == "Europe/Berlin");
+        CHECK(open.format.settings.time_zone_name == "Europe/Berlin");
     }
 }
 

@@ -56,16 +56,8 @@ EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context) {
     request.hash_mem = context.settings.hash_mem_bytes;
     request.temp_file_limit = context.temp.limit();
     request.measures = context.worker.statistics != nullptr;
-    request.transaction_time = context.eval.transaction_time();
     request.statement_time = context.eval.statement_time();
-    request.date_style = format.date_style;
-    request.date_order = format.date_order;
-    request.interval_style = format.interval_style;
-    request.bytea_output = format.bytea_output;
-    request.extra_float_digits = format.extra_float_digits;
-    request.time_zone = format.time_zone_name;
-    request.seconds_east = format.fixed_offset_seconds;
-    request.named_zone = format.time_zone != nullptr;
+    request.format = {format, format.time_zone != nullptr};
     EncodedFragment order{std::move(request), fragment.types};
     if (fragment.kind == PlanKind::kAggregate)
         order.types = partial_types(static_cast<const PhysicalAggregate&>(fragment));

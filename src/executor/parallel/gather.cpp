@@ -1,10 +1,15 @@
-#include "executor/expression/batch_sizer.h"
 #include "executor/operators/operators.h"
 #include "executor/parallel/pipeline.h"
 #include "executor/spill/row_spool.h"
 
 namespace aerolith {
 namespace {
+
+/// Returns whether the error is a conflict or a cancellation, which no row has caused.
+bool ends_statement(const Error& error) {
+    const std::string_view code = sqlstate_code(error.state());
+    return code.starts_with("40") || code.starts_with("57");
+}
 
 class GatherOperator final : public Operator {
   public:
@@ -52,7 +57,7 @@ class GatherOperator final : public Operator {
         }
         Status status = pipeline.run(ahead, [](std::size_t) -> Result<bool> { return true; });
         // The target may not need the row that has failed.
-        if (!status.ok() && BatchSizer::is_data_exception(status.error())) return false;
+        if (!status.ok() && !ends_statement(status.error())) return false;
         TRY(std::move(status));
         for (std::size_t part = 0; part < rows.size() && TRY(push(part));) ++part;
         return true;
