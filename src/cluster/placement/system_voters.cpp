@@ -87,14 +87,15 @@ std::optional<MemberChange> next_voter_change(const RaftConfiguration& present, 
     for (const RaftNode id : chosen) {
         if (!is_voter(present, id)) return MemberChange{Kind::kPromote, id};
     }
-    if (const RaftNode leaving = surplus_voter(present, nodes, chosen, 0))
-        return MemberChange{Kind::kDemote, leaving};
     // A new node joins by promotion, which waits for it to catch up. So every standby has had the whole state.
     for (const auto& [id, node] : nodes) {
         if (find_member(present, id)->role == RaftRole::kSpare && node.is_connected &&
             !node.is_leaving)
             return MemberChange{Kind::kPromote, id};
     }
+    // The core refuses this step while it would leave too few voters, so it must not precede a new node's.
+    if (const RaftNode leaving = surplus_voter(present, nodes, chosen, 0))
+        return MemberChange{Kind::kDemote, leaving};
     for (const RaftMember& member : present) {
         if (!nodes.contains(member.id) && may_go(member.id))
             return MemberChange{Kind::kRemove, member.id};

@@ -45,6 +45,14 @@ struct VoterScenario {
 };
 
 TEST_SUITE("system voters") {
+    TEST_CASE("a new node joins before a leaving voter is demoted") {
+        VoterScenario group(3, 1);
+        group.nodes[2].is_leaving = true;
+        group.nodes[4].is_connected = false;
+        group.nodes[5];
+        CHECK(group.settle() == "a5+5-2");
+    }
+
     TEST_CASE("small and byzantine clusters have no standbys") {
         CHECK(!uses_standbys(ReplicationMode::kCrash, 5, VoterScenario(5, 0).present));
         CHECK(!uses_standbys(ReplicationMode::kByzantine, 7, VoterScenario(5, 2).present));
