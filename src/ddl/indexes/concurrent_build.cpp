@@ -233,12 +233,9 @@ class ConcurrentBuild {
             std::vector<IndexedRow> held;
             for (std::size_t row = 0; row < rows.size; ++row)
                 if (locked.contains(row_keys[row])) held.push_back({rows, row, row_keys[row]});
-            writer.prepare_missing(held);
-            for (const IndexedRow& row : held) {
-                Result<bool> added = writer.add_missing(row, policy);
-                if (!added.ok()) return as_index_build_error(added.take_error(), *table_, context_);
-                if (!*added) progress_.busy.emplace_back(row.key);
-            }
+            auto busy = writer.add_missing(held, policy);
+            if (!busy.ok()) return as_index_build_error(busy.take_error(), *table_, context_);
+            progress_.busy.insert(progress_.busy.end(), busy->begin(), busy->end());
             return {};
         };
         return scan_rows(table_, {keys.front(), keys.back() + '\0'}, context_, add);

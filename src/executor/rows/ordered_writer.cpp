@@ -146,29 +146,35 @@ Status OrderedWriter::change(const IndexedRow* before, const IndexedRow* after) 
 }
 
 // While a row is locked, no other transaction adds or removes its entry.
-void OrderedWriter::prepare_missing(std::span<const IndexedRow> rows) {
+Result<std::vector<std::string_view>> OrderedWriter::add_missing(std::span<const IndexedRow> rows,
+                                                                 WaitPolicy policy) {
+    std::vector<Entry> entries;
+    for (const IndexedRow& row : rows) entries.push_back(TRY(entry_of(&row)));
+    prepare_missing(entries);
+    std::vector<std::string_view> busy;
+    for (std::size_t i = 0; i < rows.size(); ++i)
+        if (!TRY(add_if_missing(entries[i], rows[i], policy))) busy.push_back(rows[i].key);
+    return busy;
+}
+
+void OrderedWriter::prepare_missing(std::span<const Entry> entries) {
     Transaction& transaction = table_.context.transaction;
     if (!transaction.locks_are_remote()) return;
-    std::vector<Entry> entries;
-    for (const IndexedRow& row : rows) {
-        Result<Entry> entry = entry_of(&row);
-        if (!entry.ok()) break;  // add_missing() raises the error
-        if (!entry->key.empty()) entries.push_back(std::move(*entry));
-    }
     std::vector<std::string_view> keys;
-    for (const Entry& entry : entries) keys.push_back(entry.key);
+    for (const Entry& entry : entries)
+        if (!entry.key.empty()) keys.push_back(entry.key);
     prepared_ = transaction.prefetch_latest(keys);
     std::vector<std::string> absent;
-    for (Entry& entry : entries) {
-        if (!entry.unique) continue;
+    for (const Entry& entry : entries) {
+        if (entry.key.empty() || !entry.unique) continue;
         const Result<LatestVersion> latest = transaction.latest(entry.key, buffer_, prepared_);
-        if (latest.ok() && !latest->exists()) absent.push_back(std::move(entry.key));
+        if (latest.ok() && !latest->exists()) absent.push_back(entry.key);
     }
     prelock_absent_keys(absent, {}, transaction);
 }
 
-Result<bool> OrderedWriter::add_missing(const IndexedRow& row, WaitPolicy policy) {
-    const Entry entry = TRY(entry_of(&row));
+Result<bool> OrderedWriter::add_if_missing(const Entry& entry, const IndexedRow& row,
+                                           WaitPolicy policy) {
     if (entry.key.empty() || TRY(is_stored(entry, row.key))) return true;
     if (entry.unique && TRY(table_.context.transaction.lock_row(
                             entry.key, RowLockMode::kUpdate, policy)) == LockOutcome::kNotAvailable)

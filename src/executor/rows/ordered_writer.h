@@ -13,12 +13,10 @@ class OrderedWriter final : public IndexWriter {
     OrderedWriter(const IndexedTable& table, const IndexDescriptor& index);
 
     Status change(const IndexedRow* before, const IndexedRow* after) override;
-    /// Performs in batches the reads and locks that add_missing() needs for `rows`, if they would be round trips.
-    /// REQUIRES: the rows are locked.
-    void prepare_missing(std::span<const IndexedRow> rows);
-    /// Adds the row's entry if it has none yet, for CREATE INDEX CONCURRENTLY. Returns false if another transaction is
-    /// writing the same key and `policy` forbids waiting. REQUIRES: the row is locked.
-    Result<bool> add_missing(const IndexedRow& row, WaitPolicy policy);
+    /// Adds the entries of those rows that have none yet, for CREATE INDEX CONCURRENTLY. Returns the keys of the rows
+    /// whose index key another transaction is writing, if `policy` forbids waiting. REQUIRES: the rows are locked.
+    Result<std::vector<std::string_view>> add_missing(std::span<const IndexedRow> rows,
+                                                      WaitPolicy policy);
     /// Returns the unique or exclusion violation error for a row whose key already exists.
     Error duplicate(const IndexedRow& row, const std::vector<Value>& computed) const;
 
@@ -38,6 +36,9 @@ class OrderedWriter final : public IndexWriter {
     Result<bool> is_stored(const Entry& entry, std::string_view row_key);
     Result<Entry> stored_entry(Entry computed, const IndexedRow& row);
     Status add(const Entry& entry, const IndexedRow& row);
+    /// Performs in batches the reads and locks that add_if_missing() needs, if they would be round trips.
+    void prepare_missing(std::span<const Entry> entries);
+    Result<bool> add_if_missing(const Entry& entry, const IndexedRow& row, WaitPolicy policy);
     Status claim_opaque_key(const Entry& entry, const IndexedRow& row);
 
     const IndexedTable table_;
@@ -45,7 +46,7 @@ class OrderedWriter final : public IndexWriter {
     UniqueKeyChecker claims_;
     std::unique_ptr<OpaqueKeyChecker> opaque_keys_;
     RowBuffer buffer_;
-    PrefetchedVersions prepared_;  // the entries of the rows of prepare_missing()
+    PrefetchedVersions prepared_;  // the entries of prepare_missing()
     StaleEntries stale_;
     // Whether may_change_result() holds for the index's key expressions and for its predicate.
     bool key_may_change_ = false, predicate_may_change_ = false;
