@@ -91,6 +91,8 @@ class PeerHandlerForTest final : public PeerHandler {
         std::lock_guard lock(mutex_);
         return messages_;
     }
+    /// Blocks the network thread at its next message, until the result is destroyed.
+    std::unique_lock<std::mutex> stop_receiving() { return std::unique_lock(mutex_); }
 
     std::atomic<int> waiting{0};
     std::atomic<int> cancelled{0};

@@ -205,16 +205,15 @@ TEST_SUITE("peer network") {
         options.outbox_bytes = 100'000;
         PeerForTest one(options, cluster.book()), two(cluster, 2);
         REQUIRE(eventually([&] { return one.network.connected(2); }));
-        std::string big(10'000'000, 'x');
-        one.network.send(2, PeerService::kLeader, big);  // alone: taken
-        one.network.send(2, PeerService::kLeader, big);  // dropped unless the first has left
-        bool refused = false;
-        for (int i = 0; i < 50 && !refused; ++i) {
-            one.network.send(2, PeerService::kLeader, big);
-            auto answer = one.call(2, big);
-            refused = !answer.ok() && answer.error().state() == SqlState::kInsufficientResources;
+        const std::string big(10'000'000, 'x');
+        {
+            const auto stopped = two.handler.stop_receiving();
+            CHECK(eventually([&] {
+                one.network.send(2, PeerService::kLeader, big);
+                auto answer = one.call(2, big, Deadline::after(std::chrono::milliseconds(10)));
+                return !answer.ok() && answer.error().state() == SqlState::kInsufficientResources;
+            }));
         }
-        CHECK(refused);
         CHECK(eventually([&] { return one.call(2, "a").ok(); }));
     }
 
