@@ -134,7 +134,7 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
         .add_option(
             "--shard-writes", options.shard_writes,
             "Rows and index entries written per second above which a shard is split in a "
-            "cluster; 0 disables splitting by load (default: 5000 with commit groups, otherwise 0)")
+            "cluster; 0 disables splitting by load (default: 5000)")
         ->check(CLI::NonNegativeNumber);
     command
         .add_option("--digest-interval", options.digest_seconds,
@@ -149,11 +149,10 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
     command
         .add_option(
             "--commit-groups", configured_commit_groups,
-            "Minimum number of commit groups, which commit rows in parallel. A value above 0 "
-            "activates them for the whole cluster, permanently (default: 0, which activates them "
-            "at six nodes, or when a table's replicas or placement needs them)")
+            "Minimum number of commit groups, which commit rows in parallel. The cluster keeps the "
+            "highest value that any of its leaders has had (default: 1)")
         ->envname("AEROLITH_COMMIT_GROUPS")
-        ->check(CLI::Range(0, 16384));
+        ->check(CLI::Range(1, 16384));
     // Test-only options, hidden from the help.
     command.add_flag("--failpoints")->group("");
     command.add_option("--timeout-scale", failure_timeout_scale)

@@ -490,9 +490,9 @@ void Instance::cancel(std::int32_t process_id, std::int32_t cancel_key) {
 std::uint64_t Instance::step_down() {
     ClusterNode* cluster = parts_->storage->cluster();
     if (!cluster) return 0;
-    if (CommitGroups* groups = cluster->transactions().groups()) groups->announce_shutdown();
+    cluster->transactions().groups().announce_shutdown();
     const RaftNode successor = cluster->administration().step_down();
-    if (CommitGroups* groups = cluster->transactions().groups()) groups->await_lock_inheritance();
+    cluster->transactions().groups().await_lock_inheritance();
     return successor;
 }
 

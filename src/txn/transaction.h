@@ -405,13 +405,8 @@ class Transaction {
     /// locks.
     Status before_row_locks();
     Status ensure_writable();
-    /// REQUIRES: the cluster has commit groups.
+    /// REQUIRES: this node is in a cluster.
     GroupLocks& group_locks();
-    /// Returns whether the key's row lock is needed in the system group. Check whether a commit group needs it too only
-    /// after acquiring that lock, because the groups may have been activated meanwhile.
-    bool needs_system_lock(std::string_view key) const;
-    /// Makes the commits of earlier holders visible, after acquiring the system group's lock on a row of a commit group.
-    Status await_earlier_holders();
     /// Returns the snapshot for begin_point_statement(), or nullopt if the oracle has to supply one.
     Result<std::optional<Timestamp>> point_snapshot(std::string_view key,
                                                     std::optional<RowLockMode> lock);

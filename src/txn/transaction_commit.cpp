@@ -157,11 +157,10 @@ Status Transaction::propose_writes(const CommitOptions& options) {
                                             session_.cancel_));
         request.conditions = &*conditions;
     }
-    CommitGroups* cluster = manager_.options_.cluster;
-    if (!cluster) return manager_.commits_.commit(session_.locks_, std::move(request));
-    return coordinate_commit(*cluster, group_locks(), session_.locks_, std::move(request), [this] {
-        return !basis_ && changes_catalog() ? recall_catalog_leases() : Status();
-    });
+    CommitGroups* groups = manager_.rows_.groups();
+    if (!groups) return manager_.commits_.commit(session_.locks_, std::move(request));
+    if (!basis_ && changes_catalog()) TRY(recall_catalog_leases());
+    return coordinate_commit(*groups, group_locks(), session_.locks_, std::move(request));
 }
 
 }  // namespace aerolith

@@ -33,19 +33,9 @@ Status commit_barrier(CommitConditions conditions, LockManager& locks, CommitMan
 
 GroupLocks& Transaction::group_locks() {
     if (!group_locks_)
-        group_locks_ = std::make_unique<GroupLocks>(*manager_.options_.cluster, session_.locks_,
+        group_locks_ = std::make_unique<GroupLocks>(*manager_.rows_.groups(), session_.locks_,
                                                     session_.cancel_);
     return *group_locks_;
-}
-
-bool Transaction::needs_system_lock(std::string_view key) const {
-    return !manager_.rows_.is_in_group(key) ||
-           manager_.rows_.groups()->activation().is_in_transition();
-}
-
-Status Transaction::await_earlier_holders() {
-    TRY(manager_.commits_.snapshot(session_.cancel_));
-    return {};
 }
 
 // Locks spill only here, so the lock that a writer has just taken is still in memory when put() looks for it.
@@ -70,19 +60,12 @@ Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode
         if (outcome == LockOutcome::kNotAvailable) return read_restart();
         return outcome;
     }
-    if (!needs_system_lock(key))
+    if (manager_.rows_.is_in_group(key))
         return noted(
             TRY(group_locks().acquire({std::string(key), mode, {}}, policy, history_needed())));
-    const LockOutcome outcome =
+    return noted(
         TRY(manager_.locks_.acquire(session_.locks_, LockManager::row_tag(key),
-                                    static_cast<std::uint8_t>(mode), policy, session_.cancel_));
-    if (!manager_.rows_.is_in_group(key) || outcome == LockOutcome::kNotAvailable ||
-        group_locks().holds(key, mode))
-        return noted(outcome);
-    TRY(await_earlier_holders());
-    const LockOutcome in_group =
-        TRY(group_locks().acquire({std::string(key), mode, {}}, policy, history_needed()));
-    return noted(in_group == LockOutcome::kAcquired ? outcome : in_group);
+                                    static_cast<std::uint8_t>(mode), policy, session_.cancel_)));
 }
 
 // The caller looks at the row after this, so it sees the noted version or a later one. With a later
@@ -114,7 +97,7 @@ bool Transaction::has_commit_groups() const {
 
 void Transaction::lock_if_unchanged(const Snapshot& snapshot,
                                     std::span<const std::string_view> keys, RowLockMode mode) {
-    if (basis_ || keys.empty() || needs_system_lock(keys.front()) || !before_row_locks().ok())
+    if (basis_ || keys.empty() || !manager_.rows_.is_in_group(keys.front()) || !before_row_locks().ok())
         return;
     // begin_point_statement() has tried already.
     if (point_row_.at == snapshot.timestamp && point_row_.key == keys.front()) return;
@@ -126,14 +109,12 @@ void Transaction::lock_if_unchanged(const Snapshot& snapshot,
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
     if (!before_row_locks().ok() || rows.empty()) return 0;
-    if (needs_system_lock(rows.front().key)) {
+    if (!manager_.rows_.is_in_group(rows.front().key)) {
         std::vector<LockManager::Wanted> locks;
         locks.reserve(rows.size());
         for (const RowToLock& row : rows)
             locks.push_back({LockManager::row_tag(row.key), static_cast<std::uint8_t>(row.mode)});
-        rows = rows.first(manager_.locks_.lock_ahead(session_.locks_, locks, session_.cancel_));
-        if (!has_commit_groups()) return rows.size();
-        if (!await_earlier_holders().ok()) return 0;
+        return manager_.locks_.lock_ahead(session_.locks_, locks, session_.cancel_);
     }
     std::vector<KeyLock> wanted;
     for (const RowToLock& row : rows) {
@@ -167,13 +148,11 @@ void Transaction::cache_locked_rows(std::span<const RowToLock> rows) {
 bool Transaction::claim_rows(std::span<const std::string_view> keys) {
     if (!before_row_locks().ok()) return false;
     if (keys.empty()) return true;
-    if (needs_system_lock(keys.front())) {
+    if (!manager_.rows_.is_in_group(keys.front())) {
         std::vector<LockTag> tags;
         tags.reserve(keys.size());
         for (std::string_view key : keys) tags.push_back(LockManager::row_tag(key));
-        if (!manager_.locks_.claim_rows(session_.locks_, tags)) return false;
-        if (!manager_.rows_.is_in_group(keys.front())) return true;
-        if (!await_earlier_holders().ok()) return false;
+        return manager_.locks_.claim_rows(session_.locks_, tags);
     }
     std::vector<KeyLock> wanted;
     for (const std::string_view key : keys)

@@ -31,8 +31,6 @@ struct TransactionManagerOptions {
     /// Locates rows that are stored on other nodes. If nullptr, this node always has all rows. Must outlive the
     /// manager.
     const RowSources* rows = nullptr;
-    /// Coordinates the commits of a cluster of any size; nullptr in single-node mode. Must outlive the manager.
-    CommitGroups* cluster = nullptr;
     /// Returns the oldest timestamp at which other nodes may still read from this node. May be empty.
     std::function<Timestamp()> needed_elsewhere;
     /// Rejects commits when the disk is full. If nullptr, free space is not checked. Must outlive the manager.

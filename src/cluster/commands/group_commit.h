@@ -37,7 +37,8 @@ struct GroupCommit {
 
 /// Returns the log index whose effects must be in the store before the entry is applied, or 0; see LoggedWrites.
 std::uint64_t required_applied_index(std::string_view entry);
-/// Returns the number of commit groups that the cluster has created; usually 0.
+/// Returns the number of commit groups that the cluster has created; 0 on a standalone node, and before a
+/// new cluster has its first leader.
 Result<std::uint32_t> stored_commit_groups(MvccStore& store);
 
 }  // namespace aerolith

@@ -7,7 +7,6 @@
 namespace aerolith {
 
 /// Changes the commit groups, the rules of indexes and the shard map in one step. Body: the fields in order.
-/// The first entry with a directory activates commit groups.
 struct SetGroupPlacement {
     static constexpr CommandKind kId = CommandKind::kSetGroupPlacement;
     struct Rule {

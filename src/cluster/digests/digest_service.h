@@ -44,8 +44,6 @@ struct DigestGroups {
     /// Returns `nullopt` unless one local replica has the span's rows as of the timestamp. They have stayed in the store
     /// between two calls with the same result.
     std::function<std::optional<std::uint64_t>(const KeySpan&, Timestamp)> local_version;
-    /// Returns whether this node has applied the activation of the groups. The other functions require that.
-    std::function<bool()> are_active;
 };
 
 /// Detects diverging replicas. Computes and signs digests of this node's rows for each TakeDigests entry, submits them
@@ -89,7 +87,7 @@ class DigestService final : public PeerHandler {
     // --- Commit groups
     /// REQUIRES: no entry has been applied, and start() has not been called.
     void set_groups(DigestGroups groups);
-    bool has_groups() const { return groups_ && groups_->are_active(); }
+    bool has_groups() const { return groups_.has_value(); }
     /// Starts to hash the local rows as of the round's timestamp. Returns nullptr if those versions may be gone.
     Result<std::unique_ptr<DigestScan>> scan_with_groups(RaftIndex round, CancelToken& cancel);
     /// Returns false while the round lacks answers to compare this node's commit groups with.

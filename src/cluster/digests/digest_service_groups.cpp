@@ -48,7 +48,6 @@ Result<std::unique_ptr<DigestScan>> DigestService::scan_with_groups(RaftIndex ro
         !TRY(store_.get_state(state_names::digest_plan(round), bytes)))
         return scan;
     const DigestPlan plan = TRY(decode_plan(bytes));
-    if (bytes.size() == encode_plan(plan).size()) return scan;  // planned before the activation
     const Timestamp at{TRY(
         ByteReader(std::string_view(bytes).substr(encode_plan(plan).size())).get<std::uint64_t>())};
     // The node answers only the rounds that were planned after its start.

@@ -149,7 +149,7 @@ Status ReplicaGroups::go_on() {
     {
         std::lock_guard creating(create_mutex_);
         if (stopping_) return {};
-        // The snapshot can include the activation of commit groups, which must take effect before its commits do.
+        // The snapshot can include new commit groups, which must be known before its commits are visible.
         TRY(refresh_map());
         if (std::exchange(without_state_, false)) TRY(begin(*system_));
     }

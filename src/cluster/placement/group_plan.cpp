@@ -10,11 +10,11 @@ namespace {
 class GroupPlanner {
   public:
     GroupPlanner(GroupDirectory& directory, const PlacementMembers& nodes,
-                 std::size_t default_copies)
+                 ReplicationMode mode)
         : directory_(directory),
           groups_(directory.groups),
           nodes_(nodes),
-          default_copies_(default_copies) {}
+          is_byzantine_(mode == ReplicationMode::kByzantine) {}
 
     void drain_surplus(const std::set<ReplicaPolicy>& policies) {
         for (GroupSpec& group : groups_)
@@ -141,8 +141,10 @@ class GroupPlanner {
         });
     }
 
+    // In byzantine mode, a smaller group adds no throughput, and can tolerate fewer faults than the whole cluster.
     bool uses_all_nodes(const ReplicaPolicy& policy) const {
-        return policy == ReplicaPolicy() && nodes_.all.size() < 2 * kDefaultCopies;
+        return policy == ReplicaPolicy() && (nodes_.all.size() < 2 * kDefaultCopies ||
+                                             (is_byzantine_ && directory_.min_groups <= 1));
     }
     std::set<RaftNode> matching(const ReplicaPolicy& policy) const {
         return nodes_for_policy(policy, nodes_.all, nodes_.labels);
@@ -247,7 +249,8 @@ class GroupPlanner {
     const GroupDirectory& directory_;
     std::vector<GroupSpec>& groups_;
     const PlacementMembers& nodes_;
-    const std::size_t default_copies_;
+    const bool is_byzantine_;
+    const std::size_t default_copies_ = is_byzantine_ ? kByzantineCopies : kDefaultCopies;
 };
 
 }  // namespace
@@ -265,11 +268,11 @@ std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNo
 }
 
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
-                           const PlacementMembers& nodes, std::size_t default_copies) {
+                           const PlacementMembers& nodes, ReplicationMode mode) {
     policies.emplace();
     PlacementMembers staying = nodes;
     for (const RaftNode node : nodes.leaving) staying.all.erase(node);
-    GroupPlanner planner(directory, staying, default_copies);
+    GroupPlanner planner(directory, staying, mode);
     planner.drain_surplus(policies);
     for (const ReplicaPolicy& policy : policies) planner.grow_pool(policy);
     planner.choose_members();

@@ -2,6 +2,7 @@
 
 #include "cluster/placement/placement_members.h"
 #include "cluster/shards/group_directory.h"
+#include "cluster/signing/replication_mode.h"
 
 namespace aerolith {
 
@@ -15,12 +16,13 @@ inline constexpr std::size_t kDefaultCopies = 3, kByzantineCopies = 4;
 /// Returns `directory` with the groups and members that suit the nodes, changing as little as possible.
 ///
 /// The default policy and each of `policies` get enough active groups to use all of their nodes; other groups drain.
-/// The default is a copy on every node up to five nodes, and `default_copies` from six on. The members of a group are in
-/// different regions, and then zones, and all nodes have about the same number of groups. A policy gets no new group
-/// if no eligible node has its labels, or if there are too many groups. A group that is down keeps its members.
+/// The default is a copy on every node up to five nodes, and kDefaultCopies from six on. Byzantine mode goes over to
+/// kByzantineCopies only if GroupDirectory::min_groups exceeds 1. The members of a group are in different regions, and
+/// then zones, and all nodes have about the same number of groups. A policy gets no new group if no eligible node has its
+/// labels, or if there are too many groups. A group that is down keeps its members.
 GroupDirectory plan_groups(GroupDirectory directory, std::set<ReplicaPolicy> policies,
                            const PlacementMembers& nodes,
-                           std::size_t default_copies = kDefaultCopies);
+                           ReplicationMode mode = ReplicationMode::kCrash);
 
 /// Returns the nodes of `among` that have the labels of the policy.
 std::set<RaftNode> nodes_for_policy(const ReplicaPolicy& policy, std::set<RaftNode> among,

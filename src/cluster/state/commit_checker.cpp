@@ -32,7 +32,7 @@ bool conflicts(const TableLockCondition& lock, const CommitChecker::LastHolders&
     return false;
 }
 
-/// Returns the keys that belong to commit groups. A faulty leader can log a commit that has missed their activation.
+/// Returns the keys that belong to commit groups. A faulty leader can log a commit that writes them here.
 Result<std::optional<KeySpan>> keys_outside_system_group(MvccStore& store) {
     return TRY(stored_commit_groups(store)) > 0 ? std::optional(data_keys()) : std::nullopt;
 }

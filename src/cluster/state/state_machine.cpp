@@ -15,7 +15,7 @@ namespace aerolith {
 
 namespace {
 
-/// Later entries depend on whether commit groups are active, and on read_newest_purge().
+/// Later entries depend on the placement of commit groups, and on read_newest_purge().
 bool is_read_by_later_entries(std::string_view entry) {
     if (entry.size() < sizeof(CommandKind)) return false;
     const auto kind = load_little<CommandKind>(entry.data());

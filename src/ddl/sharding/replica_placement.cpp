@@ -137,12 +137,6 @@ Status move_rows(const Shard& shard, std::uint64_t from, std::uint64_t to,
     TRY(cluster.membership().check_known(from));
     TRY(cluster.membership().check_known(to));
     const KeySpan span = rows_of(shard);
-    if (!cluster.transactions().groups())
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot move a replica of shard {} from node {}", shard.id.value, from)
-            .detail("The shard is replicated to every node, or that node has no replica of it.")
-            .hint(
-                "Use ALTER TABLE ... SET (replicas = n) to set the replication factor of a table.");
     PlacementChange order;
     order.kind = PlacementChange::Kind::kMove;
     order.spans = {{span.start, span.end}};

@@ -36,9 +36,8 @@ void write_shard_map(Instance::Parts& node, JsonWriter& json) {
     ClusterNode* cluster = node.storage->cluster();
     if (!cluster) return;
     const auto shards = node.storage->shard_map().shards();
-    CommitGroups* groups = cluster->transactions().groups();
     const Result<std::vector<SliceReplicas>> placed =
-        groups ? list_slice_replicas(*groups) : std::vector<SliceReplicas>();
+        list_slice_replicas(cluster->transactions().groups());
     if (!placed.ok()) return;
     std::set<std::string_view> starts;
     for (const Shard& shard : *shards)

@@ -41,7 +41,7 @@ Status produce_group_health(SystemViewContext& context, const VirtualTable::Emit
 
 /// Returns the groups that `keys` are assigned to, and those that have yet to hand some of them over.
 static std::set<std::uint64_t> groups_of_keys(const KeySpan& keys, const std::vector<Shard>& shards,
-                                              const ClusterHealth& health, CommitGroups* groups) {
+                                              const ClusterHealth& health, CommitGroups& groups) {
     std::set<std::uint64_t> ids;
     for (std::size_t i = shard_at(shards, keys.start);
          i < shards.size() && shards[i].start < keys.end; ++i) {
@@ -50,10 +50,10 @@ static std::set<std::uint64_t> groups_of_keys(const KeySpan& keys, const std::ve
         ids.insert(shard.group);
         // A node that has restarted cannot ask a group that is down for its keys.
         const GroupHealth* assigned = health.find(shard.group);
-        if (!groups || !assigned || assigned->is_down()) continue;
+        if (!assigned || assigned->is_down()) continue;
         const KeySpan common{std::max(keys.start, shard.start),
                              std::min(keys.end, rows_of(shard).end)};
-        for (const GroupRoutes::Piece& piece : groups->routes().pieces(common))
+        for (const GroupRoutes::Piece& piece : groups.routes().pieces(common))
             ids.insert(piece.group);
     }
     return ids;

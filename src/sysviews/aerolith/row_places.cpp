@@ -21,11 +21,10 @@ static std::vector<KeySpan> spans_of_relations(const KeySpan& keys,
 /// Lists the key ranges that are not replicated to every node, with one row for each node that stores a range.
 Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& emit) {
     ClusterNode* cluster = context.session.storage().cluster();
-    CommitGroups* groups = cluster ? cluster->transactions().groups() : nullptr;
-    if (!groups) return {};
+    if (!cluster) return {};
     RowBuilder row("aerolith", "row_places", emit);
     const ShownKeys keys(context.session);
-    const std::vector<SliceReplicas> ranges = TRY(list_slice_replicas(*groups));
+    const std::vector<SliceReplicas> ranges = TRY(list_slice_replicas(cluster->transactions().groups()));
     const std::map<std::string, Oid> relations = relations_by_prefix(context.session.catalog());
     for (const SliceReplicas& range : ranges) {
         for (const KeySpan& span :

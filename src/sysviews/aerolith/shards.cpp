@@ -42,9 +42,8 @@ Status produce_shards(SystemViewContext& context, const VirtualTable::Emit& emit
         if (table->overflow != 0) toast_tables[index_prefix(table->overflow)] = table->overflow;
     const auto shards = storage.shard_map().shards();
     std::map<ShardId, std::uint64_t> sizes;
-    if (CommitGroups* groups =
-            storage.cluster() ? storage.cluster()->transactions().groups() : nullptr)
-        sizes = measure_remote_shards(*shards, *groups);
+    if (ClusterNode* cluster = storage.cluster())
+        sizes = measure_remote_shards(*shards, cluster->transactions().groups());
     for (const Shard& shard : *shards) {
         if (has_no_keys(shard)) continue;
         row.set("shard_id", shard.id.value).set("consensus_group", shard.group);

@@ -39,8 +39,6 @@ struct CommitRequest {
     bool quiet = false;
     /// If true, the calling thread is otherwise idle and may write and sync the log itself.
     bool lends_thread = false;
-    /// True if the gateway knows of no commit groups. If they are active, the commit fails with commit_needs_groups().
-    bool bypasses_groups = false;
     /// The read set of a serializable transaction, after ReadSpans::settle(); otherwise nullptr.
     const ReadSpans* read_spans = nullptr;
     Timestamp snapshot;

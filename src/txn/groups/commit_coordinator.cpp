@@ -5,7 +5,6 @@
 #include "txn/groups/byzantine/checked_attempt.h"
 #include "txn/groups/lost_participants.h"
 #include "txn/groups/write_splitter.h"
-#include "txn/leader/activation_gate.h"
 #include "txn/prepared/prepared_transaction.h"
 
 namespace aerolith {
@@ -23,34 +22,17 @@ class CommitCoordinator {
           request_(std::move(request)),
           cancel_(*request_.cancel) {}
 
-    Status run(const std::function<Status()>& recall_leases) {
-        for (;;) {
-            TRY(find_participants(recall_leases));
-            if (!open_.empty()) return commit_by_votes();
-            // The vote of the system group is an ordinary commit, which suffices if there is no other participant.
-            if (!prepared_in_.empty()) record_prepared_groups();
-            CommitManager& system = host_.system_commits();
-            if (!request_.bypasses_groups) return system.commit(owner_, std::move(request_));
-            Status outcome = system.commit(owner_, request_);
-            if (outcome.ok() || !has_missed_activation(outcome.error())) return outcome;
-        }
+    Status run() {
+        if (!request_.ends_prepared.empty()) TRY(find_prepared_groups());
+        if (host_.byzantine) reads_ = take_group_reads(*request_.conditions);
+        TRY(split());
+        if (!open_.empty()) return commit_by_votes();
+        // The vote of the system group is an ordinary commit, which suffices if there is no other participant.
+        if (!prepared_in_.empty()) record_prepared_groups();
+        return host_.system_commits().commit(owner_, std::move(request_));
     }
 
   private:
-    Status find_participants(const std::function<Status()>& recall_leases) {
-        request_.bypasses_groups = !host_.locks.groups();
-        if (request_.bypasses_groups) return {};
-        TRY(groups_.activation().protect_commit(owner_, cancel_));
-        TRY(recall_leases());
-        if (!request_.ends_prepared.empty()) TRY(find_prepared_groups());
-        if (host_.byzantine) reads_ = take_group_reads(*request_.conditions);
-        return split();
-    }
-
-    bool has_missed_activation(const Error& failure) const {
-        return host_.locks.groups() && failure.message() == commit_needs_groups().message();
-    }
-
     Status commit_by_votes() {
         Status outcome = attempt_until_routed();
         if (outcome.ok() || !refused_ || host_.disabled == GroupGuard::kConfirmedAbort ||
@@ -415,8 +397,8 @@ class CommitCoordinator {
 }  // namespace
 
 Status coordinate_commit(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
-                         CommitRequest request, const std::function<Status()>& recall_leases) {
-    return CommitCoordinator(groups, locks, owner, std::move(request)).run(recall_leases);
+                         CommitRequest request) {
+    return CommitCoordinator(groups, locks, owner, std::move(request)).run();
 }
 
 }  // namespace aerolith

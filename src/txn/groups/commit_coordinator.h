@@ -4,10 +4,9 @@
 
 namespace aerolith {
 
-/// Commits a transaction in the groups whose keys it has written or locked. Until commit groups are activated, all keys
-/// are in the system group. Once they are, `recall_leases` is called before any group votes. Fails like
-/// CommitManager::commit(), and with 54000 if a single row is too large.
+/// Commits a transaction in the groups whose keys it has written or locked. Fails like CommitManager::commit(), and with
+/// 54000 if a single row is too large.
 Status coordinate_commit(CommitGroups& groups, GroupLocks& locks, LockOwner& owner,
-                         CommitRequest request, const std::function<Status()>& recall_leases);
+                         CommitRequest request);
 
 }  // namespace aerolith

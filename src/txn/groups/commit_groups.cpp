@@ -31,13 +31,14 @@ static Result<std::string> serve_group_request(GroupLeader& leader, std::string_
     return encode_group_fields(TRY(leader.serve(request, cancel)));
 }
 
-CommitGroups::CommitGroups(CommitGroupsHost host, std::uint32_t requested,
-                           GroupActivation::Publish publish)
+CommitGroups::CommitGroups(CommitGroupsHost host)
     : host_(std::move(host)),
       client_(host_.find, host_.network, *this, host_.system),
       rows_(*this, host_.byzantine ? &member_reads_ : nullptr),
-      next_number_(host_.runtime.random.next()),
-      activation_(*this, requested, std::move(publish)) {}
+      next_number_(host_.runtime.random.next()) {
+    host_.store.expect_unordered_commits();
+    host_.locks.set_groups(*this);
+}
 
 // Each task can block on another node, and must not delay the others.
 void CommitGroups::start() {
@@ -352,7 +353,6 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
         if (auto reply = serve_in_byzantine_mode(kind, group, reader.rest(), cancel))
             return std::move(*reply);
     }
-    if (kind == GroupMessage::kIsReady) return encode_group_fields(activation_.is_ready());
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
     if (kind == GroupMessage::kReportLocks) return report_locks(group);
     if (kind >= GroupMessage::kListReplicas && kind <= GroupMessage::kCorrectOwnership)

@@ -2,7 +2,6 @@
 
 #include "cluster/rpc/state_sender.h"
 #include "txn/groups/byzantine/member_reads.h"
-#include "txn/groups/group_activation.h"
 #include "txn/groups/group_leader.h"
 #include "txn/groups/group_rows.h"
 #include "txn/groups/oracle_poller.h"
@@ -51,9 +50,7 @@ struct CommitGroupsHost {
 /// that its own transactions share. Handles PeerService::kGroups. Thread-safe.
 class CommitGroups final : public PeerHandler {
   public:
-    /// Creates the object in a dormant state. activation(), which gets the other arguments, starts and stops it.
-    CommitGroups(CommitGroupsHost host, std::uint32_t requested, GroupActivation::Publish publish);
-    GroupActivation& activation() { return activation_; }
+    explicit CommitGroups(CommitGroupsHost host);
     void start();
     /// REQUIRES: the LeaderClient has been stopped.
     void stop();
@@ -184,7 +181,6 @@ class CommitGroups final : public PeerHandler {
     std::uint64_t tracked_store_ =
         UINT64_MAX;  // MvccStore::replacements(); used by follow_leadership()
     std::map<GroupId, ShardMover> movers_;  // used by move_shards()
-    GroupActivation activation_;
 };
 
 /// A transaction in the system group that belongs to no session. Its locks are released when it is destroyed.

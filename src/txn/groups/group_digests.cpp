@@ -21,7 +21,6 @@ Status await_own_groups(CommitGroups& groups, Timestamp at, CancelToken& cancel)
 
 DigestGroups groups_for_digests(CommitGroups& groups) {
     DigestGroups access;
-    access.are_active = [&groups] { return groups.host().locks.groups() != nullptr; };
     access.now = [&groups](CancelToken& cancel) -> Result<Timestamp> {
         const CommitGroupsHost& host = groups.host();
         if (!host.byzantine) return TRY(host.snapshots.take(cancel)).timestamp;

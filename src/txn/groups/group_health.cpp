@@ -88,7 +88,7 @@ Result<std::set<GroupId>> find_down_groups(const CommitGroupsHost& host) {
     return down;
 }
 
-// Tables from before the activation of the groups have no rules, and those that are being created no catalog rows.
+// Tables from before `cluster init` have no rules, and those that are being created no catalog rows.
 Result<SpanSet> read_unused_keys(const CommitGroupsHost& host, const GroupPlacement& placement) {
     SpanSet unused = TRY(read_purged_keys(host.store));
     if (host.byzantine || !host.catalog.used_indexes) return unused;

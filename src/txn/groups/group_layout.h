@@ -7,8 +7,8 @@
 
 namespace aerolith {
 
-/// The value of --commit-groups. Set once, at startup. Commit groups can be active even if it is 0.
-inline std::uint32_t configured_commit_groups = 0;
+/// The value of --commit-groups. Set once, at startup.
+inline std::uint32_t configured_commit_groups = 1;
 /// The test option --scatter-keys: new tables start with small neighbouring integer keys in different shards.
 inline bool scatters_keys = false;
 

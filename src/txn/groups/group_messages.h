@@ -31,8 +31,6 @@ enum class GroupMessage : std::uint8_t {
     kConfirmResolved = 38,
     kReadHorizon = 39,
 
-    kIsReady =
-        19,  ///< from the system group's leader to all nodes; see GroupActivation::is_ready()
     kStageHandover = 28,  ///< from a leader to another
     kStage = 14,
     kFinish = 15,

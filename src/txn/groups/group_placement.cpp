@@ -118,7 +118,6 @@ Status assign_and_await(CommitGroups& groups, const PlacementChange& order,
         owners.insert(host.map.shard_of(start).group);
     }
     TRY(send());
-    if (!host.locks.groups()) return {};  // the policy has not activated them
     const ReplicaPolicy policy{order.replicas, std::string(order.labels)};
     if (policy == ReplicaPolicy())
         return owners.size() > 1 ? groups.await_moves(starts, cancel) : Status();

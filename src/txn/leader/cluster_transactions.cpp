@@ -5,10 +5,6 @@
 
 namespace aerolith {
 
-static std::uint64_t shard_writes_or(const ClusterTransactionsOptions& options,
-                                     std::uint64_t by_default) {
-    return options.shard_writes == kDefaultShardWrites ? by_default : options.shard_writes;
-}
 namespace {
 
 /// Returns a number above any that an earlier process of this node can have used, assuming at most a million commits
@@ -39,14 +35,13 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
       origins_(source.self()),
       service_(
           {source, replica, store, runtime.clock, *options.map, options.part_bytes,
-           options.shard_bytes, shard_writes_or(options, 0), std::move(options.placement_members),
+           options.shard_bytes, std::move(options.placement_members),
            options.rows, options.byzantine, options.spill,
            [&network](RaftNode node, const RecallMessage& recall) {
                network.send(node, PeerService::kLeader, encode_request(recall));
            },
            options.commit_groups, options.disabled_ssi_guard,
-           options.disabled_guard == GroupGuard::kGracePeriod, options.on_activation != nullptr,
-           [&network](RaftNode node) { return network.connected(node); }},
+           options.disabled_guard == GroupGuard::kGracePeriod},
           network, options.members, options.times,
           [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
       client_(source, network, service_, replica, options.timeouts, runtime.random.next()),
@@ -61,9 +56,9 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
         byzantine_ = std::make_unique<ByzantineCommits>(commits_, client_, locks_, origins_,
                                                         *options.byzantine, store, *quorum_);
     }
-    if (options.on_activation) {
+    if (options.commit_groups > 0) {
         groups_ = std::make_unique<CommitGroups>(
-            CommitGroupsHost{{0, &store},
+            CommitGroupsHost{{1, &store},
                              options.disabled_guard,
                              options.find_replica,
                              options.members,
@@ -76,11 +71,10 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                              locks_,
                              commits_,
                              *options.map,
-                             shard_writes_or(options, kGroupShardWrites),
+                             options.shard_writes,
                              byzantine_.get(),
-                             options.catalog},
-            options.commit_groups, std::move(options.on_activation));
-        follow_activation();
+                             options.catalog});
+        options.rows->groups = groups_.get();
     }
     replica.set_origins(&origins_);
     source.on_change([this](const Leadership& leadership) { changed(leadership); });
@@ -117,14 +111,14 @@ void ClusterTransactions::start() {
         shard_maintenance_ = std::move(shards);
     }
     changed(now);
-    if (groups_) groups_->activation().start();
+    if (groups_) groups_->start();
 }
 
 void ClusterTransactions::stop() {
     service_.stop();
     client_.stop();
     if (quorum_) quorum_->stop();
-    if (groups_) groups_->activation().stop();
+    if (groups_) groups_->stop();
     std::unique_ptr<Service> gateway, leader, shards;
     {
         std::lock_guard lock(mutex_);
@@ -134,20 +128,13 @@ void ClusterTransactions::stop() {
     }
 }
 
-void ClusterTransactions::follow_activation() {
-    if (!groups_) return;
-    if (const Status followed = groups_->activation().follow_store(); !followed.ok())
-        stop_node(followed.error());
-    groups_->wake();
-}
-
 Status ClusterTransactions::place_shards(std::span<const ShardStart> starts, CancelToken& cancel) {
     Reply reply = TRY(client_.ask(cancel, [&](const Leadership& leader) {
         return encode_request(
             PlaceShardsRequest{client_.head(leader), {starts.begin(), starts.end()}});
     }));
     TRY(client_.await_reply(reply, cancel));
-    return groups() ? groups_->await_moves(starts, cancel) : Status();
+    return groups_ ? groups_->await_moves(starts, cancel) : Status();
 }
 
 Status ClusterTransactions::change_placement(const PlacementChange& order, CancelToken& cancel) {

@@ -27,7 +27,7 @@ struct ClusterTransactionsOptions {
     std::uint64_t shard_bytes = 0;   ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
     std::function<PlacementMembers()> placement_members;
-    const RowSources* rows = nullptr;
+    RowSources* rows = nullptr;  ///< the constructor sets RowSources::groups
     /// This node's replica of the system Raft group in byzantine mode, otherwise nullptr. Must outlive the
     /// ClusterTransactions.
     RaftReplica* byzantine = nullptr;
@@ -36,15 +36,12 @@ struct ClusterTransactionsOptions {
     SpillSpace* spill = nullptr;
     /// How many calls for the row locks of one index a transaction makes before it requests a lease (IndexLeases).
     std::uint64_t calls_before_lease = 2;
-    /// If not 0, activates commit groups at once, and keeps at least this many.
-    std::uint32_t commit_groups = 0;
-    FindReplica find_replica;  ///< required with commit groups
+    /// The minimum number of commit groups. Tests of the system group alone pass 0, and it then locks and commits all keys.
+    std::uint32_t commit_groups = 1;
+    FindReplica find_replica;
     CatalogHooks catalog;
     GroupGuard disabled_guard = GroupGuard::kNone;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
-    /// Called once, when this node starts to use commit groups; it must pass them to NodeRows. If it is empty,
-    /// they are never activated.
-    std::function<void(CommitGroups&)> on_activation;
 };
 
 /// The transaction services of a cluster node. The leader manages locks, snapshots, commits and sequences. This class
@@ -70,12 +67,8 @@ class ClusterTransactions {
     void stop();
 
     PeerHandler& handler() { return service_; }
-    /// Returns nullptr until this node has applied the activation of commit groups.
-    CommitGroups* groups() { return locks_.groups(); }
-    /// Returns the handler for PeerService::kGroups, even before the activation; nullptr if there can be none.
-    CommitGroups* group_service() { return groups_.get(); }
-    /// Must be called from ReplicaGroupsOptions::on_map; see GroupActivation::follow_store().
-    void follow_activation();
+    /// Returns the handler for PeerService::kGroups. REQUIRES: ClusterTransactionsOptions::commit_groups is not 0.
+    CommitGroups& groups() { return *groups_; }
     LockManager& locks() { return locks_; }
     /// Returns the handler for PeerService::kReadQuorum in byzantine mode, otherwise nullptr.
     PeerHandler* read_quorum() { return quorum_.get(); }

@@ -110,7 +110,6 @@ Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& sessi
     message.head = client_.head(leader);
     message.number = number;
     message.sync = request.sync;
-    message.bypasses_groups = request.bypasses_groups;
     message.snapshot = request.snapshot;
     message.staged = staged;
     message.entry = request.entry;

@@ -372,7 +372,7 @@ void GatewayLocks::end_transaction(LockOwner& owner) {
         needs_confirmation = session.may_block_others();
         const bool must_notify = session.truncate_locks(0) || session.has_begun ||
                                  (session.release_from != 0 && !session.end_unconfirmed);
-        session.has_begun = session.is_early = false;
+        session.has_begun = false;
         if (session.lost) {  // session-level advisory locks are lost too
             session.owner.session_held_.clear();
             session.release_from = 0;

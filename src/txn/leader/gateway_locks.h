@@ -64,9 +64,9 @@ class GatewayLocks final : public LockManager {
     /// Schedules the return of the recalled leases. Does not block.
     void on_recall(const RecallMessage& recall);
 
-    /// Includes the row locks of `groups` in list() and blockers() from now on.
+    /// Includes the row locks of `groups` in list() and blockers(). REQUIRES: no session is attached.
     void set_groups(CommitGroups& groups) { groups_ = &groups; }
-    /// Returns nullptr if the cluster has no commit groups.
+    /// Returns nullptr only in tests of the system group alone.
     CommitGroups* groups() const { return groups_; }
     /// Returns the attached sessions.
     std::vector<GatewaySessionPtr> sessions();
@@ -77,7 +77,7 @@ class GatewayLocks final : public LockManager {
 
     /// Takes a snapshot, and extends the CatalogLease if this node has a table lease.
     Result<SnapshotBatcher::Answer> renew_catalog_lease(CancelToken& cancel);
-    /// Implements Transaction::lock_relations_locally(). REQUIRES: the cluster has commit groups.
+    /// Implements Transaction::lock_relations_locally(). REQUIRES: groups() is not null.
     Result<bool> lock_under_catalog_lease(LockOwner& owner, std::span<const Wanted> tables);
 
     // --- For commits
@@ -137,7 +137,7 @@ class GatewayLocks final : public LockManager {
     LeaderClient& client_;
     SnapshotBatcher& snapshots_;
     GatewayTableLease table_lease_;
-    std::atomic<CommitGroups*> groups_{nullptr};
+    CommitGroups* groups_ = nullptr;
     OriginRegistry& origins_;
     const std::size_t max_bytes_;
     const std::uint64_t calls_before_lease_;

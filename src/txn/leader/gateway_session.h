@@ -36,7 +36,6 @@ struct GatewaySession {
     std::uint64_t drops_before = 0;
     /// True if the leader no longer has the session's locks. All further requests of the transaction fail.
     bool lost = false;
-    bool is_early = false;       ///< see GroupActivation
     AcquisitionNumbers numbers;  ///< request numbers of the owner's lock acquisitions
     boost::unordered_flat_map<LockTag, LockMask, LockTagHash> masks;
     std::uint64_t next_number = 1;

@@ -22,16 +22,22 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
                                                       const LeaderComponents& parts) {
     std::string value;
     Timestamp recovered = parts.replica.visible();
-    const CommitGroups* groups = parts.rows ? parts.rows->groups.load() : nullptr;
+    const CommitGroups* groups = parts.rows ? parts.rows->groups : nullptr;
     const bool ignores_mark = groups && groups->host().disabled == GroupGuard::kHighWaterMark;
     if (!ignores_mark && TRY(parts.store.get_state(state_names::kTimestampHighWater, value))) {
         const auto mark = TRY(ByteReader(value).get<std::uint64_t>());
         recovered = std::max(recovered, Timestamp{mark});
     }
     std::shared_ptr<LeaderTerm> begun(new LeaderTerm(term, parts, recovered));
-    TRY(begun->recover_activation());
+    const bool uses_groups = begun->uses_commit_groups();
+    if (uses_groups) {
+        begun->lacks_groups_ = TRY(stored_commit_groups(parts.store)) == 0;
+        begun->table_leases_.cover_catalog(parts.clock, parts.skips_grace_period
+                                                  ? std::chrono::milliseconds(0)
+                                                  : CatalogLease::kGracePeriod);
+    }
     begun->watch_group_waits();
-    TRY(begun->prepared_.recover(parts.store));
+    TRY(begun->prepared_.recover(parts.store, uses_groups ? UserRowLocks::kEscalate : UserRowLocks::kKeep));
     if (begun->tracks_xids()) {
         TRY(begun->xids_.recover(parts.store));
         begun->commits_.report_commits_to(begun->xids_);
@@ -52,7 +58,6 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
       sequences_(parts.store, replica_),
       commits_(replica_, parts.clock, recovered, locks_, prepared_),
       stager_(term, replica_, parts.part_bytes),
-      load_(parts.shard_writes),
       sessions_(locks_, leases_, table_leases_, commits_, xids_) {
     // Replicas could not verify the leader's decisions.
     if (!parts.byzantine) commits_.enable_ssi();
@@ -82,6 +87,8 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
     if (!read.ok()) return failure(read.error());
     if constexpr (!std::is_same_v<Request, RegisterRequest>) {
         if (!is_registered(from, request.head.incarnation)) return stale();
+        if (const Status created = create_commit_groups(cancel); !created.ok())
+            return failure(created.error());
     }
     // Lock requests wait until registration ends. So do commits, because they release locks: a node that registers late
     // must not find a lock free that was held in the meantime.
@@ -150,8 +157,6 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<PlaceShardsRequest>(from, reader, cancel);
         case LeaderRequest::kChangePlacement:
             return run<ChangePlacementRequest>(from, reader, cancel);
-        case LeaderRequest::kActivateGroups:
-            return run<ActivateGroupsRequest>(from, reader, cancel);
         case LeaderRequest::kNewestTimestamp:
             return run<NewestTimestampRequest>(from, reader, cancel);
         case LeaderRequest::kIssueTimestamps:
@@ -257,17 +262,9 @@ void LeaderTerm::maintain_shards() {
     const std::int64_t now = parts_.clock.monotonic_nanos();
     if (now < maintain_shards_at_) return;
     drop_dead_parts();
-    if (activate_if_needed().ok()) {
+    if (CancelToken never; create_commit_groups(never).ok()) {
         merge_dropped_shards();
-        if (has_commit_groups_) {
-            maintain_commit_groups(now);
-        } else {
-            split_large_shards(*parts_.map.shards(), [](std::size_t) { return true; });
-            if (load_.advance(now)) {
-                split_busy_shard();
-                merge_small_shards(now);
-            }
-        }
+        if (uses_commit_groups()) maintain_commit_groups(now);
     }
     const std::int64_t took = parts_.clock.monotonic_nanos() - now;
     maintain_shards_at_ = now + std::clamp(kPauseFactor * took, kMinPauseNanos, kMaxPauseNanos);

@@ -9,7 +9,6 @@
 #include "cluster/replica/leadership.h"
 #include "txn/groups/idle_groups.h"
 #include "txn/groups/slice_loads.h"
-#include "txn/leader/activation_gate.h"
 #include "txn/leader/leader_sessions.h"
 #include "txn/leader/merge_candidate_finder.h"
 #include "txn/leader/part_stager.h"
@@ -17,7 +16,6 @@
 #include "txn/leader/reply.h"
 #include "txn/leader/ssi_messages.h"
 #include "txn/leader/term_replica.h"
-#include "txn/leader/write_load.h"
 #include "txn/leader/xid_messages.h"
 #include "txn/rows/committed_rows.h"
 #include "txn/sequences/sequence_table.h"
@@ -37,7 +35,6 @@ struct LeaderComponents {
     const ShardMap& map;
     std::size_t part_bytes;          ///< see ClusterTransactionsOptions
     std::uint64_t shard_bytes;       ///< size at which a shard is split; 0 means never
-    std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;        ///< locates rows stored on other nodes
     const RaftReplica* byzantine = nullptr;  ///< same as `replica` in byzantine mode, else nullptr
@@ -45,11 +42,10 @@ struct LeaderComponents {
     SpillSpace* spill = nullptr;
     /// Sends a RecallMessage to a node, without blocking.
     std::function<void(RaftNode, const RecallMessage&)> recall_leases;
-    std::uint32_t requested_groups = 0;  ///< ClusterTransactionsOptions::commit_groups
+    std::uint32_t commit_groups = 0;  ///< ClusterTransactionsOptions::commit_groups
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
     bool skips_grace_period = false;  ///< only for the simulator; see GroupGuard::kGracePeriod
-    bool may_activate_groups = false;
-    std::function<bool(RaftNode)> is_connected{};
+};
 };
 
 /// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
@@ -154,23 +150,10 @@ class LeaderTerm {
     /// Returns a timestamp that covers the commits of all groups, for the reply to a lock request; 0 if there is none.
     Timestamp snapshot_of_groups(CancelToken& cancel);
 
-    // --- leader_term_activation.cpp
-    std::string take(RaftNode from, const ActivateGroupsRequest& request, CancelToken& cancel);
-    /// Returns whether commit groups exist, or their activation may be in the log. Can become true at any time.
-    bool uses_commit_groups() const { return uses_commit_groups_; }
-    Status recover_activation();
-    void begin_using_groups();
-    /// Activates commit groups unless they exist. `reason` names the job. Fails with 0A000 in byzantine mode.
-    Status activate_commit_groups(std::string reason, CancelToken& cancel);
-    /// Completes an activation that has begun. On success, the recipients of later replies learn of it.
+    /// Returns false only in tests of the system group alone.
+    bool uses_commit_groups() const { return parts_.commit_groups > 0; }
+    /// Creates the first commit groups of a new cluster. Does nothing once they exist.
     Status create_commit_groups(CancelToken& cancel);
-    /// Activates commit groups if the policy excludes some node.
-    Status activate_for_policy(const ReplicaPolicy& policy, CancelToken& cancel);
-    /// Activates commit groups if the number of nodes, or the rule of an index, needs them.
-    Status activate_if_needed();
-    /// A shortcut of assign_indexes() for the default policy before the activation, which does not read the rules of other
-    /// tables. Returns false if it does not apply.
-    Result<bool> record_default_rules(const PlacementChange& order, CancelToken& cancel);
 
     /// Returns a timestamp at or above every acknowledged commit. Without a lease, it waits for a quorum to confirm
     /// this node's leadership (Raft's ReadIndex). Returns nullopt if the leadership could not be confirmed.
@@ -198,12 +181,12 @@ class LeaderTerm {
     /// Splits those shards that are too large, among the ones at the positions for which `may_be_large` returns true.
     void split_large_shards(const std::vector<Shard>& shards,
                             const std::function<bool(std::size_t)>& may_be_large);
-    /// Like change_map(), but can also change the rules of indexes and, after their activation, the commit groups.
+    /// Like change_map(), but can also change the rules of indexes and the commit groups.
     Status change_groups(const std::function<Status(GroupPlacement&)>& change);
     /// Executes PlacementChange::Kind::kAssign.
-    Status assign_indexes(const PlacementChange& order, CancelToken& cancel);
+    Status assign_indexes(const PlacementChange& order);
     /// Executes PlacementChange::Kind::kAssignHistory.
-    Status assign_history(const PlacementChange& order, CancelToken& cancel);
+    Status assign_history(const PlacementChange& order);
     /// Executes PlacementChange::Kind::kMove.
     Status move_group_replica(const PlacementChange& order);
     /// Executes PlacementChange::Kind::kRepair.
@@ -222,10 +205,7 @@ class LeaderTerm {
     Status replace_map(const GroupPlacement& seen, const std::vector<Shard>& shards);
     /// Splits the keys `within` of `shard` into halves of similar size, if that is possible.
     Status halve_shard(const Shard& shard, const KeySpan& within, ShardStart::Group group);
-    /// Splits at most one shard because of its write rate. The rates of the other shards are then measured again.
-    void split_busy_shard();
     void merge_dropped_shards();
-    void merge_small_shards(std::int64_t now);
     bool install(RaftNode from, const RegisteredSession& registered);
     bool install_locks(LeaderSession& session, const RegisteredSession& registered);
     bool install_lock(LeaderSession& session, const LockName& lock, LockDuration duration);
@@ -249,15 +229,10 @@ class LeaderTerm {
     XidRegistry xids_{sequences_, replica_};
     CommitPipeline commits_;
     PartStager stager_;
-    WriteLoad load_;
     LeaderSessions sessions_;
     RegistrationGate gate_;
     std::atomic<bool> ended_{false};
-    ActivationGate activation_;
-    std::atomic<bool> uses_commit_groups_{false};
-    std::atomic<bool> has_commit_groups_{false};  // create_commit_groups() has succeeded
-    std::atomic<std::size_t> rules_checked_for_{
-        0};  // a number of nodes for which no IndexRule needs groups
+    std::atomic<bool> lacks_groups_{false};  // until create_commit_groups() has succeeded
     std::atomic<bool> has_fenced_{false};
     FiberMutex registering_;
     std::mutex mutex_;

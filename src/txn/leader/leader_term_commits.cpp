@@ -1,6 +1,4 @@
 // The leader's handlers for snapshot, commit and sequence requests.
-#include <boost/scope_exit.hpp>
-
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/replica/raft_replica.h"
@@ -68,8 +66,7 @@ std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelT
             // Replicas check every write when the commit is applied, so files cannot be written earlier.
             if (parts_.byzantine) piece.order = WriteChunk::Order::kAny;
             const std::size_t sorted_before = staged.sorted_parts();
-            Status added = stager_.add(staged, piece, request.sync, go_on,
-                                       [this](std::string_view key) { load_.note(key); });
+            Status added = stager_.add(staged, piece, request.sync, go_on);
             if (added.ok() && staged.sorted_parts() > sorted_before)
                 prepare_replicas(staged, sorted_before,
                                  piece.order == WriteChunk::Order::kLastSorted, go_on);
@@ -95,14 +92,7 @@ void LeaderTerm::prepare_replicas(const PartStager::Staged& staged, std::size_t 
 
 std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const CommitMessage& request,
                                CancelToken& cancel) {
-    if (request.bypasses_groups && !activation_.enter()) {
-        const Status created = create_commit_groups(cancel);
-        return created.ok() ? failure(commit_needs_groups()) : failure(created.error());
-    }
-    BOOST_SCOPE_EXIT_ALL(&) {
-        if (request.bypasses_groups) activation_.leave();
-    };
-    Status sound = for_each_key(request.entry, [this](std::string_view key) { load_.note(key); });
+    const Status sound = for_each_key(request.entry, [](std::string_view) {});
     if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
         (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
         return failure(FieldReader::corrupt());

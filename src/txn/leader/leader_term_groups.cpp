@@ -2,6 +2,7 @@
 #include "cluster/commands/set_group_placement.h"
 #include "cluster/placement/group_plan.h"
 #include "cluster/placement/move_replica.h"
+#include "cluster/shards/shard_assignment.h"
 #include "cluster/shards/spare_indexes.h"
 #include "runtime/statement_cancel.h"
 #include "storage/mvcc/ledger_keys.h"
@@ -17,14 +18,48 @@ namespace aerolith {
 static Status replan_groups(GroupPlacement& placement, const LeaderComponents& parts,
                             std::set<ReplicaPolicy> policies = {}) {
     const PlacementMembers nodes = parts.placement_members();
-    observe_groups(placement.directory, parts.rows->groups.load()->host(), nodes.all);
+    observe_groups(placement.directory, parts.rows->groups->host(), nodes.all);
     TRY(apply_committed_rules(parts.store, placement.rules));
     for (const auto& [index, rule] : placement.rules)
         if (!placement.dropped.contains(index)) policies.insert(rule.policy);
     for (const HistoryRule& history : placement.directory.histories)
         policies.insert({0, history.labels});
     placement.directory = plan_groups(std::move(placement.directory), std::move(policies), nodes,
-                                      parts.byzantine ? kByzantineCopies : kDefaultCopies);
+                                      parts.byzantine ? ReplicationMode::kByzantine : ReplicationMode::kCrash);
+    return {};
+}
+
+/// Returns the entry that creates the first `count` commit groups. The first of them owns all keys, including the rows of
+/// a standalone node that has founded the cluster, and hands over those of the others.
+static SetGroupPlacement first_groups_entry(GroupPlacement placement, std::uint32_t count) {
+    placement.directory = {count, std::vector<GroupSpec>(count)};
+    std::vector<Shard>& shards = placement.shards;
+    const std::vector<Shard> before = shards;
+    for (Shard& shard : shards)
+        if (shard.id != kSystemShard) shard.group = kFirstCommitGroup;
+    // A shard without keys makes each node open a replica of the group. It stays when the group gets keys.
+    const std::uint64_t last_id = std::ranges::max(shards, {}, &Shard::id).id.value;
+    const std::string boundary = shards.front().end;
+    for (std::uint32_t i = 1; i <= count; ++i)
+        shards.insert(shards.begin() + i,
+                      Shard{{last_id + i}, kSystemGroup + i, boundary, boundary});
+    // All requests wait for this entry, so the limit on shards must not prevent it.
+    const Result<std::vector<Shard>> spread = assign_shards(placement, {});
+    return {
+        placement.directory, {}, ShardMapChange::between(before, spread.ok() ? *spread : shards)};
+}
+
+Status LeaderTerm::create_commit_groups(CancelToken& cancel) {
+    if (!lacks_groups_) return {};
+    TRY(changing_map_.lock(cancel));
+    const std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
+    TRY(check_last_change());
+    if (TRY(stored_commit_groups(parts_.store)) == 0) {
+        GroupPlacement placement = TRY(read_group_placement(parts_.store, parts_.map));
+        TRY(propose_change(
+            encode_entry(first_groups_entry(std::move(placement), parts_.commit_groups))));
+    }
+    lacks_groups_ = false;
     return {};
 }
 
@@ -51,9 +86,7 @@ Status LeaderTerm::change_groups(const std::function<Status(GroupPlacement&)>& c
     return propose_change(encode_entry(entry));
 }
 
-Status LeaderTerm::assign_indexes(const PlacementChange& order, CancelToken& cancel) {
-    TRY(activate_for_policy({order.replicas, std::string(order.labels)}, cancel));
-    if (!has_commit_groups_ && TRY(record_default_rules(order, cancel))) return {};
+Status LeaderTerm::assign_indexes(const PlacementChange& order) {
     const ReplicaPolicy policy{order.replicas, std::string(order.labels)};
     return change_groups([&](GroupPlacement& placement) -> Status {
         for (const PlacementChange::Span& span : order.spans) {
@@ -65,7 +98,6 @@ Status LeaderTerm::assign_indexes(const PlacementChange& order, CancelToken& can
                 placement.rules.emplace(load_big<std::uint32_t>(span.start.data()), rule).first;
             if (!order.is_transactional) found->second = rule;
         }
-        rules_checked_for_ = 0;
         if (policy == ReplicaPolicy() || placement.directory.groups.empty()) return {};
         const PlacementMembers nodes = parts_.placement_members();
         const std::set<RaftNode>& usable =
@@ -82,7 +114,7 @@ Status LeaderTerm::assign_indexes(const PlacementChange& order, CancelToken& can
     });
 }
 
-Status LeaderTerm::assign_history(const PlacementChange& order, CancelToken& cancel) {
+Status LeaderTerm::assign_history(const PlacementChange& order) {
     if (order.spans.size() != 1 || !is_ledger_block_key(order.spans.front().start))
         return FieldReader::corrupt();
     const HistoryRule rule{std::string(order.spans.front().start), std::string(order.labels)};
@@ -94,7 +126,6 @@ Status LeaderTerm::assign_history(const PlacementChange& order, CancelToken& can
                      rule.labels);
     };
     if (nodes_for_policy(policy, nodes.take, nodes.labels).empty()) return no_group();
-    TRY(activate_commit_groups("ledger placement", cancel));
     return change_groups([&](GroupPlacement& placement) -> Status {
         std::vector<HistoryRule>& rules = placement.directory.histories;
         std::erase_if(rules, [&](const HistoryRule& old) { return old.prefix == rule.prefix; });
@@ -109,7 +140,7 @@ Status LeaderTerm::move_group_replica(const PlacementChange& order) {
     if (order.spans.size() != 1) return FieldReader::corrupt();
     const KeySpan keys{std::string(order.spans[0].start), std::string(order.spans[0].end)};
     return change_groups([&](GroupPlacement& placement) -> Status {
-        const CommitGroupsHost& host = parts_.rows->groups.load()->host();
+        const CommitGroupsHost& host = parts_.rows->groups->host();
         const PlacementMembers nodes = parts_.placement_members();
         observe_groups(placement.directory, host, nodes.all);
         TRY(move_replica(placement, keys, order.node, order.to, nodes));
@@ -120,7 +151,6 @@ Status LeaderTerm::move_group_replica(const PlacementChange& order) {
 }
 
 Status LeaderTerm::begin_repairs(const std::set<RaftNode>& lost, CancelToken& cancel) {
-    TRY(create_commit_groups(cancel));
     TRY(changing_map_.lock(cancel));
     const std::lock_guard one_at_a_time(changing_map_, std::adopt_lock);
     TRY(check_last_change());
@@ -162,6 +192,8 @@ Status LeaderTerm::resize_commit_groups() {
     return change_groups([&](GroupPlacement& placement) {
         if (placement.directory == before && placement.shards == seen.shards)
             placement.directory = surveyed;
+        placement.directory.min_groups =
+            std::max(placement.directory.min_groups, parts_.commit_groups);
         placement.shards =
             with_spare_indexes_placed(std::move(placement.shards), placement.directory);
         return replan_groups(placement, parts_);
@@ -169,7 +201,7 @@ Status LeaderTerm::resize_commit_groups() {
 }
 
 Status LeaderTerm::erase_unused_rules() {
-    const CommitGroupsHost& host = parts_.rows->groups.load()->host();
+    const CommitGroupsHost& host = parts_.rows->groups->host();
     CancelToken never;
     TRY(erase_purged_rules(host, never));
     const GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));
@@ -234,7 +266,7 @@ static std::set<std::size_t> find_large_shards(std::uint64_t bytes,
 }
 
 Status LeaderTerm::balance_commit_groups(std::int64_t now) {
-    const std::uint64_t shard_writes = parts_.rows->groups.load()->host().shard_writes;
+    const std::uint64_t shard_writes = parts_.rows->groups->host().shard_writes;
     if (parts_.shard_bytes == 0 && shard_writes == 0) return {};
     const GroupPlacement seen = TRY(read_group_placement(parts_.store, parts_.map));
     const ShardAssignment assignment(seen);

@@ -9,7 +9,6 @@ namespace aerolith {
 Result<OracleTime> LeaderTerm::issue_timestamps(std::uint32_t count, CancelToken& cancel) {
     // In byzantine mode, the replicas would reject the commits below the oracle's mark.
     if (parts_.byzantine) return FieldReader::corrupt();
-    TRY(create_commit_groups(cancel));
     const Timestamp last = TRY(commits_.issue_timestamps(count, ended_, cancel));
     xids_.note_issued(last);
     const std::optional<Timestamp> system = latest(cancel);
@@ -31,8 +30,6 @@ std::string LeaderTerm::take(RaftNode, const IssueTimestampsRequest& request, Ca
 
 std::string LeaderTerm::take(RaftNode, const NewestTimestampRequest&, CancelToken& cancel) {
     if (parts_.byzantine) return failure(FieldReader::corrupt());
-    if (const Status created = create_commit_groups(cancel); !created.ok())
-        return failure(created.error());
     const auto newest = commits_.newest_timestamp();
     if (!newest) {
         const Result<OracleTime> issued = issue_timestamps(1, cancel);

@@ -7,9 +7,9 @@ namespace aerolith {
 std::string LeaderTerm::take(RaftNode, const ChangePlacementRequest& request, CancelToken& cancel) {
     const PlacementChange& order = request.order;
     Status changed = FieldReader::corrupt();
-    if (order.kind == PlacementChange::Kind::kAssign) changed = assign_indexes(order, cancel);
+    if (order.kind == PlacementChange::Kind::kAssign) changed = assign_indexes(order);
     if (order.kind == PlacementChange::Kind::kAssignHistory)
-        changed = assign_history(order, cancel);
+        changed = assign_history(order);
     if (order.kind == PlacementChange::Kind::kMove && uses_commit_groups())
         changed = move_group_replica(order);
     if (order.kind == PlacementChange::Kind::kRepair && uses_commit_groups())

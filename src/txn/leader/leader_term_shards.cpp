@@ -22,8 +22,6 @@ constexpr std::int64_t kStrayNanos = 60'000'000'000;
 /// The search for orphaned parts may take 1/kRarely of the time. It is slow because it also reads the parts of running
 /// large transactions.
 constexpr std::int64_t kRarely = 20;
-/// Two shards are merged when together they are below 1/kSmallPart of the split thresholds.
-constexpr std::uint64_t kSmallPart = 4;
 
 /// Returns the ids of the dropped indexes that a snapshot may still read.
 std::set<std::uint32_t> dropped_indexes(MvccStore& store) {
@@ -123,15 +121,12 @@ static Result<std::vector<Shard>> place_on_live_groups(const std::vector<Shard>&
                                                        bool is_automatic,
                                                        const LeaderComponents& parts) {
     std::set<std::uint64_t> down;
-    if (const CommitGroups* groups = parts.rows ? parts.rows->groups.load() : nullptr)
+    if (const CommitGroups* groups = parts.rows ? parts.rows->groups : nullptr)
         down = TRY(find_down_groups(groups->host()));
     return place_shards(shards, starts, is_automatic, down);
 }
 
-std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken& cancel) {
-    if (uses_commit_groups())
-        if (const Status created = create_commit_groups(cancel); !created.ok())
-            return failure(created.error());
+std::string LeaderTerm::take(RaftNode, const PlaceShardsRequest& request, CancelToken&) {
     Status changed = change_map([&](const std::vector<Shard>& before) {
         return place_on_live_groups(before, request.starts, false, parts_);
     });
@@ -180,17 +175,6 @@ void LeaderTerm::split_large_shards(const std::vector<Shard>& shards,
     }
 }
 
-void LeaderTerm::split_busy_shard() {
-    const auto shards = parts_.map.shards();
-    if (shards->size() >= kMaxShards) return;
-    for (const Shard& shard : *shards) {
-        if (shard.id == kSystemShard) continue;
-        const std::optional<std::string> middle = load_.middle(shard);
-        if (middle)
-            return (void)split_shard(shard, *middle, ShardStart::Group::kNew, " for its writes");
-    }
-}
-
 void LeaderTerm::merge_dropped_shards() {
     const std::set<std::uint32_t> dropped = dropped_indexes(parts_.store);
     if (dropped.empty()) return;
@@ -207,42 +191,6 @@ void LeaderTerm::merge_dropped_shards() {
     const auto shards = parts_.map.shards();
     if (without(*shards) == *shards) return;
     (void)run_as_job("shard merge", "dropped tables", [&](Job&) { return change_map(without); });
-}
-
-/// Only shards that were split automatically are merged automatically.
-void LeaderTerm::merge_small_shards(std::int64_t now) {
-    const auto shards = parts_.map.shards();
-    auto is_small = [&](const std::string& joint) {
-        const std::size_t at = shard_at(*shards, joint);
-        Shard both = (*shards)[at - 1];
-        both.end = (*shards)[at].end;
-        const KeySpan span = rows_of(both);
-        return (*shards)[at].is_automatic &&
-               parts_.store.engine().approximate_bytes(Family::kRows, span.start, span.end) <
-                   parts_.shard_bytes / kSmallPart &&
-               load_.per_second(both) <= parts_.shard_writes / kSmallPart;
-    };
-    const std::optional<std::string> joint = small_.find(
-        *shards,
-        [&](const std::string& key) {
-            if (!is_small(key)) return false;
-            std::vector<std::string> keys = colocated_boundaries(*shards, key);
-            return keep_same_family(keys, key, parts_.store).ok() &&
-                   std::ranges::all_of(keys, is_small);
-        },
-        now);
-    if (!joint) return;
-    auto merge = [&](const std::vector<Shard>& before) -> Result<std::vector<Shard>> {
-        std::vector<std::string> joints = colocated_boundaries(before, *joint);
-        TRY(keep_same_family(joints, *joint, parts_.store));
-        std::vector<ShardStart> starts;
-        starts.reserve(joints.size());
-        for (const std::string& key : joints) starts.push_back({ShardStart::Group::kNone, key, {}});
-        return place_shards(before, starts);
-    };
-    const std::uint64_t shard = (*shards)[shard_at(*shards, *joint)].id.value;
-    (void)run_as_job("shard merge", fmt::format("shard {}", shard),
-                     [&](Job&) { return change_map(merge); });
 }
 
 }  // namespace aerolith

@@ -48,7 +48,6 @@ enum class LeaderRequest : std::uint8_t {
     kLease = 25,
     kRecall = 26,  ///< one-way, from the leader to a gateway
     kIssueTimestamps = 27,
-    kActivateGroups = 28,
     kNewestTimestamp = 29,
     kBeginSsi = 40,
     kSsiStep = 41,
@@ -59,7 +58,7 @@ enum class LeaderRequest : std::uint8_t {
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
-inline constexpr std::uint8_t kLeaderVersion = 11;
+inline constexpr std::uint8_t kLeaderVersion = 12;
 
 /// Ends a session's leases (see LeaseRequest), and reports the row locks that its node has granted under them. It is
 /// resent until the leader confirms it.
@@ -408,7 +407,6 @@ struct CommitMessage {
     std::uint64_t number = 0;  ///< the commit number; see GatewayCommits::next_number()
     bool sync = true;
     bool serializable = false;
-    bool bypasses_groups = false;  ///< see CommitRequest
     Timestamp snapshot;
     std::vector<ReadSpan> reads;
     std::uint64_t staged = 0;  ///< bytes of writes already sent with StageRequest
@@ -422,7 +420,7 @@ struct CommitMessage {
     std::vector<WrittenKeys::Span> written;
     void fields(auto& archive) {
         archive(head, session, number, sync, serializable, snapshot, reads, staged, entry, prepares,
-                ends_prepared, conditions, written, bypasses_groups);
+                ends_prepared, conditions, written);
     }
 };
 struct AttestedAnswer {

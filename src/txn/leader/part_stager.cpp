@@ -62,15 +62,13 @@ Status PartStager::place(Staged& staged, const std::vector<std::string>& parts, 
     return {};
 }
 
-Status PartStager::add(Staged& staged, const WriteChunk& piece, bool sync, const GoOn& go_on,
-                       const OnKey& on_key) {
+Status PartStager::add(Staged& staged, const WriteChunk& piece, bool sync, const GoOn& go_on) {
     if (!staged.keys_) staged.keys_ = std::make_shared<WrittenKeys>();
     PartSplitter cutter = staged.cutter_;
     const bool is_sorted =
         piece.order != WriteChunk::Order::kAny && staged.sorted_parts_ == staged.parts_.size();
     const auto note = [&](std::string_view key) {
         staged.keys_->add(key);
-        on_key(key);
         let_others_run();
     };
     TRY(place(staged, TRY(cutter.cut(piece.bytes, note)), sync, go_on));

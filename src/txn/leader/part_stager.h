@@ -64,11 +64,9 @@ class PartStager {
     };
 
     using GoOn = std::function<bool()>;
-    using OnKey = std::function<void(std::string_view key)>;
     /// Appends the next chunk of a large transaction's writes, which may be cut at any byte, to the log. Fails with
     /// 57P03 or 08006 if this node loses the leadership or `go_on` returns false; the chunk then counts as not added.
-    Status add(Staged& staged, const WriteChunk& piece, bool sync, const GoOn& go_on,
-               const OnKey& on_key);
+    Status add(Staged& staged, const WriteChunk& piece, bool sync, const GoOn& go_on);
     /// Logs as transaction parts the writes of `entry` (a WriteTransaction or a Notify), unless they fit into the
     /// commit record. Returns the entry to commit, which refers to all of the transaction's parts. Fails as add() does.
     Result<std::string> finish(Staged& staged, std::string_view entry, bool sync,

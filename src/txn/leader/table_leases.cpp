@@ -13,7 +13,7 @@ void TableLeases::cover_catalog(Clock& clock, std::chrono::milliseconds grace_pe
     const std::lock_guard guard(mutex_);
     grace_period_ = grace_period;
     clock_ = &clock;
-    for (auto& [node, lease] : leases_) lease.tables.insert(kCatalogLock);
+    DEBUG_ASSERT(leases_.empty());
     start_grace_period();
 }
 

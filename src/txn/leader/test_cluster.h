@@ -268,6 +268,7 @@ class World {
         : options(times) {
         if (part_bytes > 0) options.part_bytes = part_bytes;
         options.map = &map;
+        options.commit_groups = 0;
         options.members = [count] {
             std::vector<RaftNode> members;
             for (RaftNode node = 1; node <= count; ++node) members.push_back(node);

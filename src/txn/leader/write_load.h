@@ -8,10 +8,8 @@
 
 namespace aerolith {
 
-/// The value of --shard-writes if the option is absent. It stands for kGroupShardWrites with commit groups, and for 0
-/// without them, because a split then spreads no work.
-inline constexpr std::uint64_t kDefaultShardWrites = UINT64_MAX;
-inline constexpr std::uint64_t kGroupShardWrites = 5000;
+/// The value of --shard-writes if the option is absent.
+inline constexpr std::uint64_t kDefaultShardWrites = 5000;
 
 /// Samples the written keys over ten-second windows, to find shards that are busy enough to be split in two with
 /// separate leaders. Thread-safe.

@@ -151,7 +151,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     groups.others = [this] { return connected_peers(); };
     groups.on_map = [this](const std::vector<Shard>& map) {
         options_.map->replace(map);
-        if (transactions_) transactions_->follow_activation();
+        if (transactions_) transactions_->groups().wake();
     };
     groups.configure = [this](RaftReplica& replica) {
         replica.set_catalog_hooks(options_.catalog);
@@ -159,7 +159,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         replica.set_on_shard_map([this] { follow_shard_map(); });
         if (replica.group() == kSystemGroup) return replica.set_digest_hooks(digests_->hooks());
         replica.on_change([this](Leadership) {
-            if (transactions_) transactions_->group_service()->wake();
+            if (transactions_) transactions_->groups().wake();
         });
     };
     groups_ = std::make_unique<ReplicaGroups>(
@@ -253,10 +253,6 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     };
     transactions.shard_writes = options_.shard_writes;
     transactions.commit_groups = configured_commit_groups;
-    transactions.on_activation = [this](CommitGroups& groups) {
-        rows_->set_groups(&groups);
-        if (options_.report) options_.report(Severity::kLog, "commit groups are active");
-    };
     transactions.find_replica = [this](std::uint64_t group) { return groups_->find(group); };
     transactions.catalog = options_.catalog;
     transactions.spill = options_.spill;
@@ -277,10 +273,8 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     network_->serve(PeerService::kRows, rows_->board());
     if (PeerHandler* quorum = transactions_->read_quorum())
         network_->serve(PeerService::kReadQuorum, *quorum);
-    if (CommitGroups* groups = transactions_->group_service()) {
-        digests_->set_groups(groups_for_digests(*groups));
-        network_->serve(PeerService::kGroups, *groups);
-    }
+    digests_->set_groups(groups_for_digests(transactions_->groups()));
+    network_->serve(PeerService::kGroups, transactions_->groups());
     if (options_.sessions) network_->serve(PeerService::kSessions, *options_.sessions);
     if (options_.fragments) network_->serve(PeerService::kFragments, *options_.fragments);
     network_->refuse(membership().refusals());
@@ -301,8 +295,7 @@ MembershipHost ClusterNode::membership_host(Disk& disk) {
     host.report = options_.report;
     host.progress_of = [this](RaftNode node) { return rows_->progress_of(node); };
     host.is_shutting_down = [this](RaftNode node) {
-        CommitGroups* groups = transactions_->groups();
-        return groups && groups->is_shutting_down(node);
+        return transactions_->groups().is_shutting_down(node);
     };
     host.record_version = [this, &disk](std::uint32_t version) {
         return DataDirectory::raise_format(disk, options_.data_directory, version);

@@ -207,13 +207,14 @@ Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelTok
 
 Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
                                          CancelToken& cancel) {
-    if (CommitGroups* groups = transactions_->groups(); groups && GroupLayout::is_data(key)) {
+    if (GroupLayout::is_data(key)) {
+        CommitGroups& groups = transactions_->groups();
         // A Byzantine leader could return the receipt of an older version.
-        const GroupId owner = groups->routes().group_of(key);
-        if (!groups->rows().is_member(owner) && !groups->host().byzantine)
-            return receipt_from_leader(*groups, owner, {{}, std::move(table), std::string(key)},
+        const GroupId owner = groups.routes().group_of(key);
+        if (!groups.rows().is_member(owner) && !groups.host().byzantine)
+            return receipt_from_leader(groups, owner, {{}, std::move(table), std::string(key)},
                                        cancel);
-        return receipt_of_group_row(*groups, {std::move(table), std::string(key), 0, {}}, cancel);
+        return receipt_of_group_row(groups, {std::move(table), std::string(key), 0, {}}, cancel);
     }
     RowBuffer row;
     const MvccStore::Version version = TRY(store_.latest(key, row));

@@ -195,7 +195,6 @@ void NodeStorage::Parts::make_transactions(const NodeStorageOptions& options) {
     if (cluster) {
         manager.node = cluster->configuration().node;
         manager.rows = cluster->rows().sources();
-        manager.cluster = cluster->transactions().group_service();
         manager.needed_elsewhere = [this] { return cluster->rows().needed_elsewhere(); };
     }
     LockManager& locks = cluster ? cluster->transactions().locks() : alone->locks();

@@ -45,10 +45,6 @@ Status repair_groups(ClusterNode& cluster, MvccStore& store, const std::set<Raft
                      CancelToken& cancel, const ClusterAdministration::Progress& progress) {
     if (lost.empty())
         return Error(SqlState::kInvalidParameterValue, "the list of lost nodes is empty");
-    if (!cluster.transactions().groups())
-        return Error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot repair commit groups: the cluster has none")
-            .hint("Remove the nodes with `aerolith cluster decommission`, which loses no rows.");
     PlacementChange order;
     order.kind = PlacementChange::Kind::kRepair;
     order.lost = lost;

@@ -1,4 +1,5 @@
 #include "txn/prepared/prepared_locks.h"
+#include "cluster/shards/shard_map.h"
 #include "common/assert.h"
 
 #include <algorithm>
@@ -10,10 +11,28 @@ PreparedLocks::~PreparedLocks() {
     for (const auto& [id, kept] : kept_) release(*kept);
 }
 
-Status PreparedLocks::recover(MvccStore& store) {
+/// Makes the locks on tables whose rows are locked or written conflict with all other row locks and writes.
+static void escalate_user_row_locks(std::vector<LockName>& locks) {
+    const auto is_user_row = [](const LockName& lock) {
+        return lock.lock_class == LockClass::kRow && lock.high >= kFirstUserIndexId;
+    };
+    if (std::erase_if(locks, is_user_row) == 0) return;
+    const auto covers_rows = [](const LockName& lock) {
+        const auto mode = static_cast<RelationLockMode>(lock.mode);
+        return lock.lock_class == LockClass::kRelation &&
+               (mode == RelationLockMode::kRowShare || mode == RelationLockMode::kRowExclusive);
+    };
+    for (const LockName& lock : std::vector(locks))
+        if (covers_rows(lock))
+            locks.emplace_back(lock.tag(), static_cast<std::uint8_t>(RelationLockMode::kExclusive));
+}
+
+Status PreparedLocks::recover(MvccStore& store, UserRowLocks user_rows) {
     DEBUG_ASSERT(kept_.empty() && table_.list().empty());
-    for (const PreparedTransaction& prepared : TRY(read_prepared_transactions(store)))
+    for (PreparedTransaction& prepared : TRY(read_prepared_transactions(store))) {
+        if (user_rows == UserRowLocks::kEscalate) escalate_user_row_locks(prepared.hold.locks);
         take_up(prepared.hold);
+    }
     return {};
 }
 

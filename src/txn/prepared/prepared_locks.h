@@ -11,6 +11,10 @@
 
 namespace aerolith {
 
+/// How PreparedLocks::recover() restores locks on the rows of user tables. In a cluster, only a transaction that was
+/// prepared before `cluster init` has them here. Commit groups do not see them, so they become EXCLUSIVE table locks.
+enum class UserRowLocks : std::uint8_t { kKeep, kEscalate };
+
 /// Holds the locks of prepared transactions in the lock table of the leader or standalone node. They belong to no
 /// session, and are restored from the store after a restart or failover. Thread-safe.
 class PreparedLocks {
@@ -24,7 +28,7 @@ class PreparedLocks {
 
     /// Restores the locks of all stored prepared transactions.
     /// REQUIRES: all committed entries have been applied, and no lock has been acquired yet.
-    Status recover(MvccStore& store);
+    Status recover(MvccStore& store, UserRowLocks user_rows = UserRowLocks::kKeep);
     /// Takes over the locks of a transaction that is being prepared. Returns 53200 if there are too many prepared
     /// transactions. REQUIRES: the transaction holds its locks until this returns.
     Status keep(const PreparedHold& prepared);

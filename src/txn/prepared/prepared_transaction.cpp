@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint8_t kFormat = 1;
+constexpr std::uint8_t kFormat = 2;
 
 std::string key_of(char kind, std::string_view id) {
     std::string key;
@@ -31,7 +31,11 @@ Result<PreparedTransaction> PreparedTransaction::decode(std::string_view head) {
     std::uint8_t format = 0;
     PreparedTransaction prepared;
     reader(format, prepared);
-    if (format != kFormat || !reader.finish().ok())
+    if (format != kFormat)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot read a prepared transaction: it has format {} instead of {}", format, kFormat)
+            .hint("Commit or roll it back with the version of the server that prepared it.");
+    if (!reader.finish().ok())
         return Error(SqlState::kDataCorrupted, "stored record of a prepared transaction is corrupt");
     return prepared;
 }

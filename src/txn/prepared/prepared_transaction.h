@@ -49,9 +49,8 @@ struct PreparedTransaction {
     std::int64_t prepared_at = 0;     ///< microseconds since 1970
     std::vector<Sequence> forgotten;  ///< sequences to delete when it commits
     std::uint32_t pieces = 0;         ///< number of stored rows that hold the transaction's writes
-    bool has_group_locks = false;     ///< true if commit groups have all of its locks on their rows
     void fields(auto& archive) {
-        archive(hold, owner, prepared_at, forgotten, pieces, has_group_locks);
+        archive(hold, owner, prepared_at, forgotten, pieces);
     }
 
     static constexpr std::size_t kPieceBytes = 1u << 20;

@@ -48,8 +48,6 @@ Status Transaction::prepare(PreparedTransaction prepared, const CommitOptions& o
     ASSERT(active_);
     PreparedHold& hold = prepared.hold;
     hold.transaction_id = transaction_id();
-    if (CommitGroups* groups = manager_.rows_.groups())
-        prepared.has_group_locks = !groups->activation().is_early(session_.locks_);
     Result<std::string> written = effects_to_prepare(hold);
     if (!written.ok()) {
         finish();

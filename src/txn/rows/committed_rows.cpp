@@ -150,9 +150,7 @@ SegmentPiece CommittedRows::first_piece(const SegmentRequest& request, const Key
         if (rows.local_version(group, scan) != version) piece.cursor.reset();
         return piece;
     }
-    SegmentPiece piece = store_.segments().first_piece(request, span, at);
-    if (is_in_group(span.start)) piece.cursor.reset();
-    return piece;
+    return store_.segments().first_piece(request, span, at);
 }
 
 void CommittedRows::missed_segments(const SegmentRequest& request, const KeySpan& span,
@@ -201,7 +199,7 @@ Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::siz
 
 Result<bool> CommittedRows::scan_written(const KeySpan& span, Timestamp since, Timestamp at,
                                          const MvccStore::ChangeVisitor& each) {
-    return !groups() && TRY(store_.scan_written(span, since, at, each)) && !groups();
+    return !groups() && TRY(store_.scan_written(span, since, at, each));
 }
 
 Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVisitor& each,
@@ -214,17 +212,15 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
         }
         return {};
     };
-    const bool had_groups = groups() != nullptr;
-    const std::string system_end(had_groups ? GroupLayout::kFirstKey : kEndOfKeys);
+    const std::string system_end(groups() ? GroupLayout::kFirstKey : kEndOfKeys);
     for (KeySpan rest{{}, system_end}; rest.start < rest.end;) {
         TRY(cancel.check());
         const RowReadResponse page =
             TRY(execute_row_read(store_, {RowReadKind::kChanges, from, to, rest}));
-        if (!had_groups && groups()) return scan_changes(from, to, each, cancel, omitted);
         TRY(visit(page));
         rest.start = page.more ? page.row : rest.end;
     }
-    if (!had_groups) return {};
+    if (!groups()) return {};
     std::vector<KeySpan> spans;
     for (const KeySpan& span : TRY(spans_with_changes(store_, {system_end, kEndOfKeys}, from))) {
         SpanSet rest;
@@ -294,10 +290,8 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
         while (batch.empty() && (page_ || rest_.start < rest_.end)) {
             if (page_)
                 take_from_page(batch, max_rows);
-            else if (reader_.groups())
-                TRY(read_with_groups(batch, max_rows));
             else
-                TRY(read_here(rest_, batch, max_rows, [&] { return reader_.all_here(); }));
+                TRY(read_with_groups(batch, max_rows));
         }
         return {};
     }
@@ -428,7 +422,7 @@ class CommittedRows::PlacedCursor final : public ScanCursor {
 
 std::unique_ptr<ScanCursor> CommittedRows::scan(KeySpan span, ReadTime time, Direction direction,
                                                 CancelToken& cancel, const ScanHints& hints) {
-    if (!sources_) return store_.scan(std::move(span), time.at, direction);
+    if (all_here()) return store_.scan(std::move(span), time.at, direction);
     if (span.end.empty()) span.end = kEndOfKeys;
     return std::make_unique<PlacedCursor>(*this, std::move(span), time, direction, cancel, hints);
 }

@@ -18,7 +18,7 @@ struct SegmentRequest;
 
 /// The components through which a cluster node reads rows that are stored on other nodes.
 struct RowSources {
-    std::atomic<CommitGroups*> groups{nullptr};  ///< once set, they serve all rows of user tables
+    CommitGroups* groups = nullptr;  ///< they serve all rows of user tables
 };
 
 /// Reads committed rows for transactions, from the local store or from the commit group that owns them. Methods fail
@@ -83,8 +83,8 @@ class CommittedRows {
                                         CancelToken& cancel);
     /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.
     std::uint64_t approximate_bytes(const KeySpan& span);
-    /// Returns nullptr if the cluster has no commit groups.
-    CommitGroups* groups() const { return sources_ ? sources_->groups.load() : nullptr; }
+    /// Returns nullptr on a standalone node.
+    CommitGroups* groups() const { return sources_ ? sources_->groups : nullptr; }
     /// Returns whether a commit group owns the key.
     bool is_in_group(std::string_view key) const { return groups() && GroupLayout::is_data(key); }
 

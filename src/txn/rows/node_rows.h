@@ -16,9 +16,7 @@ class NodeRows {
   public:
     NodeRows(RaftNode self, Clock& clock) : board_(self, clock) {}
 
-    const RowSources* sources() const { return &sources_; }
-    /// Sets RowSources::groups.
-    void set_groups(CommitGroups* groups) { sources_.groups = groups; }
+    RowSources* sources() { return &sources_; }
     NodeRowStatusTable& board() { return board_; }
 
     /// Starts to broadcast this node's status.

@@ -18,8 +18,7 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
       calmness_(1 + random_.below(6)),
       moves_(focus == Focus::kNone ? seed % 4 != 2 : focus == Focus::kMoves),
       forces_snapshots_(seed % 8 < 5),
-      starts_with_one_group_(count() == 6 && groups_ == 2),
-      activates_later_(focus == Focus::kNone && seed / 3 % 2 == 1) {
+      starts_with_one_group_(count() == 6 && groups_ == 2) {
     set_replication({seed % 11 < 4 ? ReplicationMode::kCrash : ReplicationMode::kUnsigned});
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
@@ -45,7 +44,6 @@ std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
     node->replication = replication();
     node->commit_groups = starts_with_one_group_ ? 1 : groups_;
     if (forces_snapshots_) node->kept_bytes = 256;
-    static_cast<TransactionNode&>(*node).activates_later = activates_later_;
     static_cast<TransactionNode&>(*node).disabled_guard = disabled_;
     static_cast<TransactionNode&>(*node).loses_group_locks = focus_ != Focus::kNone || id == 3;
     return node;
@@ -56,7 +54,6 @@ bool CommitGroupsStory::skips_fault() {
 }
 
 void CommitGroupsStory::propose() {
-    if (activates_later_ && random_.below(60) == 0) activate();
     if (world_.quiet) return;
     grow();
     if (focus_ == Focus::kNone) continue_archive();
@@ -78,18 +75,6 @@ void CommitGroupsStory::propose() {
     if (ReplicaNode* from = random_.below(fails_over ? 3 : 10) == 0 ? leader(group) : nullptr)
         from->groups().find(group)->transfer_leadership(1 + random_.below(count()),
                                                         [](RaftOutcome) {});
-}
-
-void CommitGroupsStory::activate() {
-    auto& gateway = static_cast<TransactionNode&>(node(1 + random_.below(count())));
-    if (!gateway.up() || !gateway.alive() || std::exchange(is_activating_, true)) return;
-    gateway.run([this, &gateway] {
-        auto slot = gateway.open_session();
-        is_activating_ =
-            gateway.alive() &&
-            gateway.cluster().group_service()->activation().request(groups_, slot->cancel()).ok();
-        gateway.close_session(std::move(slot));
-    });
 }
 
 void CommitGroupsStory::change_replicas(RaftNode id) {
@@ -158,7 +143,7 @@ bool CommitGroupsStory::have_shards_arrived() {
         auto* owner = static_cast<TransactionNode*>(leader(group));
         if (!owner) return false;
         SpanSet keys = GroupOwnership::read(owner->store(), group).value().held();
-        const auto shards = owner->cluster().groups()->host().map.shards();
+        const auto shards = owner->cluster().groups().host().map.shards();
         for (const Shard& shard : *shards) {
             if (shard.group != group) continue;
             if (!keys.covers(rows_of(shard))) return false;
@@ -172,11 +157,6 @@ bool CommitGroupsStory::have_shards_arrived() {
 void CommitGroupsStory::check_content() {
     TransactionStory::check_content();
     if (focus_ == Focus::kNone && !has_failed()) check_restore();
-    for (int waits = 0; activates_later_ && !leader(kFirstCommitGroup); run_for(100)) {
-        if (++waits > 200) return fail("the commit groups are not activated");
-        activate();
-    }
-    if (activates_later_) activate();  // six nodes may have activated fewer groups
     check_copies();
     // A prepared transaction keeps its keys from moving.
     if (has_failed() || !read_prepared_transactions(node(1).store()).value().empty()) return;
@@ -184,8 +164,6 @@ void CommitGroupsStory::check_content() {
         if (++waits > 200) return fail("shards do not reach their groups");
         grow();
     }
-    for (int waits = 0; !has_transition_ended(node(1).store(), {UINT64_MAX}).value(); run_for(100))
-        if (++waits > 200) return fail("the transition to commit groups does not end");
 }
 
 bool are_group_guards_needed(std::uint64_t count) {

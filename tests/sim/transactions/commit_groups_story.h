@@ -40,8 +40,6 @@ class CommitGroupsStory : public TransactionStory {
     void check_content() override;
     /// Returns the commit groups, including those that were added for a replication factor.
     std::vector<GroupId> all_groups() { return GroupLayout{groups_, &node(1).store()}.groups(); }
-    /// Makes a node request commit groups, unless a request has succeeded or is under way.
-    void activate();
     /// Returns whether each group owns exactly the keys of its shards.
     bool have_shards_arrived();
 
@@ -52,10 +50,8 @@ class CommitGroupsStory : public TransactionStory {
     const bool moves_;
     const bool forces_snapshots_;
     const bool starts_with_one_group_;
-    const bool activates_later_;  // under load and faults, instead of at the start
     bool changes_replicas_ = false, is_changing_replicas_ = false;
     bool is_archiving_ = false;
-    bool is_activating_ = false;
     bool uses_three_nodes_ = false;  // whether the commit groups are to leave the other nodes
     bool is_split_ = false, is_changing_shards_ = false;
 };

@@ -140,7 +140,7 @@ class GuardScripts {
             RequestGroupVote refusal;
             refusal.id =
                 TRY(decode_group_fields<RequestGroupVote>(delayed_.substr(1 + sizeof(GroupId)))).id;
-            TRY(cluster_.at(kLeaderB).cluster().groups()->leader(kGroupB)->serve(
+            TRY(cluster_.at(kLeaderB).cluster().groups().leader(kGroupB)->serve(
                 refusal, transaction.session().cancel()));
             return {};
         });
@@ -180,7 +180,7 @@ class GuardScripts {
                 deposed.groups().record_contact(other);
             ReplicaNode* next = cluster_.leader(kGroupA);
             return next && next != &deposed &&
-                   cluster_.at(next->id()).cluster().groups()->leader(kGroupA) != nullptr;
+                   cluster_.at(next->id()).cluster().groups().leader(kGroupA) != nullptr;
         });
         cluster_.must(kGateway, Cluster::update({a_}));
         // The catalog does not change here, so the statement can do without a lease on it.
@@ -239,7 +239,7 @@ class GuardScripts {
         // The first group's own timestamp is lower, so a read at it misses the commit.
         const Cluster::Task reader = cluster_.spawn(kLeaderA, std::move(read));
         cluster_.run_for(5);
-        cluster_.at(kLeaderA).cluster().groups()->received(kGateway, delayed_);
+        cluster_.at(kLeaderA).cluster().groups().received(kGateway, delayed_);
         return cluster_.join(reader) && first_ != 1;
     }
 

@@ -66,7 +66,7 @@ class RepairScript {
         cluster_.must(kGateway, [this, key, like](Transaction& transaction) {
             return cluster_.at(kGateway).split(key, like, transaction.session().cancel());
         });
-        GroupRoutes& routes = cluster_.at(kGateway).cluster().groups()->routes();
+        GroupRoutes& routes = cluster_.at(kGateway).cluster().groups().routes();
         cluster_.run_until("the move",
                            [&] { return routes.group_of(key) == routes.group_of(like); });
     }

@@ -28,7 +28,7 @@ OperatorStory::OperatorStory(std::uint64_t seed, Fault fault)
 std::unique_ptr<ReplicaNode> OperatorStory::make_node(RaftNode id) {
     std::unique_ptr<ReplicaNode> made = CommitGroupsStory::make_node(id);
     auto& node = static_cast<TransactionNode&>(*made);
-    node.activates_later = !requests_groups_;
+    if (!requests_groups_) node.commit_groups = 1;
     node.loses_group_locks = false;
     node.manages_cluster = true;
     node.first_peers = [this] { return members_; };

@@ -87,10 +87,10 @@ void ScriptedCluster::create_shards() {
         for (const std::string& key : keys) starts.push_back({ShardStart::Group::kNew, key, {}});
         return at(1).cluster().place_shards(starts, transaction.session().cancel());
     });
-    const ShardMap& map = at(1).cluster().groups()->host().map;
+    const ShardMap& map = at(1).cluster().groups().host().map;
     for (RaftNode id = 1; id <= count(); ++id)
         run_until("the routes",
-                  [&] { return at(id).cluster().groups()->routes().matches(*map.shards()); });
+                  [&] { return at(id).cluster().groups().routes().matches(*map.shards()); });
     for (const std::string& key : keys) shards_[map.shard_of(key).group] = key;
     if (shards_.size() != layout_.count) fail("a group has no shard");
 }
@@ -107,7 +107,7 @@ void ScriptedCluster::move_leader(GroupId group, RaftNode to) {
     run_until("a leadership transfer", [&] {
         ReplicaNode* from = leader(group);
         if (from == &node(to))
-            return group == kSystemGroup || at(to).cluster().groups()->leader(group) != nullptr;
+            return group == kSystemGroup || at(to).cluster().groups().leader(group) != nullptr;
         if (from) from->groups().find(group)->transfer_leadership(to, [](RaftOutcome) {});
         run_for(50);
         return false;
@@ -117,7 +117,7 @@ void ScriptedCluster::move_leader(GroupId group, RaftNode to) {
 void ScriptedCluster::await_leader(GroupId group) {
     run_until("a leader", [&] {
         ReplicaNode* next = leader(group);
-        const auto serving = next ? at(next->id()).cluster().groups()->leader(group) : nullptr;
+        const auto serving = next ? at(next->id()).cluster().groups().leader(group) : nullptr;
         return serving && serving->is_current();
     });
 }

@@ -40,9 +40,7 @@ void TransactionNode::wire(Runtime& runtime) {
     options.timeouts.next_leader = std::chrono::milliseconds(3000);
     options.timeouts.answer = std::chrono::milliseconds(1000);
     if (replication.mode == ReplicationMode::kByzantine) options.byzantine = &replica();
-    options.commit_groups = activates_later ? 0 : commit_groups;
-    if (commit_groups > 0)
-        options.on_activation = [this](CommitGroups& active) { rows_->set_groups(&active); };
+    options.commit_groups = commit_groups;
     options.disabled_guard = disabled_guard;
     options.disabled_ssi_guard = disabled_ssi_guard;
     options.find_replica = [this](std::uint64_t group) { return groups().find(group); };
@@ -53,7 +51,6 @@ void TransactionNode::wire(Runtime& runtime) {
     manager.node = id();
     manager.spill = spill_.get();
     manager.rows = rows_->sources();
-    manager.cluster = cluster_->group_service();
     if (disabled_guard != GroupGuard::kRemoteHorizon)
         manager.needed_elsewhere = [this] { return rows_->needed_elsewhere(); };
     manager_ = std::make_unique<TransactionManager>(store(), cluster_->locks(), cluster_->commits(),
@@ -61,7 +58,7 @@ void TransactionNode::wire(Runtime& runtime) {
 }
 
 void TransactionNode::wake_groups() {
-    if (cluster_ && cluster_->group_service()) cluster_->group_service()->wake();
+    if (cluster_ && commit_groups > 0) cluster_->groups().wake();
 }
 
 void TransactionNode::create_cluster_manager() {
@@ -108,10 +105,10 @@ void TransactionNode::started() {
     SimPeers::Handlers handlers{{PeerService::kLeader, &cluster_->handler()},
                                 {PeerService::kRows, &rows_->board()}};
     if (PeerHandler* quorum = cluster_->read_quorum()) handlers[PeerService::kReadQuorum] = quorum;
-    if (CommitGroups* groups = cluster_->group_service()) handlers[PeerService::kGroups] = groups;
+    if (commit_groups > 0) handlers[PeerService::kGroups] = &cluster_->groups();
     if (loses_group_locks)
-        group_handler_ = std::make_unique<LockLosingHandler>(*cluster_->group_service());
-    if (intercept_groups) group_handler_ = intercept_groups(*cluster_->group_service());
+        group_handler_ = std::make_unique<LockLosingHandler>(cluster_->groups());
+    if (intercept_groups) group_handler_ = intercept_groups(cluster_->groups());
     if (group_handler_) handlers[PeerService::kGroups] = group_handler_.get();
     if (manages_cluster) handlers[PeerService::kMembers] = &cluster_manager_->membership();
     peers_.start(id(), liar ? liar->intercept(handlers) : handlers);

@@ -29,7 +29,7 @@ class TransactionNode final : public ReplicaNode {
           start_clients_(std::move(clients)) {
         on_map = [this](const std::vector<Shard>& map) {
             map_.replace(map);
-            if (cluster_) cluster_->follow_activation();
+            wake_groups();
         };
         before_install = [this] { end_clients(); };
         configure = [this](RaftReplica& replica) {
@@ -45,8 +45,6 @@ class TransactionNode final : public ReplicaNode {
     std::uint64_t shard_writes = 2;     ///< see ClusterTransactionsOptions
     /// Must outlive the node. nullptr for an honest node.
     LyingLeader* liar = nullptr;
-    /// If true, the node starts without --commit-groups, although `commit_groups` is set.
-    bool activates_later = false;
     GroupGuard disabled_guard = GroupGuard::kNone;
     bool loses_group_locks = false;  ///< see LockLosingHandler
     /// If set, returns the handler that replaces the honest one for PeerService::kGroups.
