@@ -46,7 +46,7 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
           [this](const RecallMessage& recall) { locks_.on_recall(recall); }),
       client_(source, network, service_, replica, options.timeouts, runtime.random.next()),
       locks_(client_, snapshots_, origins_, gateway_lock_bytes(options.spill),
-             options.calls_before_lease, [this] { wake(); }),
+             [this] { wake(); }),
       commits_(client_, snapshots_, locks_, replica, origins_, first_commit_number(runtime.clock),
                piece_bytes(options)),
       sequences_(client_) {

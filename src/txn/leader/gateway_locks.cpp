@@ -50,9 +50,7 @@ Result<bool> GatewayLocks::prepare(GatewaySession& session, const Leadership& le
         }
         session.term = leader.term;
         session.release_from = 0;
-        session.lease.discard();
     }
-    session.lease.end();  // the request may wait for a transaction that waits for the lease
     if (session.holds_nothing()) {
         session.known_in = leader.term;
         session.drops_before = origins_.drops();
@@ -81,7 +79,6 @@ Result<LockEpoch> GatewayLocks::lock_epoch(LockOwner& owner,
 void GatewayLocks::lose(GatewaySession& session) {
     DEBUG_ASSERT(is_held(session.mutex));
     session.lost = true;
-    session.lease.discard();
     if (!session.owner.session_held_.empty() && session.owner.session_token)
         session.owner.session_token->cancel(CancelReason::kAdvisoryLocksLost);
 }
@@ -121,7 +118,6 @@ Status GatewayLocks::ask(
         }
         session.release_from = 0;
         session.end_unconfirmed = false;
-        session.lease.confirm();
         session.leased_tables.locks.clear();
         if (reply->verdict == Verdict::kFailed) {
             if (reply->error->state() == SqlState::kQueryCanceled && cancel.is_cancelled())
@@ -184,9 +180,6 @@ Result<LockOutcome> GatewayLocks::acquire(LockOwner& owner, const LockTag& tag, 
         if (session.lost) return locks_lost_error();
         if (session.covers(tag, mode)) return LockOutcome::kAcquired;
     }
-    const Wanted row{tag, mode};
-    if (tag.lock_class == LockClass::kRow && TRY(lock_under_lease(session, {&row, 1}, cancel)))
-        return LockOutcome::kAcquired;
     return acquire_as(owner, AcquireKind::kPlain, tag, mode, policy, cancel);
 }
 
@@ -272,9 +265,6 @@ Status GatewayLocks::check_not_lost(LockOwner& owner, CancelToken& cancel) {
 std::size_t GatewayLocks::lock_ahead(LockOwner& owner, std::span<const Wanted> rows,
                                      CancelToken& cancel) {
     GatewaySession& session = session_of(owner);
-    if (const Result<bool> leased = lock_under_lease(session, rows, cancel);
-        !leased.ok() || *leased)
-        return leased.ok() ? rows.size() : 0;
     std::vector<std::size_t> wanted;  // indexes into rows, without duplicates and held locks
     std::vector<LockName> names;
     {
@@ -301,13 +291,6 @@ std::size_t GatewayLocks::lock_ahead(LockOwner& owner, std::span<const Wanted> r
 bool GatewayLocks::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
     if (rows.empty()) return true;
     GatewaySession& session = session_of(owner);
-    if (rows.size() <= kMaxLeasedBatch) {
-        std::vector<Wanted> wanted;
-        for (const LockTag& row : rows)
-            wanted.push_back({row, static_cast<std::uint8_t>(RowLockMode::kUpdate)});
-        const Result<bool> leased = lock_under_lease(session, wanted, statement_cancel_token());
-        if (!leased.ok() || *leased) return leased.ok();
-    }
     std::vector<std::uint64_t> hashes;
     hashes.reserve(rows.size());
     for (const LockTag& row : rows) hashes.push_back(row.low);

@@ -20,15 +20,14 @@ class CommitGroups;
 class GatewayLocks final : public LockManager {
   public:
     /// `max_bytes` limits the local memory for one transaction's row locks. `wake_maintenance` must schedule a prompt call
-    /// of maintain(). For `calls_before_lease`, see ClusterTransactionsOptions.
+    /// of maintain().
     GatewayLocks(LeaderClient& client, SnapshotBatcher& snapshots, OriginRegistry& origins,
-                 std::size_t max_bytes, std::uint64_t calls_before_lease,
+                 std::size_t max_bytes,
                  std::function<void()> wake_maintenance)
         : client_(client),
           snapshots_(snapshots),
           origins_(origins),
           max_bytes_(max_bytes),
-          calls_before_lease_(calls_before_lease),
           wake_maintenance_(std::move(wake_maintenance)) {}
 
     void attach(LockOwner& owner) override;
@@ -57,11 +56,11 @@ class GatewayLocks final : public LockManager {
     std::vector<Listed> list() override;
     std::vector<std::int32_t> blockers(std::int32_t process_id) override;
 
-    /// Runs one round of background work: registers the sessions' locks with a new leader, returns their leases, and
+    /// Runs one round of background work: registers the sessions' locks with a new leader, returns the table lease, and
     /// resends unconfirmed releases. Blocks for the leader's replies. Returns false if the leader could not be reached;
     /// the caller should then retry soon.
     bool maintain();
-    /// Schedules the return of the recalled leases. Does not block.
+    /// Schedules the return of the recalled lease. Does not block.
     void on_recall(const RecallMessage& recall);
 
     /// Includes the row locks of `groups` in list() and blockers(). REQUIRES: no session is attached.
@@ -102,10 +101,6 @@ class GatewayLocks final : public LockManager {
   private:
     Result<LockOutcome> acquire_as(LockOwner& owner, AcquireKind kind, const LockTag& tag,
                                    std::uint8_t mode, WaitPolicy policy, CancelToken& cancel);
-    /// Locks rows without a call for each, if the session has a lease on their indexes or can get one. Returns whether
-    /// all rows are locked; otherwise some leading rows may be.
-    Result<bool> lock_under_lease(GatewaySession& session, std::span<const Wanted> rows,
-                                  CancelToken& cancel);
     /// Takes the table locks under this node's table lease, and returns a snapshot as acquire_all() does. Returns
     /// nullopt, and locks nothing, if the lease does not cover them.
     Result<std::optional<Timestamp>> lock_tables_under_lease(GatewaySession& session,
@@ -117,7 +112,6 @@ class GatewayLocks final : public LockManager {
                                                            std::span<const LockName> tables);
     /// Takes a snapshot. With commit groups, a reply that names `lease` extends the CatalogLease.
     Result<SnapshotBatcher::Answer> snapshot_confirming(TableLeaseId lease, CancelToken& cancel);
-    void end_leases();
     void detect_dropped_advisory_locks();
     /// Requests a batch of locks. `count_held` extracts from the reply how many leading locks of `names` were acquired.
     template <class Request>
@@ -129,7 +123,7 @@ class GatewayLocks final : public LockManager {
     bool settle(const Leadership& leader);
     static void settled(GatewaySession& session, const Release& release, const Leadership& leader);
 
-    /// A larger batch of locks is worth a call of its own.
+    /// The most table locks that a session takes under the lease without reporting them.
     static constexpr std::size_t kMaxLeasedBatch = 64;
     /// The maximum number of locks that fit in the message that registers this node's locks with a new leader.
     static constexpr std::size_t kMaxRegistered = 1'500'000;
@@ -140,7 +134,6 @@ class GatewayLocks final : public LockManager {
     CommitGroups* groups_ = nullptr;
     OriginRegistry& origins_;
     const std::size_t max_bytes_;
-    const std::uint64_t calls_before_lease_;
     const std::function<void()> wake_maintenance_;
     std::mutex sessions_mutex_;
     std::vector<GatewaySessionPtr> sessions_;

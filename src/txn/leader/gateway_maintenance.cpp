@@ -21,7 +21,6 @@ void GatewayLocks::on_recall(const RecallMessage& recall) {
 }
 
 bool GatewayLocks::maintain() {
-    end_leases();
     detect_dropped_advisory_locks();
     const Leadership now = client_.source().leadership();
     if (now.leader == 0 || client_.stopped()) return true;  // woken when a leader is elected
@@ -50,7 +49,6 @@ std::string GatewayLocks::gather(const Leadership& leadership) {
         if (session->detached || session->term >= leadership.term) continue;
         session->term = leadership.term;
         session->release_from = 0;
-        session->lease.discard();
         session->leased_tables.locks.clear();
         session->end_unconfirmed = false;
         if (session->has_committed()) session->clear_locks();
@@ -99,8 +97,7 @@ bool GatewayLocks::settle(const Leadership& leader) {
         if (session->detached || session->lost || session->term != leader.term) continue;
         const bool reports_tables =
             request.table_lease != 0 && !session->leased_tables.locks.empty();
-        if (!reports_tables && session->release_from == 0 && !session->end_unconfirmed &&
-            session->lease.unconfirmed().through == 0)
+        if (!reports_tables && session->release_from == 0 && !session->end_unconfirmed)
             continue;
         request.releases.push_back(
             {session->counts(), session->release_until, session->end_unconfirmed});
@@ -136,8 +133,6 @@ void GatewayLocks::settled(GatewaySession& session, const Release& release,
                            const Leadership& leader) {
     std::lock_guard lock(session.mutex);
     if (session.term != leader.term) return;
-    if (session.lease.unconfirmed().through == release.session.lease.through)
-        session.lease.confirm();
     if (session.release_from != release.session.release_from ||
         session.release_until != release.until)
         return;

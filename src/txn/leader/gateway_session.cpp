@@ -26,7 +26,6 @@ SessionHead GatewaySession::counts() {
     head.process_id = owner.process_id();
     head.transaction_id = owner.transaction_id();
     head.release_from = release_from;
-    head.lease = lease.unconfirmed();
     head.tables = leased_tables;
     tables_sent_through = leased_tables.through;
     head.held = numbers.size();
@@ -92,7 +91,6 @@ void GatewaySession::release_unacknowledged(std::uint64_t number) {
     DEBUG_ASSERT(is_held(mutex));
     release_from = release_from == 0 ? number : std::min(release_from, number);
     release_until = next_number;
-    lease.end();
 }
 
 void GatewaySession::remove_modes(const LockTag& tag, LockMask modes) {
@@ -119,7 +117,6 @@ bool GatewaySession::truncate_locks(std::size_t position) {
             remove_modes({LockClass::kRow, held->tag.high, claimed.back()}, lock_bit(kForUpdate));
     }
     numbers.truncate(position);
-    if (position == 0) lease.end_transaction();
     owner.spilled_below_ = std::min<std::uint64_t>(owner.spilled_below_, position);
     return was_sent;
 }
@@ -147,7 +144,6 @@ void GatewaySession::clear_locks() {
     (void)truncate_locks(0);
     xids.own = 0;
     release_from = 0;
-    lease.discard();
     has_begun = false;
     end_unconfirmed = false;
 }

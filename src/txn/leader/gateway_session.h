@@ -8,7 +8,6 @@
 #include "cluster/raft/raft_types.h"
 #include "cluster/state/origin_registry.h"
 #include "txn/leader/acquisition_numbers.h"
-#include "txn/leader/gateway_lease.h"
 #include "txn/leader/messages.h"
 #include "txn/locks/lock_conflicts.h"
 #include "txn/locks/lock_owner.h"
@@ -40,7 +39,6 @@ struct GatewaySession {
     boost::unordered_flat_map<LockTag, LockMask, LockTagHash> masks;
     std::uint64_t next_number = 1;
     std::uint64_t last_sequence = 0;  ///< see SessionHead::sequence
-    GatewayLease lease;
     /// The locks in this list are always the session's newest acquisitions.
     LeasedTableLocks leased_tables;
     /// The leader cannot know the leased table locks with higher request numbers, so their release needs no message.
@@ -76,7 +74,7 @@ struct GatewaySession {
     /// Returns the session's header for a request: the fields of counts() plus the session's settings. Only the
     /// session's fiber may call it, because the mutex does not guard the settings.
     SessionHead head();
-    /// Returns a SessionHead with only the ids, the pending lease return and release, the leased table locks and the
+    /// Returns a SessionHead with only the ids, the pending release, the leased table locks and the
     /// lock counts. The leased table locks count as sent from then on.
     SessionHead counts();
     /// Returns whether the locks already held make a request for `mode` on `tag` unnecessary.

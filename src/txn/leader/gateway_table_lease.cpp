@@ -43,8 +43,7 @@ Result<std::optional<TableLeaseId>> GatewayLocks::usable_table_lease(
     DEBUG_ASSERT(is_held(session.mutex));
     const std::optional<TableLeaseId> none, lease = table_lease_.covering(tables);
     if (!is_enabled(FastPath::kLockLease) || !lease || lease->term != leader.term) return none;
-    // The leader applies the row locks of an index lease first, so they must not alternate with table locks.
-    if (!TRY(prepare(session, leader)) || session.lease.unconfirmed().through != 0 ||
+    if (!TRY(prepare(session, leader)) ||
         session.leased_tables.locks.size() + tables.size() > kMaxLeasedBatch)
         return none;
     return lease;

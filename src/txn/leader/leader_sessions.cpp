@@ -45,18 +45,6 @@ std::set<RaftNode> LeaderSessions::nodes() {
     return nodes;
 }
 
-void LeaderSessions::return_lease(LeaderSession& session, const LeaseReturn& returned) {
-    session.returned_lease = std::max(session.returned_lease, returned.through);
-    if (session.lease == 0 || session.lease > returned.through) return;
-    std::uint64_t last = std::exchange(session.lease, 0);
-    for (const auto& [number, row] : returned.locks) {
-        if (number <= last || !row.valid() || row.lock_class != LockClass::kRow) continue;
-        locks_.grant_unchecked(session.owner, {&row, 1});
-        session.record_acquisition(last = number);
-    }
-    leases_.end_leases(session.owner);
-}
-
 void LeaderSessions::revoke_unreceived_grant(LeaderSession& session, const SessionHead& head,
                                              std::uint64_t until) {
     auto& change = session.last_advisory_change;
@@ -109,7 +97,6 @@ void LeaderSessions::release_xid(LeaderSession& session, const SessionXids& repo
 bool LeaderSessions::bring_up_to_date(RaftNode node, LeaderSession& session,
                                       const SessionHead& head) {
     DEBUG_ASSERT(session.busy.is_locked());
-    return_lease(session, head.lease);
     revoke_unreceived_grant(session, head, UINT64_MAX);
     apply_release(session, head, UINT64_MAX);
     install_leased_tables(node, session, head.tables);
@@ -135,12 +122,10 @@ void LeaderSessions::release(LeaderSession& session, std::uint64_t from, std::ui
     if (first == acquired.size()) return;
     locks_.release_after(session.owner, first);
     acquired.truncate(first);
-    if (first == 0) session.lease = 0;  // the lock table has ended it
 }
 
 void LeaderSessions::release(RaftNode node, LeaderSession& session, const Release& release) {
     DEBUG_ASSERT(session.busy.is_locked());
-    return_lease(session, release.session.lease);
     revoke_unreceived_grant(session, release.session, release.until);
     if (session.xid_number < release.until)
         release_xid(session, release.session.xids.value_or(SessionXids()));
@@ -153,7 +138,6 @@ void LeaderSessions::release(RaftNode node, LeaderSession& session, const Releas
 
 void LeaderSessions::end_transaction(LeaderSession& session) {
     session.acquired.truncate(0);
-    session.lease = 0;
     locks_.release_after(session.owner, 0);
     session.owner.set_transaction_id(0);
     end_serializable(session);

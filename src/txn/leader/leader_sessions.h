@@ -48,10 +48,6 @@ struct LeaderSession {
         std::uint64_t granted_by = 0;  ///< the request number; 0 if the lock was released
     };
     std::optional<AdvisoryChange> last_advisory_change;
-    /// The request number of the session's lease (see LeaseRequest); 0 if it has none.
-    std::uint64_t lease = 0;
-    /// The highest LeaseReturn::through so far. A delayed LeaseRequest up to this number is refused.
-    std::uint64_t returned_lease = 0;
     std::optional<Timestamp> serializable;
     struct Ssi {
         std::uint64_t begun_by = 0;  ///< the request number
@@ -75,10 +71,9 @@ using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 /// The leader's sessions in one term, by node and session id. Thread-safe.
 class LeaderSessions {
   public:
-    LeaderSessions(LockTable& locks, IndexLeases& leases, TableLeases& table_leases,
+    LeaderSessions(LockTable& locks, TableLeases& table_leases,
                    CommitPipeline& commits, XidRegistry& xids)
         : locks_(locks),
-          leases_(leases),
           table_leases_(table_leases),
           commits_(commits),
           xids_(xids) {}
@@ -114,14 +109,11 @@ class LeaderSessions {
     /// of the session's next request differs and its transaction fails.
     void install_leased_tables(RaftNode node, LeaderSession& session,
                                const LeasedTableLocks& tables);
-    /// Ignores duplicate and outdated returns.
-    void return_lease(LeaderSession& session, const LeaseReturn& returned);
     /// Releases a session-level lock that was granted before request `until`, if `head` does not count it.
     void revoke_unreceived_grant(LeaderSession& session, const SessionHead& head,
                                  std::uint64_t until);
 
     LockTable& locks_;
-    IndexLeases& leases_;
     TableLeases& table_leases_;
     CommitPipeline& commits_;
     XidRegistry& xids_;

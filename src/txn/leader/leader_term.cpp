@@ -49,7 +49,7 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
     : term_(term),
       parts_(parts),
       replica_(parts.replica, term),
-      locks_(parts.spill, &leases_),
+      locks_(parts.spill),
       table_leases_(locks_,
                     [this](RaftNode node, std::uint64_t lease) {
                         parts_.recall_leases(node, {{term_, lease}});
@@ -58,7 +58,7 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
       sequences_(parts.store, replica_),
       commits_(replica_, parts.clock, recovered, locks_, prepared_),
       stager_(term, replica_, parts.part_bytes),
-      sessions_(locks_, leases_, table_leases_, commits_, xids_) {
+      sessions_(locks_, table_leases_, commits_, xids_) {
     // Replicas could not verify the leader's decisions.
     if (!parts.byzantine) commits_.enable_ssi();
 }
@@ -95,7 +95,7 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
     constexpr bool waits_for_all =
         std::is_same_v<Request, AcquireRequest> || std::is_same_v<Request, AcquireRowsRequest> ||
         std::is_same_v<Request, AcquireAllRequest> || std::is_same_v<Request, ClaimRequest> ||
-        std::is_same_v<Request, LeaseRequest> || std::is_same_v<Request, CommitMessage>;
+        std::is_same_v<Request, CommitMessage>;
     if (waits_for_all && !gate_.wait(cancel)) {
         Status cancelled = cancel.check();
         return cancelled.ok() ? stale() : failure(cancelled.error());
@@ -117,8 +117,6 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<AcquireAllRequest>(from, reader, cancel);
         case LeaderRequest::kClaim:
             return run<ClaimRequest>(from, reader, cancel);
-        case LeaderRequest::kLease:
-            return run<LeaseRequest>(from, reader, cancel);
         case LeaderRequest::kReleaseAdvisory:
             return run<ReleaseAdvisoryRequest>(from, reader, cancel);
         case LeaderRequest::kSettle:
@@ -196,7 +194,7 @@ bool LeaderTerm::blocks_other_nodes(RaftNode node) {
     const std::vector<LeaderSessionPtr> sessions = sessions_.of_node(node);
     std::set<const LockOwner*> owners;
     for (const LeaderSessionPtr& session : sessions) owners.insert(&session->owner);
-    return table_leases_.is_awaited(node) || leases_.is_awaited(owners) ||
+    return table_leases_.is_awaited(node) ||
            locks_.blocks_others(owners);
 }
 

@@ -72,7 +72,7 @@ class LeaderTerm {
     std::set<RaftNode> nodes_with_locks();
     /// Drops all sessions of a node that was removed or has restarted. Waits for their running requests.
     void drop_node(RaftNode node);
-    /// Returns whether a session of another node waits for a lock of `node`, or any session for one of its leases.
+    /// Returns whether a session of another node waits for a lock of `node`, or any session for its table lease.
     bool blocks_other_nodes(RaftNode node);
     /// Proposes a DropLocks entry for an unreachable node, so that the node cannot register its locks with a later
     /// leader. Once the entry is applied, maintain() releases the locks.
@@ -112,7 +112,6 @@ class LeaderTerm {
     std::string take(RaftNode from, const AcquireRowsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const AcquireAllRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ClaimRequest& request, CancelToken& cancel);
-    std::string take(RaftNode from, const LeaseRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SettleRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ListLocksRequest& request, CancelToken& cancel);
@@ -221,7 +220,6 @@ class LeaderTerm {
     const RaftTerm term_;
     LeaderComponents parts_;
     TermReplica replica_;
-    IndexLeases leases_;
     LockTable locks_;
     TableLeases table_leases_;
     PreparedLocks prepared_;

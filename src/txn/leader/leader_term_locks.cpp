@@ -150,21 +150,6 @@ std::string LeaderTerm::take(RaftNode from, const ClaimRequest& request, CancelT
     });
 }
 
-std::string LeaderTerm::take(RaftNode from, const LeaseRequest& request, CancelToken& cancel) {
-    return for_session(from, request.session, [&](LeaderSession& session) {
-        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
-            return failure(bounded.error());
-        LeaseAnswer answer;
-        if (parts_.byzantine || request.number <= session.returned_lease) return done(answer);
-        session.lease = request.number;
-        for (const std::uint32_t index : request.indexes)
-            if (leases_.try_lease(session.owner, index,
-                                  [this, from] { parts_.recall_leases(from, {}); }))
-                answer.indexes.push_back(index);
-        return done(answer);
-    });
-}
-
 std::string LeaderTerm::take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken&) {
     if (!request.lock.valid()) return failure(FieldReader::corrupt());
     const auto answer_retry = [&](LeaderSession& session) -> std::optional<std::string> {

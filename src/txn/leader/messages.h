@@ -45,7 +45,6 @@ enum class LeaderRequest : std::uint8_t {
     kAcquireRows = 22,
     kAcquireAll = 23,
     kAbandon = 24,
-    kLease = 25,
     kRecall = 26,  ///< one-way, from the leader to a gateway
     kIssueTimestamps = 27,
     kNewestTimestamp = 29,
@@ -59,19 +58,6 @@ enum class LeaderRequest : std::uint8_t {
 
 /// The protocol version, sent as the first byte of every request to the leader.
 inline constexpr std::uint8_t kLeaderVersion = 12;
-
-/// Ends a session's leases (see LeaseRequest), and reports the row locks that its node has granted under them. It is
-/// resent until the leader confirms it.
-struct LeaseReturn {
-    struct Lock {
-        std::uint64_t number = 0;  ///< the request number of the acquisition
-        LockName row;
-        void fields(auto& archive) { archive(number, row); }
-    };
-    std::uint64_t through = 0;  ///< the request number of the newest lease to end; 0 ends none
-    std::vector<Lock> locks;
-    void fields(auto& archive) { archive(through, locks); }
-};
 
 /// Identifies a table lease; see TableLeases. Later leases compare greater.
 struct TableLeaseId {
@@ -120,7 +106,6 @@ struct SessionHead {
     /// The number of lock acquisitions left after applying `release_from`. The leader's count must match.
     std::uint64_t held = 0;
     std::uint64_t session_held = 0;  ///< number of session-level advisory locks
-    LeaseReturn lease;               ///< applied before `release_from`
     LeasedTableLocks tables;         ///< applied after `release_from`, which does not cover them
     std::optional<SessionXids> xids = std::nullopt;
     /// Increases with every request of the session, including retries; 0 in releases and registrations.
@@ -128,7 +113,7 @@ struct SessionHead {
 
     void fields(auto& archive) {
         archive(id, process_id, transaction_id, database, lock_timeout, deadlock_timeout,
-                release_from, held, session_held, lease, tables, xids, sequence);
+                release_from, held, session_held, tables, xids, sequence);
     }
 };
 
@@ -235,20 +220,7 @@ struct ClaimAnswer {
     void fields(auto& archive) { archive(all, recorded, claimed); }
 };
 
-/// Requests the right to grant the session's row locks in some indexes on its own node; see IndexLeases.
-struct LeaseRequest {
-    static constexpr LeaderRequest kKind = LeaderRequest::kLease;
-    RequestHead head;
-    SessionHead session;
-    std::uint64_t number = 0;  ///< request number, counted together with lock acquisitions
-    std::vector<std::uint32_t> indexes;
-    void fields(auto& archive) { archive(head, session, number, indexes); }
-};
-struct LeaseAnswer {
-    std::vector<std::uint32_t> indexes;  ///< the indexes that were leased
-    void fields(auto& archive) { archive(indexes); }
-};
-/// Asks a node to return the index leases of all its sessions, and optionally its table lease.
+/// Asks a node to return its table lease.
 struct RecallMessage {
     static constexpr LeaderRequest kKind = LeaderRequest::kRecall;
     TableLeaseId table_lease;

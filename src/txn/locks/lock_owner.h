@@ -2,7 +2,6 @@
 
 #include <array>
 #include <atomic>
-#include <boost/container/flat_set.hpp>
 #include <boost/unordered/unordered_flat_set.hpp>
 #include <chrono>
 #include <cstdint>
@@ -92,7 +91,6 @@ class LockOwner {
     friend class LockTable;
     friend class LockGraph;
     friend class RowClaims;
-    friend class IndexLeases;
     friend class GatewayLocks;
     friend struct GatewaySession;
     friend std::vector<std::vector<LockName>> acquired_locks(const LockOwner& owner);
@@ -151,7 +149,6 @@ class LockOwner {
     /// Row locks before this position may be missing from held_; see LockManager::bound_memory().
     std::uint64_t spilled_below_ = 0;
     ClaimedRows claimed_;
-    boost::container::flat_set<std::uint32_t> row_indexes_;  // see IndexLeases::enter()
     std::vector<SessionHeld> session_held_;
     /// In a cluster, the session's state for lock requests to the leader.
     std::shared_ptr<GatewaySession> gateway_;

@@ -44,7 +44,6 @@ void LockTable::evict(LockOwner& owner, const SpilledLocks::Lock& lock) {
 
 Result<LockOutcome> LockTable::acquire_row(LockOwner& owner, const LockTag& tag, std::uint8_t mode,
                                            WaitPolicy policy, CancelToken& cancel) {
-    if (leases_ && !TRY(leases_->enter(owner, tag.high, cancel))) return closed_error();
     for (;;) {
         const std::uint64_t epoch = spilled_.epoch();
         if (spilled_.any()) [[unlikely]] {
@@ -71,7 +70,6 @@ bool LockTable::is_spilled_by_another(const LockOwner& owner, const LockTag& row
 }
 
 void LockTable::inherit(LockOwner& heir, LockOwner& owner) {
-    for (const std::uint32_t index : owner.row_indexes_) leases_->try_enter(heir, index);
     grant_unchecked(heir, held_locks(owner));
     if (owner.spilled_below_ == 0) return;
     // The remaining row locks of `owner` in the table are then exactly the promoted ones.

@@ -18,7 +18,6 @@ void LockTable::attach(LockOwner& owner) {
 void LockTable::detach(LockOwner& owner) {
     ASSERT(owner.held_.empty());
     release_all_advisory(owner);
-    if (leases_) leases_->leave(owner);
     std::lock_guard lock(owners_mutex_);
     std::erase(owners_, &owner);
 }
@@ -120,8 +119,6 @@ void LockTable::grant_unchecked(LockOwner& heir, std::span<const LockName> locks
             strong_counter(tag).fetch_add(1);
             move_weak_locks_here(tag);
         }
-        // No other owner has a lease, because the previous holder of the lock has entered the index.
-        if (leases_ && tag.lock_class == LockClass::kRow) leases_->try_enter(heir, tag.high);
         const LockMask before = add_grant(tag, heir, mask);
         join_outwaited(tag, heir, mask);
         if (!(before & mask))
@@ -217,7 +214,6 @@ bool LockTable::holds(const LockOwner& owner, const LockTag& tag, std::uint8_t m
 }
 
 bool LockTable::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
-    if (leases_ && !rows.empty() && !leases_->try_enter(owner, rows.front().high)) return false;
     std::array<std::vector<const LockTag*>, kPartitions> groups;
     const std::uint64_t epoch = spilled_.epoch();
     const bool has_spilled = spilled_.any();
@@ -406,7 +402,6 @@ void LockTable::release_after(LockOwner& owner, std::size_t position) {
             release_shared(lock.tag, owner, lock.mask);
     }
     if (position == 0) {
-        if (leases_) leases_->leave(owner);
         std::lock_guard lock(owner.fast_mutex_);
         owner.in_table_.clear();
     }
@@ -414,7 +409,6 @@ void LockTable::release_after(LockOwner& owner, std::size_t position) {
 
 void LockTable::close() {
     closed_.store(true);
-    if (leases_) leases_->close();
     AllLocks all = lock_all();
     for (Partition& partition : partitions_) {
         refuse_outwaiters(partition);

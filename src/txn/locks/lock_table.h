@@ -13,7 +13,6 @@
 
 #include "common/result.h"
 #include "runtime/wait.h"
-#include "txn/locks/index_leases.h"
 #include "txn/locks/lock_conflicts.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/locks/row_claims.h"
@@ -64,9 +63,8 @@ using RemoteWaits = std::vector<RemoteWait>;
 class LockTable final : public LockManager {
   public:
     /// The row locks of large transactions spill to `spill`, which must outlive the table. If it is nullptr, all locks
-    /// stay in memory. If `leases` is given, it must outlive the table too, and row lock requests respect its leases.
-    explicit LockTable(SpillSpace* spill = nullptr, IndexLeases* leases = nullptr)
-        : spill_(spill), leases_(leases) {}
+    /// stay in memory.
+    explicit LockTable(SpillSpace* spill = nullptr) : spill_(spill) {}
     LockTable(const LockTable&) = delete;
 
     void attach(LockOwner& owner) override;
@@ -204,7 +202,6 @@ class LockTable final : public LockManager {
     std::atomic<bool> closed_{false};
     RowClaims claims_;
     SpillSpace* const spill_;
-    IndexLeases* const leases_;
     SpilledLocks spilled_;
     std::array<std::atomic<std::uint32_t>, kStrongCounters> strong_{};
     std::mutex owners_mutex_;

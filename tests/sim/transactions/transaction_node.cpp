@@ -17,7 +17,6 @@ void TransactionNode::wire(Runtime& runtime) {
     (void)spill_->prepare();
     ClusterTransactionsOptions options;
     options.spill = spill_.get();
-    options.calls_before_lease = id() % 2;  // the transactions lock only a few rows
     options.members = [this] {
         std::vector<RaftNode> nodes;
         for (const RaftMember& member : replica().status().configuration)
