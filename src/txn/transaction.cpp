@@ -284,7 +284,7 @@ Result<LatestVersion> Transaction::latest(std::string_view key, RowBuffer& out) 
 }
 
 PrefetchedVersions Transaction::prefetch_latest(std::span<const std::string_view> keys) {
-    if (!has_commit_groups()) return {};
+    if (!manager_.rows_.groups()) return {};
     std::vector<std::string_view> unknown;
     for (const std::string_view key : keys)
         if (!find_locked(key, LockedRowCache::kForever)) unknown.push_back(key);

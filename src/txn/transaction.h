@@ -292,16 +292,14 @@ class Transaction {
         std::string_view key;
         RowLockMode mode;
     };
-    /// Returns whether locks may be managed by another node, so that lock_ahead() saves round trips.
-    bool locks_are_remote() const;
+    /// Returns whether this node is in a cluster, where any read or lock may need a round trip.
+    bool is_distributed() const;
     /// Locks, in one batch, rows for which lock_row() is about to be called. Does not wait: it stops at the first row
-    /// that is unavailable. Returns the number of rows locked. As with lock_row(), the reply of a commit group includes
-    /// the rows, for get(), latest() and changed_since().
+    /// that is unavailable. Returns the number of rows locked, which is 0 on a standalone node. As with lock_row(), the
+    /// reply of a commit group includes the rows, for get(), latest() and changed_since().
     /// REQUIRES: a lock on an index entry that turns out to exist is rolled back. Such an entry can be deleted by a
     /// transaction that locks only its row.
     std::size_t lock_ahead(std::span<const RowToLock> rows);
-    /// Returns whether commit groups own the rows of user tables, so that any read may need a network call.
-    bool has_commit_groups() const;
     /// Returns the reader of committed rows, which knows where they are stored.
     CommittedRows& committed_rows() const;
     /// Like lock_ahead(), for table rows for which get() and then lock_row() are about to be called. Also stops at a row

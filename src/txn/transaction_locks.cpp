@@ -87,12 +87,8 @@ Result<std::vector<LockName>> Transaction::held_locks() {
     return manager_.locks_.held(session_.locks_);
 }
 
-bool Transaction::locks_are_remote() const {
+bool Transaction::is_distributed() const {
     return manager_.locks_.is_remote();
-}
-
-bool Transaction::has_commit_groups() const {
-    return manager_.rows_.groups() != nullptr;
 }
 
 void Transaction::lock_if_unchanged(const Snapshot& snapshot,
@@ -108,7 +104,7 @@ void Transaction::lock_if_unchanged(const Snapshot& snapshot,
 }
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
-    if (!before_row_locks().ok() || rows.empty()) return 0;
+    if (!is_distributed() || rows.empty() || !before_row_locks().ok()) return 0;
     if (!manager_.rows_.is_in_group(rows.front().key)) {
         std::vector<LockManager::Wanted> locks;
         locks.reserve(rows.size());

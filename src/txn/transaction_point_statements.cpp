@@ -19,7 +19,7 @@ Status Transaction::hold_relations(std::span<const RelationToLock> relations) {
 }
 
 Result<bool> Transaction::lock_under_catalog_lease(std::span<const RelationToLock> relations) {
-    if (!has_commit_groups() || basis_) return false;
+    if (!manager_.rows_.groups() || basis_) return false;
     std::vector<LockManager::Wanted> locks;
     locks.reserve(relations.size());
     for (const auto& [relation, mode] : relations)

@@ -194,7 +194,7 @@ class ConcurrentBuild {
         Transaction& transaction = context_.transaction();
         auto cursor = TRY(transaction.scan(transaction.snapshot(), std::move(span)));
         KeyValueBatch batch;
-        TRY(cursor->next(batch, transaction.locks_are_remote() ? kRemoteBatch : kBatch));
+        TRY(cursor->next(batch, transaction.is_distributed() ? kRemoteBatch : kBatch));
         Keys keys;
         for (std::size_t i = 0; i < batch.size(); ++i) keys.emplace_back(batch.key(i));
         return keys;
@@ -207,7 +207,7 @@ class ConcurrentBuild {
         Transaction& transaction = context_.transaction();
         std::vector<Transaction::RowToLock> rows;
         for (const std::string& key : keys) rows.push_back({key, RowLockMode::kShare});
-        if (rows.size() > 1 && transaction.locks_are_remote()) (void)transaction.lock_ahead(rows);
+        if (rows.size() > 1) (void)transaction.lock_ahead(rows);
         boost::unordered_flat_set<std::string_view> locked;
         for (const std::string& key : keys) {
             if (TRY(transaction.lock_row(key, RowLockMode::kShare, policy)) ==

@@ -238,7 +238,7 @@ static Status erase_ledger_rows(const std::string& prefix, StatementContext& con
         std::vector<Transaction::RowToLock> rows;
         for (std::size_t i = 0; i < batch.size(); ++i)
             rows.push_back({batch.key(i), RowLockMode::kUpdate});
-        if (transaction.locks_are_remote()) transaction.lock_ahead(rows);
+        transaction.lock_ahead(rows);
         for (const auto& [key, mode] : rows) {
             TRY(transaction.lock_row(key, mode));
             TRY(transaction.erase(key));

@@ -152,8 +152,8 @@ class BitmapScan final : public Operator {
                             node_.types, chunk));
         const std::optional<Timestamp> exact_through = rows_->exact_through();
         if (exact_through == kAlways) return sure_.rows.push(chunk, target);
-        if (!exact_through || !rows_->is_costly() || may_be_remote(*node_.table) ||
-            context_.transaction.has_commit_groups())
+        if (!exact_through || !rows_->is_costly() ||
+            context_.transaction.is_distributed())
             return unsure_.rows.push(chunk, target);
         // Rows not modified since the posting runs were written need no recheck.
         const Timestamp through = std::min(*exact_through, context_.snapshot.timestamp);

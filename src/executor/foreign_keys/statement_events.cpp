@@ -137,7 +137,7 @@ Status process_statement_events(ExecContext& context) {
     HeldKeys held(*context.session.internal);
     TriggerBatch batch;
     std::map<Oid, std::int64_t> queued;  // events by trigger
-    if (!context.session.internal->trigger_batch && context.transaction.locks_are_remote())
+    if (!context.session.internal->trigger_batch && context.transaction.is_distributed())
         queued = TRY(count_trigger_events(events));
     const ScopedValue batching(context.session.internal->trigger_batch,
                                queued.empty() ? context.session.internal->trigger_batch : &batch);
@@ -146,7 +146,7 @@ Status process_statement_events(ExecContext& context) {
         TRY(process_deletions_together(next, held, context));
         TRY(events.append(context.session.internal->take_events(), context.temp,
                           context.settings.work_mem_bytes));
-        if (context.transaction.locks_are_remote()) TRY(lock_referenced_rows(next, held, context));
+        if (context.transaction.is_distributed()) TRY(lock_referenced_rows(next, held, context));
         for (DeferredEvent& event : next) {
             TRY(context.eval.check_interrupts());
             if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())

@@ -20,8 +20,7 @@ class InvertedWriter final : public IndexWriter {
         : context_(table.context),
           index_(index),
           table_(table.format.table()),
-          is_away_(may_be_remote(table.format.table()) ||
-                   table.context.transaction.has_commit_groups()),
+          is_away_(table.context.transaction.is_distributed()),
           terms_(table, index),
           tail_(index.storage, table.context.transaction) {}
 

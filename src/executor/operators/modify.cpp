@@ -252,7 +252,7 @@ Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
 
 void ModifyBase::prelock_index_entries(const Chunk& old_rows, const Chunk& new_rows,
                                        const Vector& keys) {
-    if (!context_.transaction.locks_are_remote()) return;
+    if (!context_.transaction.is_distributed()) return;
     const VectorView view = keys.view();
     std::vector<std::string_view> row_keys;
     row_keys.reserve(new_rows.size);

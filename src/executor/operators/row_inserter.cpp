@@ -69,7 +69,7 @@ static bool is_short_list(const PhysicalNode& source) {
 
 Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
     // The checks take these locks after all others, so the statement must have no more rows to wait for.
-    if (context_.transaction.has_commit_groups() && !node_.children.empty() && triggers_.empty() &&
+    if (context_.transaction.is_distributed() && !node_.children.empty() && triggers_.empty() &&
         !context_.statement.in_turn && context_.statement.ctes.empty() &&
         is_short_list(node_.child()))
         writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_row_keys(rows)));

@@ -127,7 +127,7 @@ class RowScan final : public BatchSource {
     std::size_t first_batch_rows(const PushTarget& target) const {
         // Each batch can cost round trips, in this scan and in its parents.
         const std::size_t max_rows =
-            context_.transaction.has_commit_groups() ? kVectorSize : kFirstBatch;
+            context_.transaction.is_distributed() ? kVectorSize : kFirstBatch;
         if (scan_.expected_rows == 0) return max_rows;
         const double rows = target.wanted() > 1 && scan_.filter.empty()
                                 ? static_cast<double>(target.wanted())

@@ -159,7 +159,7 @@ Result<std::vector<std::string_view>> OrderedWriter::add_missing(std::span<const
 
 void OrderedWriter::prepare_missing(std::span<const Entry> entries) {
     Transaction& transaction = table_.context.transaction;
-    if (!transaction.locks_are_remote()) return;
+    if (!transaction.is_distributed()) return;
     std::vector<std::string_view> keys;
     for (const Entry& entry : entries)
         if (!entry.key.empty()) keys.push_back(entry.key);

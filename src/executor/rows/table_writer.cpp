@@ -203,14 +203,14 @@ Result<bool> TableWriter::lock_new_rows(const Chunk& rows,
                                         const std::vector<std::string_view>& keys) {
     // A commit group grants the locks of all indexes in one request, and checks the keys with it.
     const bool is_fresh = format_->has_hidden_key() ||
-                          (!context_.transaction.has_commit_groups() && TRY(all_new(keys)));
+                          (!context_.transaction.is_distributed() && TRY(all_new(keys)));
     if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
     const bool are_absent = prelock_new_keys(rows, keys, !is_fresh);
     return is_fresh || (are_absent && (are_ascending(keys) || are_distinct(keys)));
 }
 
 bool TableWriter::locks_ahead(std::size_t rows) const {
-    return rows > 1 && context_.transaction.locks_are_remote();
+    return rows > 1 && context_.transaction.is_distributed();
 }
 
 void TableWriter::while_shared(const std::vector<std::string_view>& keys,
@@ -368,7 +368,7 @@ std::vector<Transaction::RowToLock> TableWriter::locks_of_new_keys(
 bool TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
                                    bool locks_rows, const Chunk* old_rows) {
     const RelationDescriptor& table = format_->table();
-    if (!context_.transaction.locks_are_remote() ||
+    if (!context_.transaction.is_distributed() ||
         std::ranges::any_of(table.indexes, has_opaque_unique_key))
         return false;
     const std::vector<std::string> referenced = std::exchange(referenced_, {});

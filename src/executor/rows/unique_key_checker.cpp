@@ -14,7 +14,7 @@ Result<bool> UniqueKeyChecker::exists(std::string_view key) {
 
 Result<bool> UniqueKeyChecker::row_taken(std::string_view key) {
     // No other transaction can delete a row that this one has locked, so skip the round trip.
-    if (transaction_.locks_are_remote() && transaction_.has_locked(key)) {
+    if (transaction_.is_distributed() && transaction_.has_locked(key)) {
         if (TRY(exists(key))) return true;
         // This mode already makes a second inserter wait.
         if (transaction_.has_locked(key, RowLockMode::kNoKeyUpdate)) return false;

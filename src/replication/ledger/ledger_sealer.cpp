@@ -117,7 +117,7 @@ class SealingBatch {
     Status erase_consumed() {
         std::vector<Transaction::RowToLock> locks;
         for (const std::string& key : consumed_) locks.push_back({key, RowLockMode::kUpdate});
-        if (transaction_.locks_are_remote()) transaction_.lock_ahead(locks);
+        transaction_.lock_ahead(locks);
         for (const auto& [key, mode] : locks) {
             TRY(transaction_.lock_row(key, mode));
             TRY(transaction_.erase(key));

@@ -35,7 +35,7 @@ Status ViewRows::clear() {
                       std::vector<Transaction::RowToLock> locks;
                       for (std::size_t row = 0; row < rows.size; ++row)
                           locks.push_back({keys[row], RowLockMode::kUpdate});
-                      if (transaction.locks_are_remote()) transaction.lock_ahead(locks);
+                      transaction.lock_ahead(locks);
                       for (std::size_t row = 0; row < rows.size; ++row) {
                           TRY(transaction.lock_row(keys[row], RowLockMode::kUpdate));
                           TRY(writer_.erase(keys[row], rows, row));
