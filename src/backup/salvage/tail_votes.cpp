@@ -127,14 +127,10 @@ Status apply_shares_of_group(MvccStore& store, GroupId group, const LogTail& tai
         const bool awaits_system = std::ranges::count(pending.share.participants, kSystemGroup) &&
                                    !votes.accepted.contains(kSystemGroup);
         if (!kept.contains(commit) || votes.is_refused || awaits_system) return {};
-        for (const std::uint32_t number : pending.share.parts) {
-            const auto part = staged.find(pending.id.transaction, number);
-            if (!part) continue;
-            GroupCommit entry{{}, commit, {}, {}, LoggedWrites{0, part->digest}};
-            part->erase_in(entry);
-            TRY(apply(entry));
-        }
-        return apply({{}, commit, pending.share.writes, {}});
+        return apply({.commit = commit,
+                      .writes = pending.share.writes,
+                      .staged = staged.to_commit(pending.id.transaction, pending.share.parts,
+                                                 kLargeTransaction)});
     };
     return for_each_group_record<PendingCommit>(store, group, GroupLeader::kPrepareRecord, resolve);
 }

@@ -28,28 +28,81 @@ std::string LoggedWrites::hash(std::string_view writes) {
     return std::string(bytes_of(digest_of(writes)));
 }
 
+std::vector<StoredPart> LoggedParts::stored(std::uint64_t group) const {
+    std::vector<StoredPart> all;
+    for (const auto& [name, digest] : parts) {
+        all.push_back({state_names::group_record(group, kWritesRecord + name), sizeof(std::uint32_t)});
+        std::copy_n(digest.begin(), std::min(digest.size(), sizeof(Digest)),
+                    all.back().digest.begin());
+    }
+    return all;
+}
+
+LoggedParts::Step LoggedParts::step_of(std::string_view entry) {
+    const bool has_step = entry.size() > sizeof(CommandKind) &&
+                          load_little<CommandKind>(entry.data()) == GroupCommit::kId;
+    return has_step ? static_cast<Step>(entry[sizeof(CommandKind)]) : Step::kNone;
+}
+
 std::uint64_t required_applied_index(std::string_view entry) {
     FieldReader reader(entry);
     CommandKind kind{};
     std::optional<LoggedWrites> logged;
+    LoggedParts staged;
     reader(kind);
-    if (kind == GroupCommit::kId) reader(logged);
+    if (kind == GroupCommit::kId) reader(staged, logged);
     return logged ? logged->stored_by : 0;
 }
 
-static Result<std::string_view> read_logged_writes(const GroupCommit& entry,
-                                                   ApplyContext& context) {
-    std::optional<std::string_view> value;
-    if (!entry.records.empty())
-        value = TRY(context.read_state(
-            state_names::group_record(context.group(), entry.records.front().name)));
-    if (value) return ByteReader(*value).get_string();
+static Result<std::string_view> read_stored_value(const std::string& name, ApplyContext& context) {
+    if (const std::optional<std::string_view> value = TRY(context.read_state(name))) return *value;
     return error(SqlState::kDataCorrupted,
                  "cannot apply entry {} of commit group {}: its writes are missing",
                  context.index(), context.group());
 }
 
+static Result<const SpanSet*> skipped_keys(ApplyContext& context) {
+    std::optional<SpanSet>& skipped = context.skipped_keys();
+    if (!skipped) skipped = TRY(find_skipped_keys(context.batch().store(), context.group()));
+    return &*skipped;
+}
+
+static Status apply_writes(std::string_view writes, Timestamp commit, ApplyContext& context) {
+    if (writes.empty()) return {};
+    const SpanSet* skipped = TRY(skipped_keys(context));
+    return for_each_write(
+        writes, [&](WriteEffect effect, std::string_view key, std::string_view row) {
+            return skipped->contains(key) ? Status() : context.write(effect, key, row, commit);
+        });
+}
+
+// The records are erased only with the last write, because the entry starts again after a crash.
+static Status apply_parts(const LoggedParts& staged, Timestamp commit, ApplyContext& context) {
+    if (staged.parts.empty()) return {};
+    const std::vector<StoredPart> parts = staged.stored(context.group());
+    if (!staged.commits()) {
+        if (context.ingester()) context.ingester()->prepare_all(parts, std::nullopt);
+        return {};
+    }
+    const bool may_ingest =
+        staged.step == LoggedParts::Step::kIngest && TRY(skipped_keys(context))->empty();
+    if (!may_ingest || !TRY(ingest_parts(parts, commit, context))) {
+        if (context.ingester()) context.ingester()->discard(parts.front().name);
+        for (const StoredPart& part : parts) {
+            const std::string_view value = TRY(read_stored_value(part.name, context));
+            TRY(apply_writes(TRY(part.writes_in(value)), commit, context));
+            TRY(context.write_so_far());
+        }
+    }
+    if (staged.step == LoggedParts::Step::kIngest) context.reclaim_erased_states();
+    for (const LoggedParts::Part& part : staged.parts)
+        for (const char* kind : {LoggedParts::kWritesRecord, LoggedParts::kHeadRecord})
+            context.erase_state(state_names::group_record(context.group(), kind + part.name));
+    return {};
+}
+
 Status GroupCommit::apply(ApplyContext& context) const {
+    TRY(apply_parts(staged, commit, context));
     if (!erased_prefix.empty())
         context.erase_states(state_names::group_record(context.group(), erased_prefix));
     for (const Record& record : records) {
@@ -60,14 +113,11 @@ Status GroupCommit::apply(ApplyContext& context) const {
             context.put_state(name, record.value);
     }
     context.committed(commit);
-    const std::string_view rows = logged ? TRY(read_logged_writes(*this, context)) : writes;
-    if (rows.empty()) return {};
-    std::optional<SpanSet>& skipped = context.skipped_keys();
-    if (!skipped) skipped = TRY(find_skipped_keys(context.batch().store(), context.group()));
-    return for_each_write(
-        rows, [&](WriteEffect effect, std::string_view key, std::string_view row) {
-            return skipped->contains(key) ? Status() : context.write(effect, key, row, commit);
-        });
+    if (!logged) return apply_writes(writes, commit, context);
+    const std::string name =
+        state_names::group_record(context.group(), records.empty() ? "" : records.front().name);
+    return apply_writes(TRY(ByteReader(TRY(read_stored_value(name, context))).get_string()), commit,
+                        context);
 }
 
 Result<std::uint32_t> stored_commit_groups(MvccStore& store) {

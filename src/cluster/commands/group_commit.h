@@ -1,6 +1,7 @@
 #pragma once
 
 #include "cluster/commands/command.h"
+#include "cluster/state/part_ingester.h"
 
 namespace aerolith {
 
@@ -11,6 +12,32 @@ struct LoggedWrites {
     void fields(auto& archive) { archive(stored_by, digest); }
 
     static std::string hash(std::string_view writes);
+};
+
+/// Refers to the staged parts of a large transaction, each of which an earlier entry has stored in two records.
+struct LoggedParts {
+    /// The first bytes of the names of the records with the writes (u32 size, bytes), and with the leader's description.
+    static constexpr char kWritesRecord[] = "W", kHeadRecord[] = "S";
+
+    enum class Step : std::uint8_t {
+        kNone,
+        kWrite,     ///< commits the writes one by one, and erases the records
+        kIngest,    ///< the same, by ingesting table files
+        kAnnounce,  ///< changes nothing, but lets the replicas write the files for a later kIngest
+    };
+    struct Part {
+        std::string name;    ///< of the records, without the first byte
+        std::string digest;  ///< LoggedWrites::hash()
+        void fields(auto& archive) { archive(name, digest); }
+    };
+    Step step = Step::kNone;
+    std::vector<Part> parts{};
+    void fields(auto& archive) { archive(step, parts); }
+
+    bool commits() const { return step == Step::kWrite || step == Step::kIngest; }
+    std::vector<StoredPart> stored(std::uint64_t group) const;
+    /// Returns the step of a log entry of any kind, without decoding it.
+    static Step step_of(std::string_view entry);
 };
 
 /// One step of a commit in the log of a commit group: a vote, rows, or both. See also check_group_entry().
@@ -28,8 +55,9 @@ struct GroupCommit {
     std::string erased_prefix;  ///< unless it is empty, the records that begin with it are erased
     /// Replaces `writes` by those of the first of `records`, which this entry erases.
     std::optional<LoggedWrites> logged{};
+    LoggedParts staged{};  ///< further writes of the commit
 
-    void fields(auto& archive) { archive(logged, records, commit, writes, erased_prefix); }
+    void fields(auto& archive) { archive(staged, logged, records, commit, writes, erased_prefix); }
     void encode(ByteWriter& writer) const;
     static Result<GroupCommit> decode(ByteReader& reader);
     Status apply(ApplyContext& context) const;

@@ -3,7 +3,6 @@
 #include "cluster/commands/checked_commit.h"
 #include "cluster/commands/list.h"
 #include "cluster/commands/write_transaction.h"
-#include "cluster/state/part_ingester.h"
 #include "cluster/state/state_names.h"
 
 namespace aerolith {
@@ -40,22 +39,13 @@ Result<std::string_view> writes_of(const PartRef& part, ApplyContext& context) {
     if (!body)
         return error(SqlState::kDataCorrupted,
                      "cannot apply a commit: transaction part {} is missing", part.index);
-    return verified_writes(part, *body);
+    return part.stored().writes_in(*body);
 }
 
-/// Returns false if the sorted parts have to be applied write by write after all.
-Result<bool> ingest_sorted(const CommitParts& command, Timestamp commit, ApplyContext& context) {
-    if (command.sorted == 0 || !context.ingester()) return false;
-    const Result<StagedCommit> staged = context.ingester()->finish(
-        command.parts.front(), {command.parts.begin(), command.parts.begin() + command.sorted},
-        commit, context.on_progress());
-    // Applying write by write reports the problem with the parts or the disk, if it persists.
-    if (!staged.ok()) return false;
-    Status ingested = context.ingest(*staged, commit);
-    // A retry stages the parts again, so these files would only keep a full disk full.
-    if (!ingested.ok()) context.ingester()->discard(*staged);
-    TRY(std::move(ingested));
-    return true;
+std::vector<StoredPart> stored(std::span<const PartRef> parts) {
+    std::vector<StoredPart> all;
+    for (const PartRef& part : parts) all.push_back(part.stored());
+    return all;
 }
 
 /// Returns the writes that end in this part. `rest` carries an incomplete write over to the next part.
@@ -74,13 +64,8 @@ Result<std::string_view> next_writes(std::string_view part, std::string& rest,
 
 }  // namespace
 
-Result<std::string_view> verified_writes(const PartRef& part, std::string_view body) {
-    ByteReader reader(body);
-    const StagePart stored = TRY(StagePart::decode(reader));
-    if (digest_of(stored.writes) != part.digest)
-        return error(SqlState::kDataCorrupted,
-                     "transaction part {} does not match the digest in its commit", part.index);
-    return stored.writes;
+StoredPart PartRef::stored() const {
+    return {state_names::part(index), sizeof(StagePart::epoch) + sizeof(StagePart::number), digest};
 }
 
 Status StagePart::apply(ApplyContext& context) const {
@@ -128,8 +113,9 @@ Status CommitParts::apply(ApplyContext& context) const {
     const auto apply_writes = [&](std::string_view writes) {
         return WriteTransaction{commit, {}, writes}.apply(context);
     };
-    TRY(for_each_part(context, apply_writes,
-                      TRY(ingest_sorted(*this, commit, context)) ? sorted : 0));
+    const bool has_ingested =
+        sorted > 0 && TRY(ingest_parts(stored(std::span(parts).first(sorted)), commit, context));
+    TRY(for_each_part(context, apply_writes, has_ingested ? sorted : 0));
     context.reclaim_erased_states();
     for (const PartRef& name : parts) context.erase_state(state_names::part(name.index));
     return apply_entry(inner, context);
@@ -172,7 +158,7 @@ Result<PrepareParts> PrepareParts::decode(ByteReader& reader) {
 }
 
 Status PrepareParts::apply(ApplyContext& context) const {
-    if (context.ingester()) context.ingester()->prepare(first, parts, is_last);
+    if (context.ingester()) context.ingester()->prepare(first.stored().name, stored(parts), is_last);
     return {};
 }
 
@@ -200,9 +186,11 @@ Result<DropParts> DropParts::decode(ByteReader& reader) {
 }
 
 Status DropParts::apply(ApplyContext& context) const {
-    if (context.ingester()) context.ingester()->discard(parts);
     context.reclaim_erased_states();
-    for (const PartRef& name : parts) context.erase_state(state_names::part(name.index));
+    for (const StoredPart& part : stored(parts)) {
+        if (context.ingester()) context.ingester()->discard(part.name);
+        context.erase_state(part.name);
+    }
     return {};
 }
 

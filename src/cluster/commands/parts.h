@@ -3,7 +3,7 @@
 #include <vector>
 
 #include "cluster/commands/command.h"
-#include "security/digest.h"
+#include "cluster/state/part_ingester.h"
 
 namespace aerolith {
 
@@ -18,6 +18,8 @@ struct PartRef {
     std::uint32_t bytes = 0;
     Digest digest{};
     bool operator==(const PartRef&) const = default;
+
+    StoredPart stored() const;
 };
 
 /// Stores a transaction part until an entry of the system group commits or drops it.
@@ -103,10 +105,6 @@ struct PendingPart {
 };
 /// Returns the stored transaction parts that are neither committed nor dropped.
 Result<std::vector<PendingPart>> pending_parts(MvccStore& store);
-
-/// Returns the writes in `body`, the stored StagePart of a transaction part. Fails with XX001 if they do not match
-/// `part.digest`.
-Result<std::string_view> verified_writes(const PartRef& part, std::string_view body);
 
 /// Returns whether the entry commits a transaction by ingesting table files.
 bool ingests_files(std::string_view entry);

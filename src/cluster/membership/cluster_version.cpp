@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 35;
+constexpr std::uint32_t kNewestClusterVersion = 36;
 bool simulates_next_release = false;
 
 }  // namespace

@@ -1,5 +1,6 @@
 #include "cluster/replica/raft_replica.h"
 
+#include "cluster/commands/group_commit.h"
 #include "cluster/shards/shard_map.h"
 #include "common/assert.h"
 #include "common/bytes.h"
@@ -397,12 +398,14 @@ void RaftReplica::take_released() {
 /// An entry must wait until it is on disk, or a crash could leave effects that contradict the log. It also waits for
 /// its certificate and for the transaction parts that it names.
 std::size_t RaftReplica::certified_entries() const {
-    if (is_suspended() || is_applying_) return 0;
+    if (is_suspended() || is_applying_ || awaits_files_) return 0;
     const RaftIndex last = std::min(storage_.first_unwritten() - 1, gate_.certified());
     std::size_t ready = 0;
     for (const RaftCommitted& each : committed_) {
         const bool is_here = each.index <= machine_.applied().index;  // covered by a snapshot
         if (each.index > last && !is_here) break;
+        // The files contain the replaced versions, so their preparation needs the effects of all earlier entries.
+        if (ready > 0 && LoggedParts::step_of(*each.entry.data) == LoggedParts::Step::kIngest) break;
         ++ready;
     }
     return ready;
@@ -415,6 +418,8 @@ std::size_t RaftReplica::appliable() const {
 void RaftReplica::apply_committed() {
     if (is_applying_) return;
     std::lock_guard lock(applying_);
+    if (appliable() > 0 && !is_witness() && committed_.front().index > machine_.applied().index)
+        awaits_files_ = !machine_.prepare_files(*committed_.front().entry.data);
     const auto end = committed_.begin() + static_cast<std::ptrdiff_t>(appliable());
     std::vector<RaftCommitted> committed(std::make_move_iterator(committed_.begin()),
                                          std::make_move_iterator(end));

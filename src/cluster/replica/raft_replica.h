@@ -216,7 +216,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         machine_.when_visible(timestamp, std::move(then));
     }
-    bool is_preparing(const PartRef& first) override { return machine_.is_preparing(first); }
+    bool is_preparing(const std::string& first) override { return machine_.is_preparing(first); }
     void set_notified(OnNotified notified) { machine_.set_notified(std::move(notified)); }
     void set_catalog_hooks(CatalogHooks hooks) { machine_.set_catalog_hooks(std::move(hooks)); }
     void set_on_shard_map(std::function<void()> told) {
@@ -407,6 +407,7 @@ class RaftReplica final : public StoredReplica, public LeadershipSource {
     std::vector<std::pair<RaftIndex, RaftTerm>> written_;  // last entry of each pending append
     std::vector<RaftCommitted> committed_;
     bool is_applying_ = false;
+    bool awaits_files_ = false;  // see StateMachine::prepare_files()
     RaftHardState hard_state_;
     RaftTerm led_term_ = 0;  // the last term for which begin_lead() has proposed an entry
     std::int64_t handover_until_ = 0;

@@ -34,6 +34,8 @@ void RaftReplica::apply_checked_entries() {
         }
         if (!verdict->is_final()) break;
         record.data = verdict->entry;
+        awaits_files_ = !machine_.prepare_files(record.data);
+        if (awaits_files_) break;
         announcer_.begin_apply();
         is_applying_ = true;
         machine_.apply_or_stop({&record, 1}, heads());

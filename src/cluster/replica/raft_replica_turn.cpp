@@ -101,9 +101,11 @@ void RaftReplica::written() {
 /// leader's apply.
 void RaftReplica::end_turn() {
     if (failed_) return;
+    const bool had_to_wait = awaits_files_;
+    if (had_to_wait) awaits_files_ = machine_.awaits_files();
     apply_checked_entries();
     // Nested turns during a large apply may commit more entries.
-    while (!core_->leads() && appliable() > 0) apply_committed();
+    while ((had_to_wait || !core_->leads()) && appliable() > 0) apply_committed();
     // An apply that was running when the snapshot was announced may have reached it.
     if (recovery_.note_applied(machine_.applied().index))
         finish_install_later(recovery_.target()->index);
@@ -125,7 +127,7 @@ std::int64_t RaftReplica::next_turn() const {
     if (gate_.signs() && !is_dormant()) due = std::min(due, evidence_.next_gossip());
     due = std::min(due, announcer_.due());
     due = std::min(due, thrifty_.due());
-    if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty() ||
+    if ((is_suspended() && !lacks_group_rows()) || !waiting_.empty() || awaits_files_ ||
         (must_check_entries() && certified_entries() > 0))
         due = std::min(due, now + kAgainNanos);
     return due <= now ? now + kAgainNanos : due;

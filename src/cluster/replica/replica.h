@@ -9,7 +9,6 @@
 namespace aerolith {
 
 class OriginRegistry;
-struct PartRef;
 
 struct ProposeOptions {
     /// If false, the entry may be applied and acknowledged before it is durable.
@@ -42,8 +41,8 @@ class Replica {
     /// Calls `then` once visible() has reached `timestamp`: immediately, or later on a log thread.
     virtual void when_visible(Timestamp timestamp, std::function<void()> then) = 0;
     /// Returns whether this replica is still writing table files for the large transaction whose first transaction part
-    /// is `first`.
-    virtual bool is_preparing(const PartRef& /*first*/) { return false; }
+    /// has the StoredPart::name `first`.
+    virtual bool is_preparing(const std::string& /*first*/) { return false; }
     /// Sets the registry to notify when an entry with an origin (OriginatedCommand) becomes visible.
     /// REQUIRES: the replica has not been started.
     virtual void set_origins(OriginRegistry* origins) = 0;

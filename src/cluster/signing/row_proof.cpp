@@ -41,7 +41,7 @@ Result<WriteTransaction> transaction_in(std::string_view entry) {
         return WriteTransaction::decode(reader);
     // A vote has its writes in a record. Only the entry that applies them proves a commit.
     const GroupCommit step = TRY(GroupCommit::decode(reader));
-    if (step.writes.empty() && !step.logged)
+    if (step.writes.empty() && !step.logged && !step.staged.commits())
         return not_proven("the log entry does not contain a transaction");
     return WriteTransaction{step.commit, {}, step.writes};
 }
@@ -65,7 +65,10 @@ Result<bool> applies_logged_writes(std::string_view entry, std::string_view writ
     ByteReader reader(entry);
     if (TRY(reader.get<CommandKind>()) != CommandKind::kGroupCommit) return false;
     const GroupCommit step = TRY(GroupCommit::decode(reader));
-    return step.logged && step.logged->digest == LoggedWrites::hash(writes);
+    const std::string digest = LoggedWrites::hash(writes);
+    return (step.logged && step.logged->digest == digest) ||
+           (step.staged.commits() &&
+            std::ranges::count(step.staged.parts, digest, &LoggedParts::Part::digest) > 0);
 }
 
 }  // namespace

@@ -12,8 +12,8 @@ inline constexpr char kEpoch[] = "B";
 inline constexpr char kPrepare[] = "p", kShare[] = "c";
 /// Lists the names of the prepared commits. A scan for them would visit the tombstones of all recent ones.
 inline constexpr char kShareNames[] = "C";
-/// For each staged part, its writes, the leader's description, and a summary that each member computes.
-inline constexpr char kPartWrites[] = "W", kPartHead[] = "S", kPartSummary[] = "w";
+/// For each staged part, a summary that each member computes. The records of LoggedParts are protected too.
+inline constexpr char kPartSummary[] = "w";
 }  // namespace checked_records
 
 /// The members' record of a `Prepare` in byzantine mode. It does not change until the system group has decided the commit.
@@ -38,7 +38,7 @@ std::string digest_of_share(std::string_view writes, const std::vector<std::stri
 
 /// Returns the group's prepared commits, as this node has applied them.
 Result<CheckedShares> read_checked_shares(MvccStore& store, std::uint64_t group);
-/// Returns the writes in a record of the kind kPrepare or kPartWrites, or nullopt if the record does not exist.
+/// Returns the writes in a record of the kind kPrepare or LoggedParts::kWritesRecord, or nullopt if the record does not exist.
 Result<std::optional<std::string>> read_record_writes(MvccStore& store, std::uint64_t group,
                                                       std::string_view record);
 /// Returns the value of checked_records::kEpoch, or nullopt if the group's entries are not checked.

@@ -90,10 +90,10 @@ class GroupEntryChecker {
                 return Kind::kRejected;
             if (records.size() == 1 && records[0]->name.starts_with(kPrepare))
                 return check_resolve(records[0]->name.substr(1));
-            if (!are_pair(records, kPartWrites, kPartHead)) return Kind::kRejected;
-            return check_applied_part(records[0]->name.substr(1));
+            return Kind::kRejected;
         }
-        if (command_.logged) return Kind::kRejected;
+        // Files from an announcement could miss the conflicting commits that a faulty leader logs after it.
+        if (command_.logged || names_parts()) return Kind::kRejected;
         if (are_pair(records, kPrepare, kShare)) return check_prepare(*records[0], *records[1]);
         for (const Record* record : records)
             if (!TRY(may_change_part(*record))) return Kind::kRejected;
@@ -107,8 +107,8 @@ class GroupEntryChecker {
     }
 
     Result<bool> may_change_part(const Record& record) {
-        const bool has_writes = record.name.starts_with(checked_records::kPartWrites);
-        if (!has_writes && !record.name.starts_with(checked_records::kPartHead)) return false;
+        const bool has_writes = record.name.starts_with(LoggedParts::kWritesRecord);
+        if (!has_writes && !record.name.starts_with(LoggedParts::kHeadRecord)) return false;
         const std::string part = record.name.substr(1);
         if (share_with(part)) return false;
         if (!has_writes) return true;
@@ -147,13 +147,22 @@ class GroupEntryChecker {
         return Kind::kAccepted;
     }
 
-    Result<Kind> check_applied_part(const std::string& part) {
-        const CheckedShare* share = share_with(part);
-        const std::optional<StagedPartSummary> summary = TRY(summary_of(part));
-        if (!share || !summary || !command_.logged || command_.logged->digest != summary->digest)
-            return Kind::kRejected;
-        added_.push_back({checked_records::kPartSummary + part, {}});
-        return check_outcome(*share, true, false);
+    bool names_parts() const {
+        return command_.staged.step != LoggedParts::Step::kNone || !command_.staged.parts.empty();
+    }
+
+    /// Returns whether the entry commits exactly the parts of the share, and makes it erase their summaries.
+    Result<bool> commits_parts_of(const CheckedShare& share) {
+        if (share.parts.empty()) return !names_parts();
+        if (!command_.staged.commits() ||
+            !std::ranges::equal(command_.staged.parts, share.parts, {}, &LoggedParts::Part::name))
+            return false;
+        for (const auto& [name, digest] : command_.staged.parts) {
+            const std::optional<StagedPartSummary> summary = TRY(summary_of(name));
+            if (!summary || summary->digest != digest) return false;
+            added_.push_back({checked_records::kPartSummary + name, {}});
+        }
+        return true;
     }
 
     Result<Kind> check_resolve(const std::string& name) {
@@ -162,11 +171,10 @@ class GroupEntryChecker {
         const std::string writes = TRY(writes_of_share(name));
         bool applies_all = command_.logged ? command_.logged->digest == LoggedWrites::hash(writes)
                                            : writes.empty();
-        for (const std::string& part : share.mapped().parts)
-            if (TRY(summary_of(part))) applies_all = false;
+        if (!TRY(commits_parts_of(share.mapped()))) applies_all = false;
         added_.push_back({checked_records::kShare + name, {}});
         list_shares();
-        return check_outcome(share.mapped(), applies_all, !command_.logged);
+        return check_outcome(share.mapped(), applies_all, !command_.logged && !names_parts());
     }
 
     /// The flags specify for which of the two outcomes the entry is correct.
@@ -188,18 +196,13 @@ class GroupEntryChecker {
                                                                           : fits_abort);
     }
 
-    /// The keys of prepared commits must not move, except for those of parts that are already applied.
+    /// The keys of prepared commits must not move.
     Result<Kind> check_ownership(ByteReader& reader) {
         const Result<ChangeOwnership> change = ChangeOwnership::decode(reader);
         if (!change.ok()) return Kind::kRejected;
-        for (auto& [name, share] : shares_) {
-            share.staged = {};
-            for (const std::string& part : share.parts)
-                if (const auto summary = TRY(summary_of(part)))
-                    share.staged.add_all(summary->spans);
+        for (const auto& [name, share] : shares_)
             if (!is_within(share, TRY(writes_of_share(name)), change->next.owned))
                 return Kind::kRejected;
-        }
         return Kind::kAccepted;
     }
 

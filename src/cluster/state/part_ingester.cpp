@@ -4,22 +4,29 @@
 
 namespace aerolith {
 
+Result<std::string_view> StoredPart::writes_in(std::string_view value) const {
+    if (value.size() >= offset && digest_of(value.substr(offset)) == digest)
+        return value.substr(offset);
+    return Error(SqlState::kDataCorrupted,
+                 "a transaction part does not match the digest in its commit");
+}
+
 /// The files of one transaction. Thread-safe.
 class PartIngester::Job {
   public:
-    Job(MvccStore& store, const PartRef& first, std::optional<Timestamp> commit)
-        : first(first), store_(store), commit_(commit) {}
+    Job(MvccStore& store, std::string first, std::optional<Timestamp> commit)
+        : first(std::move(first)), store_(store), commit_(commit) {}
     ~Job() {
-        if (staged_) store_.engine().discard_staging(staged_->id);
+        for (const StagedCommit& run : runs_) store_.engine().discard_staging(run.id);
     }
 
-    void add(std::vector<PartRef> parts, bool is_last) {
+    void add(std::vector<StoredPart> parts, bool is_last) {
         const std::lock_guard lock(queue_mutex_);
         parts_.insert(parts_.end(), parts.begin(), parts.end());
         is_complete_ = is_last;
         is_busy.store(true);
     }
-    bool has_exactly(const std::vector<PartRef>& parts) {
+    bool has_exactly(const std::vector<StoredPart>& parts) {
         const std::lock_guard lock(queue_mutex_);
         return is_complete_ && parts_ == parts;
     }
@@ -27,7 +34,7 @@ class PartIngester::Job {
     /// Writes the next part, or finishes the files. Returns false if there is nothing to do now.
     bool step() {
         const std::lock_guard lock(work_mutex_);
-        if (failure_ || staged_) return is_busy = false;
+        if (failure_ || is_finished_) return is_busy = false;
         Result<bool> advanced = advance();
         if (advanced.ok()) return *advanced;
         failure_ = advanced.take_error();
@@ -35,62 +42,75 @@ class PartIngester::Job {
         return is_busy = false;
     }
     /// REQUIRES: step() has returned false.
-    Result<StagedCommit> take_result() {
+    Result<std::vector<StagedCommit>> take_result() {
         const std::lock_guard lock(work_mutex_);
         if (failure_) return failure_->clone();
-        if (!staged_)
+        if (!is_finished_)
             return Error(SqlState::kDataCorrupted,
                          "cannot apply a large transaction: one of its parts is missing");
         failure_ = Error(SqlState::kInternalError,
                          "the staged table files of the transaction were already taken");
-        return *std::exchange(staged_, std::nullopt);
+        return std::exchange(runs_, {});
     }
 
-    const PartRef first;
+    const std::string first;
     std::atomic<bool> is_busy{false};
 
   private:
     Result<bool> advance() {
         std::unique_lock lock(queue_mutex_);
         if (done_ == parts_.size() && !is_complete_) return is_busy = false;
-        const std::optional<PartRef> next =
+        const std::optional<StoredPart> next =
             done_ < parts_.size() ? std::optional(parts_[done_]) : std::nullopt;
         lock.unlock();
-        if (!writer_) writer_.emplace(store_, commit_);
         if (!next) {
             if (!unparsed_.empty())
                 return Error(SqlState::kDataCorrupted,
                              "the last part of a large transaction ends with an incomplete write");
-            staged_ = TRY(writer_->finish());
-            writer_.reset();
-            return true;
+            TRY(end_run());
+            return is_finished_ = true;
         }
         // A part that was dropped meanwhile belongs to a transaction that cannot commit.
-        if (!TRY(store_.get_state(state_names::part(next->index), body_))) return is_busy = false;
+        if (!TRY(store_.get_state(next->name, body_))) return is_busy = false;
         is_busy.store(true);
-        unparsed_ += TRY(verified_writes(*next, body_));
+        unparsed_ += TRY(next->writes_in(body_));
         const std::string_view whole = TRY(whole_writes(unparsed_));
         TRY(for_each_write(whole,
                            [&](WriteEffect effect, std::string_view key, std::string_view row) {
-                               return writer_->add(effect, key, row);
+                               return write(effect, key, row);
                            }));
         unparsed_.erase(0, whole.size());
         ++done_;
         return true;
     }
 
+    // A gateway sends the keys in order, except for those that it has to route again because their shard has moved.
+    Status write(WriteEffect effect, std::string_view key, std::string_view row) {
+        constexpr std::size_t kMaxRuns = 256;
+        if (writer_ && !writer_->accepts(key) && runs_.size() < kMaxRuns) TRY(end_run());
+        if (!writer_) writer_.emplace(store_, commit_);
+        return writer_->add(effect, key, row);
+    }
+
+    Status end_run() {
+        if (writer_) runs_.push_back(TRY(writer_->finish()));
+        writer_.reset();
+        return {};
+    }
+
     MvccStore& store_;
     const std::optional<Timestamp> commit_;
 
     std::mutex queue_mutex_;  // lock after work_mutex_
-    std::vector<PartRef> parts_;
+    std::vector<StoredPart> parts_;
     bool is_complete_ = false;
 
     std::mutex work_mutex_;
     std::size_t done_ = 0;
     std::string body_, unparsed_;
     std::optional<StagedCommitWriter> writer_;
-    std::optional<StagedCommit> staged_;
+    std::vector<StagedCommit> runs_;
+    bool is_finished_ = false;
     std::optional<Error> failure_;
 };
 
@@ -103,16 +123,31 @@ void PartIngester::stop() {
     discarded_.clear();
 }
 
-void PartIngester::prepare(const PartRef& first, std::vector<PartRef> parts, bool is_last) {
+PartIngester::JobPtr PartIngester::find(const std::string& first) {
+    const std::lock_guard lock(mutex_);
+    const auto found = std::ranges::find(jobs_, first, &Job::first);
+    return found == jobs_.end() ? nullptr : *found;
+}
+
+PartIngester::JobPtr PartIngester::start(const std::string& first,
+                                         std::optional<Timestamp> commit) {
+    discard(first);
+    const std::lock_guard lock(mutex_);
+    return jobs_.emplace_back(std::make_shared<Job>(store_, first, commit));
+}
+
+void PartIngester::prepare_all(std::vector<StoredPart> parts, std::optional<Timestamp> commit) {
+    const std::string first = parts.front().name;
+    if (const JobPtr job = find(first); !scheduler_ || (job && job->has_exactly(parts))) return;
+    start(first, commit);
+    prepare(first, std::move(parts), true);
+}
+
+void PartIngester::prepare(const std::string& first, std::vector<StoredPart> parts, bool is_last) {
     constexpr std::chrono::milliseconds kLookForPartsEvery{50};
     if (!scheduler_) return;
-    {
-        const std::lock_guard lock(mutex_);
-        auto job = std::ranges::find(jobs_, first, &Job::first);
-        if (job == jobs_.end())
-            job = jobs_.insert(job, std::make_shared<Job>(store_, first, std::nullopt));
-        (*job)->add(std::move(parts), is_last);
-    }
+    const JobPtr job = find(first);
+    (job ? job : start(first, std::nullopt))->add(std::move(parts), is_last);
     if (!service_)
         service_ = scheduler_->start_service({"ingest", {}, kLookForPartsEvery},
                                              [this] { return step(); });
@@ -129,25 +164,20 @@ bool PartIngester::step() {
     return has_advanced;
 }
 
-bool PartIngester::is_busy(const PartRef& first) {
-    const std::lock_guard lock(mutex_);
-    const auto job = std::ranges::find(jobs_, first, &Job::first);
-    return job != jobs_.end() && (*job)->is_busy.load();
+bool PartIngester::is_busy(const std::string& first) {
+    const JobPtr job = find(first);
+    return job && job->is_busy.load();
 }
 
-PartIngester::JobPtr PartIngester::take(const PartRef& first) {
-    const std::lock_guard lock(mutex_);
-    const auto found = std::ranges::find(jobs_, first, &Job::first);
-    if (found == jobs_.end()) return nullptr;
-    JobPtr job = std::move(*found);
-    jobs_.erase(found);
-    return job;
-}
-
-Result<StagedCommit> PartIngester::finish(const PartRef& first, std::vector<PartRef> parts,
-                                          Timestamp commit,
-                                          const std::function<void()>& on_progress) {
-    JobPtr job = take(first);
+Result<std::vector<StagedCommit>> PartIngester::finish(std::vector<StoredPart> parts,
+                                                       Timestamp commit,
+                                                       const std::function<void()>& on_progress) {
+    const std::string first = parts.front().name;
+    JobPtr job = find(first);
+    if (job) {
+        const std::lock_guard lock(mutex_);
+        jobs_.remove(job);
+    }
     if (!job || !job->has_exactly(parts)) {
         job = std::make_shared<Job>(store_, first, commit);
         job->add(std::move(parts), true);
@@ -157,24 +187,34 @@ Result<StagedCommit> PartIngester::finish(const PartRef& first, std::vector<Part
     return job->take_result();
 }
 
-void PartIngester::discard(const std::vector<PartRef>& parts) {
+void PartIngester::discard(const std::string& first) {
+    const JobPtr job = find(first);
+    if (!job) return;
     const std::lock_guard lock(mutex_);
-    std::erase_if(jobs_, [&](const JobPtr& job) {
-        const auto is_first = [&](const PartRef& part) { return part.index == job->first.index; };
-        if (std::ranges::none_of(parts, is_first)) return false;
-        discarded_.push_back(job);
-        return true;
-    });
-}
-
-void PartIngester::discard(const StagedCommit& staged) {
-    store_.engine().discard_staging(staged.id);
+    jobs_.remove(job);
+    discarded_.push_back(job);
 }
 
 void PartIngester::discard_all() {
     const std::lock_guard lock(mutex_);
     discarded_.insert(discarded_.end(), jobs_.begin(), jobs_.end());
     jobs_.clear();
+}
+
+Result<bool> ingest_parts(std::vector<StoredPart> parts, Timestamp commit, ApplyContext& context) {
+    if (!context.ingester()) return false;
+    const Result<std::vector<StagedCommit>> runs =
+        context.ingester()->finish(std::move(parts), commit, context.on_progress());
+    // Applying write by write reports the problem with the parts or the disk, if it persists.
+    if (!runs.ok()) return false;
+    Status ingested;
+    for (const StagedCommit& run : *runs) {
+        if (ingested.ok()) ingested = context.ingest(run, commit);
+        // A retry stages the parts again, so these files would only keep a full disk full.
+        if (!ingested.ok()) context.batch().store().engine().discard_staging(run.id);
+    }
+    TRY(std::move(ingested));
+    return true;
 }
 
 }  // namespace aerolith

@@ -121,9 +121,26 @@ void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* cat
 
 bool StateMachine::is_large(const LogRecord& entry) const {
     if (entry.kind != LogRecordKind::kEntry) return false;
-    if (ingests_files(entry.data)) return true;
+    if (ingests_files(entry.data) || LoggedParts::step_of(entry.data) != LoggedParts::Step::kNone)
+        return true;
     const Result<std::vector<PartRef>> parts = referenced_parts(entry.data);
     return parts.ok() && total_bytes(*parts) >= large_bytes_;
+}
+
+bool StateMachine::prepare_files(std::string_view entry) {
+    if (LoggedParts::step_of(entry) != LoggedParts::Step::kIngest) return true;
+    ByteReader reader(entry.substr(sizeof(CommandKind)));
+    const Result<GroupCommit> command = GroupCommit::decode(reader);
+    if (!command.ok() || command->staged.parts.empty()) return true;
+    std::vector<StoredPart> parts = command->staged.stored(group_);
+    awaited_files_ = parts.front().name;
+    ingester_.prepare_all(std::move(parts), command->commit);
+    return !awaits_files();
+}
+
+bool StateMachine::awaits_files() {
+    if (!awaited_files_.empty() && !ingester_.is_busy(awaited_files_)) awaited_files_.clear();
+    return !awaited_files_.empty();
 }
 
 Status StateMachine::apply(std::span<const LogRecord> entries, const HeadOf& head_of) {

@@ -64,6 +64,12 @@ class StateMachine {
     /// stops the node, which recovers by replaying the log at its restart.
     void apply_or_stop(std::span<const LogRecord> entries, const HeadOf& head_of = {});
 
+    /// Starts to write the table files that the next entry ingests, unless they were announced. Returns whether the entry
+    /// can be applied without waiting for them, which would hold up the node's other groups.
+    bool prepare_files(std::string_view entry);
+    /// Returns whether the last call of prepare_files() would still return false.
+    bool awaits_files();
+
     /// Returns, in log order, the CheckedCommit entries whose conditions have failed since the last call.
     std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
 
@@ -102,7 +108,7 @@ class StateMachine {
     }
     /// Returns whether table files are still being written for the large transaction whose first transaction part is
     /// `first`. Thread-safe.
-    bool is_preparing(const PartRef& first) { return ingester_.is_busy(first); }
+    bool is_preparing(const std::string& first) { return ingester_.is_busy(first); }
     /// Ends the background work. REQUIRES: nothing is applied afterwards.
     void stop() { ingester_.stop(); }
     /// Sets the registry to notify when a log entry with an Origin becomes visible.
@@ -124,6 +130,7 @@ class StateMachine {
     MvccStore& store_;
     SigningGuards guards_;
     PartIngester ingester_;
+    std::string awaited_files_;  // the first part of the entry for which prepare_files() has returned false
     AppliedState applied_;
     std::vector<CommitDecision> rejections_;
     bool has_applied_ = false;  // whether any entry has been applied since construction

@@ -8,8 +8,12 @@ namespace aerolith {
 StagedCommitWriter::StagedCommitWriter(MvccStore& store, std::optional<Timestamp> commit)
     : engine_(store.engine()), commit_(commit), staging_(engine_.new_staging()) {}
 
+bool StagedCommitWriter::accepts(std::string_view key) const {
+    return spans_.empty() || compare_short(key, last_key_) > 0;
+}
+
 Status StagedCommitWriter::add(WriteEffect effect, std::string_view key, std::string_view row) {
-    if (!spans_.empty() && compare_short(key, last_key_) <= 0)
+    if (!accepts(key))
         return Error(SqlState::kInternalError, "the writes of a large transaction are not sorted");
     if (spans_.empty() || index_of_key(key) != index_of_key(last_key_)) {
         if (!spans_.empty()) spans_.back().end = last_key_ + '\0';

@@ -21,7 +21,9 @@ class StagedCommitWriter {
     /// the store may already contain the transaction's rows from before a crash.
     explicit StagedCommitWriter(MvccStore& store, std::optional<Timestamp> commit = std::nullopt);
 
-    /// Adds one write. Fails with XX000 if the keys are not in strictly ascending order.
+    /// Returns whether `key` is above all keys that have been added.
+    bool accepts(std::string_view key) const;
+    /// Adds one write. Fails with XX000 unless accepts(key).
     Status add(WriteEffect effect, std::string_view key, std::string_view row);
     /// Makes the files durable. Without this call the destructor removes them.
     Result<StagedCommit> finish();

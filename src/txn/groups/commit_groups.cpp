@@ -140,6 +140,7 @@ std::chrono::milliseconds CommitGroups::follow_leaderships() {
 Status CommitGroups::follow_leadership(GroupId group) {
     if (const auto previous = leader(group)) {
         previous->follow_mode();
+        previous->resolve_announced();
         if (previous->is_current()) return {};
         previous->end();
         const std::lock_guard lock(mutex_);
@@ -162,7 +163,7 @@ Status CommitGroups::follow_leadership(GroupId group) {
         if (!services_.empty()) services_.front()->wake();
     };
     const auto next = std::make_shared<GroupLeader>(
-        GroupLeader::Host{host_.store, host_.disabled, request_timestamps, host_.spill}, replica,
+        GroupLeader::Host{host_.store, host_.disabled, request_timestamps, host_.spill, host_.commits.large_commit_bytes()}, replica,
         leadership.term);
     TRY(next->recover(stopping_));
     const std::uint64_t replacements = host_.store.replacements();

@@ -27,7 +27,6 @@ Status GroupLeader::recover(CancelToken& cancel) {
         TRY(commit->index_keys());
         // A Byzantine predecessor can log a commit without participants.
         if (commit->share.participants.empty()) commit->share.participants = {group()};
-        // Missing parts have been applied.
         (void)staged_.collect_spans(commit->id.transaction, commit->share.parts, commit->staged);
         commit->set_prepared();
         KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);

@@ -23,6 +23,7 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
         std::function<void()>
             request_timestamps;  ///< schedules take_unstamped() and stamp(); must not block
         SpillSpace* spill;       ///< nullptr keeps all locks in memory
+        std::uint64_t min_ingested_bytes;  ///< staged writes of this size become table files
     };
     GroupLeader(Host host, std::shared_ptr<RaftReplica> replica, RaftTerm term)
         : host_(std::move(host)), replica_(std::move(replica)), term_(term) {}
@@ -49,6 +50,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     Result<GroupVote> vote(const RequestGroupVote& request, Deadline deadline, CancelToken& cancel);
     /// Logs the outcome of a prepared commit. Does not block.
     void resolve(const ResolveCommit& outcome);
+    /// Logs the outcomes of the announced commits whose table files this node has written. Call it periodically.
+    void resolve_announced();
 
     // --- Large transactions (group_leader_staging.cpp)
     Result<StageWrites::Answer> serve(const StageWrites& request, CancelToken& cancel);
@@ -173,8 +176,9 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Moves the transaction's locks to disk, without the mutex, if they exceed the memory limit.
     Status spill_locks(Lock& lock, const LockKeys& request);
     PendingCommitPtr find_conflict(const PendingCommit& commit) const;
-    /// Applies CommitShare::parts from position `next` on, and then logs the outcome.
-    void apply_parts(const PendingCommitPtr& commit, OracleTime time, std::size_t next);
+    /// Logs the outcome of a prepared commit, after announcing its parts if they are to be ingested.
+    void apply_commit(const PendingCommitPtr& commit, OracleTime time);
+    LoggedParts parts_of(const PendingCommit& commit) const;
     void discard_parts(GlobalTransactionId id);
     /// Marks the keys as pending. Returns false if locks are missing.
     bool admit(const PendingCommitPtr& commit, const HeldKeyLocks& held);
@@ -233,6 +237,12 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     std::vector<PendingCommitPtr> unstamped_;
     /// The parts of an admitted commit are logged, and leave only by being applied while it is pending.
     StagedWrites staged_;
+    struct Announced {
+        PendingCommitPtr commit;
+        OracleTime time;
+        std::string first_part;
+    };
+    std::vector<Announced> announced_;
     /// A large commit that waits for conflicting ones, and is not in `pending_`. Later commits must not starve it.
     PendingCommitPtr next_large_;
     /// At or above every applied commit. Never decreases.

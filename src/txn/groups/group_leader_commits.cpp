@@ -211,6 +211,7 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
             holds_.remove(*share.prepared_id);
         else
             holds_.add(*share.prepared_id, {commit->locks, commit->spilled_locks});
+        if (!vote.is_refusal()) staged_.remove(commit->id.transaction, share.parts);
         pending_.erase(commit->id.transaction);
         if (vote.kind == GroupVote::Kind::kMoved &&
             locks_.holders().contains(commit->id.transaction))
@@ -236,13 +237,12 @@ void GroupLeader::resolve(const ResolveCommit& outcome) {
         commit->phase != PendingCommit::Phase::kPrepared)
         return;
     using Kind = GroupVote::Kind;
-    if (outcome.commit) return apply_parts(commit, *outcome.commit, 0);
+    if (outcome.commit) return apply_commit(commit, *outcome.commit);
     log_outcome(commit, {outcome.keeps_locks ? Kind::kMoved : Kind::kRefused, newest_});
 }
 
 void GroupLeader::log_outcome(const PendingCommitPtr& commit, GroupVote outcome) {
     DEBUG_ASSERT(is_held(mutex_));
-    // A commit cannot be refused once any of its parts may have been applied.
     DEBUG_ASSERT(commit->phase == (outcome.is_refusal() ? PendingCommit::Phase::kPrepared
                                                         : PendingCommit::Phase::kApplying));
     GroupCommit entry;
@@ -250,6 +250,7 @@ void GroupLeader::log_outcome(const PendingCommitPtr& commit, GroupVote outcome)
     if (!outcome.is_refusal() && !commit->share.writes.empty())
         entry.logged =
             LoggedWrites{replica_->applied_index(), LoggedWrites::hash(commit->share.writes)};
+    if (!outcome.is_refusal()) entry.staged = parts_of(*commit);
     conclude(commit, outcome, std::move(entry));
 }
 

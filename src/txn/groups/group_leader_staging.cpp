@@ -40,29 +40,34 @@ Result<bool> GroupLeader::serve(const FinishCommit& request, CancelToken& cancel
     return !pending_.contains(id);
 }
 
-// One entry at a time, so that other commits pass in between. The `Prepare` record stays until the end: after a
-// failover, the next leader finds the same outcome, and applies the remaining parts.
-void GroupLeader::apply_parts(const PendingCommitPtr& commit, OracleTime time, std::size_t next) {
+LoggedParts GroupLeader::parts_of(const PendingCommit& commit) const {
+    DEBUG_ASSERT(is_held(mutex_));
+    return staged_.to_commit(commit.id.transaction, commit.share.parts, host_.min_ingested_bytes);
+}
+
+// Other commits pass while the replicas write the files. After a failover, the next leader finds the same outcome.
+void GroupLeader::apply_commit(const PendingCommitPtr& commit, OracleTime time) {
     DEBUG_ASSERT(is_held(mutex_));
     DEBUG_ASSERT(pending_.contains(commit) && has_pinned_locks(commit->id.transaction));
-    DEBUG_ASSERT(commit->phase ==
-                 (next == 0 ? PendingCommit::Phase::kPrepared : PendingCommit::Phase::kApplying));
+    DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kPrepared);
     commit->phase = PendingCommit::Phase::kApplying;
     note_commit(time);
-    for (; next < commit->share.parts.size(); ++next) {
-        const auto part = staged_.find(commit->id.transaction, commit->share.parts[next]);
-        if (!part) continue;
-        DEBUG_ASSERT(part->is_logged);
-        GroupCommit entry;
-        entry.commit = time.timestamp;
-        entry.logged = LoggedWrites{replica_->applied_index(), part->digest};
-        part->erase_in(entry);
-        return propose(entry, [this, commit, time, next, part] {
-            staged_.remove(*part);
-            apply_parts(commit, time, next + 1);
-        });
-    }
-    log_outcome(commit, {GroupVote::Kind::kAccepted, time});
+    GroupCommit entry{.staged = parts_of(*commit)};
+    if (entry.staged.step != LoggedParts::Step::kIngest || is_checked_)
+        return log_outcome(commit, {GroupVote::Kind::kAccepted, time});
+    entry.staged.step = LoggedParts::Step::kAnnounce;
+    propose(entry, [this, announced = Announced{commit, time, entry.staged.stored(group())[0].name}] {
+        announced_.push_back(announced);
+    });
+}
+
+void GroupLeader::resolve_announced() {
+    const Lock lock(mutex_);
+    std::erase_if(announced_, [this](const Announced& each) {
+        if (replica_->is_preparing(each.first_part)) return false;
+        log_outcome(each.commit, {GroupVote::Kind::kAccepted, each.time});
+        return true;
+    });
 }
 
 void GroupLeader::discard_parts(GlobalTransactionId id) {

@@ -11,25 +11,25 @@ Result<std::shared_ptr<StagedPart>> StagedPart::describe(const StageWrites& requ
     std::optional<SpanSet> spans = TRY(spans_of_writes(request.writes, owned));
     if (!spans) return std::shared_ptr<StagedPart>();
     StagedPart part{request.transaction, request.number, LoggedWrites::hash(request.writes),
-                    std::move(*spans)};
+                    std::move(*spans), request.writes.size()};
     return std::make_shared<StagedPart>(std::move(part));
 }
 
 GroupCommit StagedPart::store(std::string_view writes) const {
     const std::string name = encode_group_fields(transaction, number);
     GroupCommit entry;
-    entry.records.push_back({kWritesRecord + name, encode_group_fields(writes)});
-    entry.records.push_back({kHeadRecord + name, encode_group_fields(*this)});
+    entry.records.push_back({LoggedParts::kWritesRecord + name, encode_group_fields(writes)});
+    entry.records.push_back({LoggedParts::kHeadRecord + name, encode_group_fields(*this)});
     return entry;
 }
 
 void StagedPart::erase_in(GroupCommit& entry) const {
-    for (const char* kind : {kWritesRecord, kHeadRecord})
+    for (const char* kind : {LoggedParts::kWritesRecord, LoggedParts::kHeadRecord})
         entry.records.push_back({kind + encode_group_fields(transaction, number), {}});
 }
 
 Status StagedWrites::load(MvccStore& store, GroupId group) {
-    const std::string prefix = state_names::group_record(group, StagedPart::kHeadRecord);
+    const std::string prefix = state_names::group_record(group, LoggedParts::kHeadRecord);
     const auto records = store.iterate_state(prefix);
     for (records->seek(prefix); records->valid(); records->next()) {
         StagedPart part = TRY(decode_group_fields<StagedPart>(records->value()));
@@ -46,10 +46,10 @@ std::shared_ptr<StagedPart> StagedWrites::find(GlobalTransactionId id, std::uint
     return part == parts->second.end() ? nullptr : part->second;
 }
 
-void StagedWrites::remove(const StagedPart& part) {
-    const auto parts = parts_.find(part.transaction);
-    DEBUG_ASSERT(parts != parts_.end() && parts->second.contains(part.number));
-    parts->second.erase(part.number);
+void StagedWrites::remove(GlobalTransactionId id, std::span<const std::uint32_t> numbers) {
+    const auto parts = parts_.find(id);
+    if (parts == parts_.end()) return;
+    for (const std::uint32_t number : numbers) parts->second.erase(number);
     if (parts->second.empty()) parts_.erase(parts);
 }
 
@@ -70,6 +70,22 @@ bool StagedWrites::collect_spans(GlobalTransactionId id, std::span<const std::ui
         for (const KeySpan& span : part->spans) spans.add(span);
     }
     return has_all;
+}
+
+LoggedParts StagedWrites::to_commit(GlobalTransactionId id, std::span<const std::uint32_t> numbers,
+                                    std::uint64_t min_ingested_bytes) const {
+    LoggedParts logged;
+    std::uint64_t bytes = 0;
+    for (const std::uint32_t number : numbers) {
+        // Only a Byzantine predecessor can have prepared a commit without its parts.
+        const std::shared_ptr<StagedPart> part = find(id, number);
+        if (!part) continue;
+        logged.parts.push_back({encode_group_fields(id, number), part->digest});
+        bytes += part->bytes;
+        logged.step =
+            bytes < min_ingested_bytes ? LoggedParts::Step::kWrite : LoggedParts::Step::kIngest;
+    }
+    return logged;
 }
 
 }  // namespace aerolith

@@ -28,14 +28,12 @@ struct FinishCommit {
 
 /// Describes a part. The group stores two records for it, so that a new leader need not read the writes.
 struct StagedPart {
-    /// The first bytes of the names of the records with the fields(), and with the writes.
-    static constexpr char kHeadRecord[] = "S", kWritesRecord[] = "W";
-
     GlobalTransactionId transaction;
     std::uint32_t number = 0;
     std::string digest;  ///< LoggedWrites::digest
     SpanSet spans;       ///< from the first to the last key in each index
-    void fields(auto& archive) { archive(transaction, number, digest, spans); }
+    std::uint64_t bytes = 0;
+    void fields(auto& archive) { archive(transaction, number, digest, spans, bytes); }
     bool is_logged = false;
 
     /// Describes the part. The spans omit the keys that are not `owned`; returns nullptr if one of these is written.
@@ -43,7 +41,7 @@ struct StagedPart {
                                                         const SpanSet& owned);
     /// Returns the log entry that stores the part.
     GroupCommit store(std::string_view writes) const;
-    /// Makes `entry` erase the part, beginning with the record of its writes.
+    /// Makes `entry` erase the part.
     void erase_in(GroupCommit& entry) const;
 };
 
@@ -59,12 +57,16 @@ class StagedWrites {
     void add(const std::shared_ptr<StagedPart>& part) {
         parts_[part->transaction][part->number] = part;
     }
-    void remove(const StagedPart& part);
+    /// Removes the numbered parts.
+    void remove(GlobalTransactionId id, std::span<const std::uint32_t> numbers);
     /// Removes and returns all parts of the transaction.
     Parts take(GlobalTransactionId id);
     /// Adds the spans of the numbered parts to `spans`. Returns whether all of these parts are logged.
     bool collect_spans(GlobalTransactionId id, std::span<const std::uint32_t> numbers,
                        SpanSet& spans) const;
+    /// Returns what commits the numbered parts. They are ingested if they have at least `min_ingested_bytes`.
+    LoggedParts to_commit(GlobalTransactionId id, std::span<const std::uint32_t> numbers,
+                          std::uint64_t min_ingested_bytes) const;
 
   private:
     std::map<GlobalTransactionId, Parts> parts_;

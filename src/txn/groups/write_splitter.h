@@ -41,7 +41,6 @@ class WriteSplitter {
     CommitGroups& groups_;
     const GlobalTransactionId id_;
     CancelToken& cancel_;
-    /// The other groups of a node wait while it applies a part.
     const std::size_t part_bytes_ =
         std::min<std::size_t>(512u << 10, groups_.host().commits.large_commit_bytes() / 2);
     std::map<GroupId, std::string> unstaged_;

@@ -84,7 +84,7 @@ void LeaderTerm::prepare_replicas(const PartStager::Staged& staged, std::size_t 
     const PrepareParts command = staged.announcement(first_new, is_last);
     // If this fails, the commit writes the files.
     if (!replica_.propose_and_wait(encode_entry(command), go_on).ok()) return;
-    while (is_last && replica_.is_preparing(command.first) && go_on()) {
+    while (is_last && replica_.is_preparing(command.first.stored().name) && go_on()) {
         Event nothing;
         (void)wait(nothing, Deadline::after(kLookAgain));
     }

@@ -21,7 +21,7 @@ class TermReplica final : public Replica {
     void when_visible(Timestamp timestamp, std::function<void()> then) override {
         replica_.when_visible(timestamp, std::move(then));
     }
-    bool is_preparing(const PartRef& first) override { return replica_.is_preparing(first); }
+    bool is_preparing(const std::string& first) override { return replica_.is_preparing(first); }
     void set_origins(OriginRegistry* origins) override { replica_.set_origins(origins); }
 
   private:

@@ -82,7 +82,7 @@ Error no_row_for_receipt() {
 }
 
 /// Returns the receipt for a row of a commit whose entries refer to LoggedWrites, or nullopt if the commit has not
-/// written the row in this group. `last` is the commit's last entry. All writes are stored before the first is applied.
+/// written the row in this group. `last` is the commit's last entry.
 Result<std::optional<Receipt>> receipt_of_logged_row(RaftReplica& replica, RaftIndex last,
                                                      Timestamp commit, RowProof proof,
                                                      CancelToken& cancel) {
@@ -98,6 +98,9 @@ Result<std::optional<Receipt>> receipt_of_logged_row(RaftReplica& replica, RaftI
         const GroupCommit entry = TRY(GroupCommit::decode(reader));
         if (entry.logged && entry.commit == commit)
             applied_by[entry.records.front().name] = {index, bytes};
+        if (entry.staged.commits() && entry.commit == commit)
+            for (const LoggedParts::Part& part : entry.staged.parts)
+                applied_by[LoggedParts::kWritesRecord + part.name] = {index, bytes};
         for (const auto& [name, value] : entry.records) {
             if (value.empty() || !applied_by.contains(name)) continue;
             const auto [applied_at, applying] = applied_by.extract(name).mapped();

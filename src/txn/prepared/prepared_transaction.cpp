@@ -31,11 +31,7 @@ Result<PreparedTransaction> PreparedTransaction::decode(std::string_view head) {
     std::uint8_t format = 0;
     PreparedTransaction prepared;
     reader(format, prepared);
-    if (format != kFormat)
-        return error(SqlState::kObjectNotInPrerequisiteState,
-                     "cannot read a prepared transaction: it has format {} instead of {}", format, kFormat)
-            .hint("Commit or roll it back with the version of the server that prepared it.");
-    if (!reader.finish().ok())
+    if (format != kFormat || !reader.finish().ok())
         return Error(SqlState::kDataCorrupted, "stored record of a prepared transaction is corrupt");
     return prepared;
 }

@@ -13,9 +13,7 @@ static std::optional<std::uint64_t> wanted_checked_epoch(const RaftReplica& repl
 
 Status GroupLeader::recover_checks() {
     DEBUG_ASSERT(is_held(mutex_));
-    static_assert(*kPrepareRecord == *checked_records::kPrepare &&
-                  *StagedPart::kWritesRecord == *checked_records::kPartWrites &&
-                  *StagedPart::kHeadRecord == *checked_records::kPartHead);
+    static_assert(*kPrepareRecord == *checked_records::kPrepare);
     const std::optional<std::uint64_t> epoch = TRY(read_checked_epoch(host_.store, group()));
     is_checked_ = epoch.has_value();
     if (epoch != wanted_checked_epoch(*replica_)) mode_change_ = ModeChange::kDue;
@@ -47,7 +45,7 @@ GroupCommit::Record GroupLeader::checked_share_record(const PendingCommit& commi
 void GroupLeader::log_decision(const PendingCommitPtr& commit, bool commits, Timestamp at) {
     const Lock lock(mutex_);
     if (commit->phase != PendingCommit::Phase::kPrepared) return;
-    if (commits) return apply_parts(commit, {at, at}, 0);
+    if (commits) return apply_commit(commit, {at, at});
     newest_.raise({at, at});
     GroupCommit entry;
     entry.commit = at;

@@ -25,7 +25,7 @@ class ShareCheck {
             return CheckShare::Answer{State::kAltered, share.index, share.clock};
         TRY(load_writes(own_, request_.step == 0
                                   ? checked_records::kPrepare + found->first
-                                  : checked_records::kPartWrites + share.parts[request_.step - 1]));
+                                  : LoggedParts::kWritesRecord + share.parts[request_.step - 1]));
         if (request_.step == 0 && guards(SigningGuards::kReads)) own_.reads = share.reads;
         for (const auto& [name, other] : state.shares) {
             if (other.index >= share.index || !TRY(conflicts_with(name, other))) continue;
