@@ -46,16 +46,21 @@ std::optional<ReportLocks::Claim> GroupLocks::report(GroupId group, LockBudget& 
     return claim;
 }
 
+GroupLocks::Held* GroupLocks::newest_lock(std::string_view key) const {
+    const auto found = by_key_.find(key);
+    return found == by_key_.end() ? nullptr : found->second;
+}
+
 bool GroupLocks::holds(std::string_view key, RowLockMode mode) const {
-    const auto [first, end] = by_key_.equal_range(key);
-    return std::any_of(first, end,
-                       [&](const auto& each) { return each.second->lock.mode >= mode; });
+    for (const Held* each = newest_lock(key); each; each = each->earlier)
+        if (each->lock.mode >= mode) return true;
+    return false;
 }
 
 Timestamp GroupLocks::locked_version(std::string_view key) const {
     if (groups_.host().byzantine) return {};  // it is only the leader's claim
-    for (auto [each, end] = by_key_.equal_range(key); each != end; ++each)
-        if (each->second->lock.mode >= RowLockMode::kShare) return each->second->version;
+    for (const Held* each = newest_lock(key); each; each = each->earlier)
+        if (each->lock.mode >= RowLockMode::kShare) return each->version;
     return {};
 }
 
@@ -83,6 +88,8 @@ bool GroupLocks::record(GroupId group, const LockKeys& request, LockKeys::Answer
     if (locks.count() == 0) locks.since = answer.time.timestamp;
     Held& held = locks.held.emplace_back(Held{request.locks[index], answer.versions[index]});
     held.lock.granted = answer.time.timestamp;
+    held.earlier = newest_lock(held.lock.key);
+    if (held.earlier) by_key_.erase(held.lock.key);
     by_key_.emplace(held.lock.key, &held);
     bytes_ += memory_of(held.lock);
     order_.push_back(static_cast<std::uint16_t>(group));
@@ -98,12 +105,17 @@ bool GroupLocks::record(GroupId group, const LockKeys& request, LockKeys::Answer
 }
 
 void GroupLocks::unindex(const Held& held) {
-    const auto [first, end] = by_key_.equal_range(held.lock.key);
-    const auto entry =
-        std::find_if(first, end, [&](const auto& each) { return each.second == &held; });
-    DEBUG_ASSERT(entry != end);
-    by_key_.erase(entry);
     bytes_ -= memory_of(held.lock);
+    const auto entry = by_key_.find(held.lock.key);
+    DEBUG_ASSERT(entry != by_key_.end());
+    if (entry->second == &held) {
+        by_key_.erase(entry);  // its key is a view into `held`
+        if (held.earlier) by_key_.emplace(held.earlier->lock.key, held.earlier);
+        return;
+    }
+    Held* later = entry->second;
+    while (later->earlier != &held) later = later->earlier;
+    later->earlier = held.earlier;
 }
 
 // Evicts rarely and in bulk, and only before an acquisition: Transaction::put() must find the lock that was just requested.
@@ -113,7 +125,7 @@ void GroupLocks::bound_memory() {
     if (!spill || bytes_ <= std::max(kMinBytes, spill->lock_bytes())) return;
     const std::lock_guard lock(mutex_);
     for (const std::size_t goal = bytes_ / 2; bytes_ > goal;) {
-        InGroup& locks = locks_.at(order_[order_.size() - by_key_.size()]);
+        InGroup& locks = locks_.at(order_[evicted_++]);
         DEBUG_ASSERT(!locks.held.empty());
         locks.evicted.add(locks.held.front().lock);
         unindex(locks.held.front());
@@ -295,6 +307,7 @@ void GroupLocks::release_after(std::size_t position) {
         DEBUG_ASSERT(locks.count() > 0);
         if (locks.held.empty()) {
             locks.evicted.truncate(locks.evicted.count - 1);
+            --evicted_;
         } else {
             unindex(locks.held.back());
             locks.held.pop_back();

@@ -51,6 +51,7 @@ class GroupLocks {
     struct Held {
         KeyLock lock;
         Timestamp version;
+        Held* earlier = nullptr;  // the previous lock on the same key
     };
     struct InGroup {
         KeyLockRanges evicted;  // the locks that precede `held`
@@ -62,6 +63,8 @@ class GroupLocks {
     };
     /// Evicts the oldest locks if memory is short. Their leaders keep them, but relock() is no longer possible.
     void bound_memory();
+    /// Returns the newest lock on the key, or nullptr.
+    Held* newest_lock(std::string_view key) const;
     void unindex(const Held& held);
     /// With `since`, the request asks for the locked rows.
     LockKeys new_request(GroupId group, std::optional<Timestamp> since = std::nullopt);
@@ -91,7 +94,8 @@ class GroupLocks {
     CancelToken& cancel_;
     std::size_t bytes_ = 0;             // memory_of() the locks in all InGroup::held
     std::vector<std::uint16_t> order_;  // the group of each lock, oldest first
-    std::unordered_multimap<std::string_view, const Held*> by_key_;
+    std::size_t evicted_ = 0;  // how many leading locks of order_ are not in memory
+    boost::unordered_flat_map<std::string_view, Held*> by_key_;  // the newest lock on each key
     std::set<GroupId> handed_over_;
     LockedRowCache rows_;
 

@@ -1,7 +1,8 @@
 #pragma once
 
+#include <boost/container/small_vector.hpp>
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
-#include <unordered_map>
 
 #include "runtime/wait.h"
 #include "txn/groups/spilled_key_locks.h"
@@ -64,7 +65,7 @@ class KeyLockTable {
 
   private:
     struct Row {
-        std::vector<std::pair<const Holder*, RowLockMode>> grants;
+        boost::container::small_vector<std::pair<const Holder*, RowLockMode>, 1> grants;
         std::vector<Holder*> queue;
         bool is_unused() const { return grants.empty() && queue.empty(); }
     };
@@ -75,7 +76,7 @@ class KeyLockTable {
 
     LockToken last_token_;
     std::map<GlobalTransactionId, Holder> holders_;
-    std::unordered_map<std::string, Row> rows_;
+    boost::unordered_flat_map<std::string, Row> rows_;
     std::vector<const Holder*> with_spilled_;
     std::uint64_t arrivals_ = 0;
 };

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <boost/unordered/unordered_flat_map.hpp>
 #include <deque>
 
 #include "txn/rows/prefetched_versions.h"
@@ -23,21 +24,19 @@ class LockedRowCache {
     /// Must be called before `key` is locked in a stronger mode than FOR KEY SHARE.
     void on_stronger_lock(std::string_view key);
     /// Must be called when any lock is released.
-    void clear() { *this = {}; }
+    void clear();
 
   private:
     struct Entry {
-        Version version;
-        Timestamp valid_through;
+        std::string key;
+        Version version{};
+        Timestamp valid_through{};
+
+        std::size_t bytes() const { return sizeof(Entry) + key.size() + version.row.size(); }
     };
-    using Entries = std::map<std::string, Entry, std::less<>>;
 
-    static std::size_t bytes_of(const Entries::value_type& entry) {
-        return sizeof(entry) + entry.first.size() + entry.second.version.row.size();
-    }
-
-    Entries entries_;
-    std::deque<Entries::iterator> order_;  // oldest first
+    std::deque<Entry> entries_;  // oldest first
+    boost::unordered_flat_map<std::string_view, Entry*> by_key_;
     std::size_t bytes_ = 0;
 };
 
