@@ -5,7 +5,7 @@
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
 #include "storage/mvcc/change_keys.h"
-#include "txn/groups/unavailable_keys.h"
+#include "txn/placement/unavailable_keys.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {

@@ -3,7 +3,7 @@
 #include "backup/backup.h"
 #include "backup/cluster_contents.h"
 #include "runtime/timeout_scale.h"
-#include "txn/groups/unavailable_keys.h"
+#include "txn/placement/unavailable_keys.h"
 #include "txn/rows/row_locator.h"
 
 namespace aerolith {

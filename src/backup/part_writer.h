@@ -3,7 +3,7 @@
 #include <atomic>
 
 #include "backup/repository.h"
-#include "txn/groups/unavailable_keys.h"
+#include "txn/placement/unavailable_keys.h"
 #include "txn/rows/committed_rows.h"
 #include "txn/transaction.h"
 

@@ -20,7 +20,7 @@
 #include "server/service_manager.h"
 #include "session/instance.h"
 #include "sysviews/list.h"
-#include "txn/leader/write_load.h"
+#include "txn/placement/write_load.h"
 #include "wire/auth/hba_listing.h"
 #include "wire/wire_server.h"
 

@@ -8,7 +8,7 @@
 #include "server/commands.h"
 #include "server/report.h"
 #include "server/server.h"
-#include "txn/groups/group_layout.h"
+#include "txn/protocol/group_layout.h"
 
 namespace aerolith {
 
@@ -131,10 +131,9 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
                     "(default: 512MB)")
         ->transform(CLI::AsSizeValue(false));
     command
-        .add_option(
-            "--shard-writes", options.shard_writes,
-            "Rows and index entries written per second above which a shard is split in a "
-            "cluster; 0 disables splitting by load (default: 5000)")
+        .add_option("--shard-writes", options.shard_writes,
+                    "Rows and index entries written per second above which a shard is split in a "
+                    "cluster; 0 disables splitting by load (default: 5000)")
         ->check(CLI::NonNegativeNumber);
     command
         .add_option("--digest-interval", options.digest_seconds,

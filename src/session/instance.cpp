@@ -24,11 +24,11 @@
 #include "session/monitor/lock_wait_log.h"
 #include "session/session_impl.h"
 #include "storage/encryption/key_manager.h"
-#include "txn/groups/commit_groups.h"
-#include "txn/leader/leader_errors.h"
+#include "txn/node/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/node/read_cluster_health.h"
 #include "txn/node/removal_marker.h"
+#include "txn/protocol/leader_errors.h"
 #include "types/datetime/epoch.h"
 
 namespace aerolith {

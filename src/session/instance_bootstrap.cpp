@@ -4,8 +4,8 @@
 #include "catalog/maintain_privilege.h"
 #include "ddl/catalog/catalog_store.h"
 #include "session/instance_parts.h"
-#include "txn/leader/leader_errors.h"
 #include "txn/node/cluster_node.h"
+#include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
 

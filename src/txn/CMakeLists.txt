@@ -1,6 +1,6 @@
 aerolith_library(txn DEPENDS aerolith_cluster pkg_absl
   PCH txn
-  SPLIT_AT groups/group_leader leader/ locks/
+  SPLIT_AT gateway/ group_leader/ node/ rows/
   SEPARATE writes/write_buffer.cpp)
 aerolith_vital(txn)
 # Abseil's assertions compare every key three times.

@@ -9,7 +9,7 @@
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
-#include "txn/groups/group_locks.h"
+#include "txn/gateway/group_locks.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/rows/locked_row_cache.h"
 #include "txn/transaction_manager.h"

@@ -11,7 +11,7 @@
 #include "txn/commit/read_spans.h"
 #include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
-#include "txn/groups/commit_coordinator.h"
+#include "txn/gateway/commit_coordinator.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"

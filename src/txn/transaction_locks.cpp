@@ -1,9 +1,9 @@
 #include "cluster/commands/write_transaction.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
-#include "txn/groups/group_locks.h"
-#include "txn/leader/leader_errors.h"
+#include "txn/gateway/group_locks.h"
 #include "txn/locks/lock_manager.h"
+#include "txn/protocol/leader_errors.h"
 #include "txn/rows/locked_row_cache.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
@@ -93,7 +93,8 @@ bool Transaction::is_distributed() const {
 
 void Transaction::lock_if_unchanged(const Snapshot& snapshot,
                                     std::span<const std::string_view> keys, RowLockMode mode) {
-    if (basis_ || keys.empty() || !manager_.rows_.is_in_group(keys.front()) || !before_row_locks().ok())
+    if (basis_ || keys.empty() || !manager_.rows_.is_in_group(keys.front()) ||
+        !before_row_locks().ok())
         return;
     // begin_point_statement() has tried already.
     if (point_row_.at == snapshot.timestamp && point_row_.key == keys.front()) return;

@@ -10,7 +10,7 @@
 #include "txn/cleanup/slot_holds.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/commit/read_spans.h"
-#include "txn/leader/catalog_lease.h"
+#include "txn/gateway/catalog_lease.h"
 #include "txn/locks/lock_manager.h"
 #include "txn/writes/write_set.h"
 

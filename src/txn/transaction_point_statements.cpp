@@ -1,7 +1,7 @@
 // Statements that need no call to the system group; see docs/internals/point-statements.md.
 #include "common/scoped_value.h"
 #include "txn/commit/commit_manager.h"
-#include "txn/groups/group_locks.h"
+#include "txn/gateway/group_locks.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "txn/leader/oracle_time.h"
+#include "txn/protocol/oracle_time.h"
 
 namespace aerolith {
 

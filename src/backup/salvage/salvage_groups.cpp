@@ -7,7 +7,7 @@
 #include "cluster/state/applied_state.h"
 #include "cluster/state/state_names.h"
 #include "storage/mvcc/history_reader.h"
-#include "txn/groups/commit_groups.h"
+#include "txn/node/commit_groups.h"
 
 namespace aerolith {
 namespace {

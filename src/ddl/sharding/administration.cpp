@@ -5,7 +5,7 @@
 #include "ddl/handlers.h"
 #include "ddl/sharding/replica_placement.h"
 #include "ddl/tables/storage_clauses.h"
-#include "txn/groups/byzantine/fault_tolerance.h"
+#include "txn/byzantine/fault_tolerance.h"
 #include "txn/node/cluster_node.h"
 
 namespace aerolith {

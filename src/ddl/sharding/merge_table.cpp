@@ -2,8 +2,8 @@
 #include "ddl/sharding/sharding.h"
 #include "executor/rows/table_format.h"
 #include "runtime/jobs.h"
-#include "txn/leader/merge_plan.h"
 #include "txn/node/cluster_node.h"
+#include "txn/placement/merge_plan.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {

@@ -8,9 +8,9 @@
 #include "ddl/tables/incremental_options.h"
 #include "ddl/tables/storage_clauses.h"
 #include "executor/rows/table_format.h"
-#include "txn/groups/byzantine/fault_tolerance.h"
-#include "txn/groups/committed_rules.h"
+#include "txn/byzantine/fault_tolerance.h"
 #include "txn/node/cluster_node.h"
+#include "txn/placement/committed_rules.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {

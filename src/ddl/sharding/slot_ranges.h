@@ -3,7 +3,7 @@
 #include <deque>
 
 #include "ddl/statement_context.h"
-#include "txn/leader/cluster_transactions.h"
+#include "txn/node/cluster_transactions.h"
 
 namespace aerolith {
 

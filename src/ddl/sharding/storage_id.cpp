@@ -1,8 +1,8 @@
 #include "ddl/sharding/storage_id.h"
 
 #include "storage/mvcc/spare_index_ids.h"
-#include "txn/groups/commit_groups.h"
-#include "txn/groups/group_health.h"
+#include "txn/node/commit_groups.h"
+#include "txn/placement/group_health.h"
 
 namespace aerolith {
 

@@ -2,8 +2,8 @@
 
 #include "catalog/ledger_options.h"
 #include "storage/mvcc/ledger_keys.h"
-#include "txn/groups/group_placement.h"
 #include "txn/node/cluster_node.h"
+#include "txn/placement/group_placement.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {

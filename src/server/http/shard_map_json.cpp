@@ -1,8 +1,8 @@
 #include "cluster/shards/shard_layout.h"
 #include "server/http/routes.h"
 #include "session/instance_parts.h"
-#include "txn/groups/group_placement.h"
 #include "txn/node/cluster_node.h"
+#include "txn/placement/group_placement.h"
 #include "types/json/json_writer.h"
 
 namespace aerolith {

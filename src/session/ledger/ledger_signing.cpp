@@ -9,8 +9,8 @@
 #include "runtime/jobs.h"
 #include "session/ledger/ledger_access.h"
 #include "storage/encoding/fields.h"
-#include "txn/groups/commit_groups.h"
-#include "txn/groups/group_placement.h"
+#include "txn/node/commit_groups.h"
+#include "txn/placement/group_placement.h"
 #include "txn/transaction_manager.h"
 
 namespace aerolith {

@@ -17,8 +17,8 @@
 #include "session/ledger/checkpoint_scheduler.h"
 #include "session/subscriptions/subscription_job.h"
 #include "storage/encryption/key_manager.h"
-#include "txn/groups/commit_groups.h"
 #include "txn/node/cluster_node.h"
+#include "txn/node/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "txn/node/read_cluster_health.h"
 

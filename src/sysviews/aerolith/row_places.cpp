@@ -2,8 +2,8 @@
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "txn/groups/group_placement.h"
 #include "txn/node/cluster_node.h"
+#include "txn/placement/group_placement.h"
 
 namespace aerolith {
 
@@ -24,7 +24,8 @@ Status produce_row_places(SystemViewContext& context, const VirtualTable::Emit& 
     if (!cluster) return {};
     RowBuilder row("aerolith", "row_places", emit);
     const ShownKeys keys(context.session);
-    const std::vector<SliceReplicas> ranges = TRY(list_slice_replicas(cluster->transactions().groups()));
+    const std::vector<SliceReplicas> ranges =
+        TRY(list_slice_replicas(cluster->transactions().groups()));
     const std::map<std::string, Oid> relations = relations_by_prefix(context.session.catalog());
     for (const SliceReplicas& range : ranges) {
         for (const KeySpan& span :

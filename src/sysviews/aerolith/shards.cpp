@@ -6,9 +6,9 @@
 #include "sysviews/aerolith/shown_keys.h"
 #include "sysviews/row_builder.h"
 #include "sysviews/sources.h"
-#include "txn/groups/commit_groups.h"
-#include "txn/groups/slice_loads.h"
 #include "txn/node/cluster_node.h"
+#include "txn/node/commit_groups.h"
+#include "txn/placement/slice_loads.h"
 
 namespace aerolith {
 

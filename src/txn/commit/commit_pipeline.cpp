@@ -11,7 +11,7 @@
 #include "txn/commit/large_commit.h"
 #include "txn/commit/read_spans.h"
 #include "txn/commit/xid_registry.h"
-#include "txn/leader/leader_errors.h"
+#include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 #include "cluster/commands/originated.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "txn/commit/commit_pipeline.h"
-#include "txn/leader/oracle_time.h"
+#include "txn/protocol/oracle_time.h"
 
 namespace aerolith {
 

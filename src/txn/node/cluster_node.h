@@ -5,7 +5,7 @@
 #include "cluster/digests/digest_service.h"
 #include "cluster/membership/cluster_manager.h"
 #include "cluster/rpc/peer_traffic.h"
-#include "txn/leader/cluster_transactions.h"
+#include "txn/node/cluster_transactions.h"
 #include "txn/rows/node_rows.h"
 
 namespace aerolith {

@@ -4,9 +4,9 @@
 #include "cluster/commands/list.h"
 #include "runtime/timeout_scale.h"
 #include "storage/mvcc/mvcc_store.h"
-#include "txn/groups/commit_groups.h"
-#include "txn/groups/group_digests.h"
 #include "txn/node/cluster_node.h"
+#include "txn/node/commit_groups.h"
+#include "txn/node/group_digests.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #pragma once
 
 #include "cluster/signing/receipt.h"
-#include "txn/groups/commit_groups.h"
+#include "txn/node/commit_groups.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #include "txn/node/recovery_point_tracker.h"
 
-#include "txn/groups/commit_groups.h"
+#include "txn/node/commit_groups.h"
 
 namespace aerolith {
 

@@ -1,8 +1,8 @@
 #include <doctest/doctest.h>
 
-#include "txn/leader/leader_errors.h"
-#include "txn/leader/test_cluster.h"
+#include "txn/node/test_cluster.h"
 #include "txn/prepared/prepared_transaction.h"
+#include "txn/protocol/leader_errors.h"
 
 namespace aerolith {
 namespace {

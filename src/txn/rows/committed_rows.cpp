@@ -3,8 +3,8 @@
 #include "runtime/statement_cancel.h"
 #include "storage/segments/segment_store.h"
 #include "txn/cleanup/dropped_indexes.h"
-#include "txn/groups/commit_groups.h"
-#include "txn/groups/group_health.h"
+#include "txn/node/commit_groups.h"
+#include "txn/placement/group_health.h"
 #include "txn/rows/execute_row_read.h"
 
 namespace aerolith {

@@ -5,7 +5,7 @@
 #include "cluster/shards/span_set.h"
 #include "runtime/wait.h"
 #include "storage/mvcc/version_scan.h"
-#include "txn/groups/group_layout.h"
+#include "txn/protocol/group_layout.h"
 #include "txn/rows/prefetched_versions.h"
 #include "txn/rows/read_batcher.h"
 #include "txn/rows/row_messages.h"

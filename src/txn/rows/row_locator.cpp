@@ -1,7 +1,7 @@
 #include "txn/rows/row_locator.h"
 
-#include "txn/groups/commit_groups.h"
-#include "txn/groups/group_health.h"
+#include "txn/node/commit_groups.h"
+#include "txn/placement/group_health.h"
 
 namespace aerolith {
 

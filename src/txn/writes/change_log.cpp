@@ -6,7 +6,7 @@
 #include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/slot_holds.h"
-#include "txn/groups/commit_groups.h"
+#include "txn/node/commit_groups.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"
 

@@ -3,7 +3,7 @@
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/state_names.h"
 #include "sim/transactions/commit_groups_story.h"
-#include "txn/groups/staged_writes.h"
+#include "txn/group_leader/staged_writes.h"
 
 namespace aerolith::sim {
 

@@ -1,6 +1,6 @@
 #pragma once
 
-#include "txn/groups/commit_groups.h"
+#include "txn/node/commit_groups.h"
 
 namespace aerolith::sim {
 

@@ -2,8 +2,8 @@
 
 #include "cluster/commands/list.h"
 #include "cluster/signing/row_proof.h"
-#include "txn/leader/leader_errors.h"
-#include "txn/leader/read_quorum.h"
+#include "txn/byzantine/read_quorum.h"
+#include "txn/protocol/leader_errors.h"
 
 namespace aerolith::sim {
 

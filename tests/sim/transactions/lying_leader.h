@@ -6,8 +6,8 @@
 
 #include "cluster/replica/raft_replica.h"
 #include "sim/sim_peers.h"
-#include "txn/leader/messages.h"
-#include "txn/leader/reply.h"
+#include "txn/protocol/messages.h"
+#include "txn/protocol/reply.h"
 
 namespace aerolith::sim {
 

@@ -2,7 +2,7 @@
 
 #include "sim/replica/replica_story.h"
 #include "sim/transactions/transaction_node.h"
-#include "txn/groups/group_messages.h"
+#include "txn/protocol/group_messages.h"
 
 namespace aerolith::sim {
 

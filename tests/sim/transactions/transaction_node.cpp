@@ -6,7 +6,7 @@
 #include "sim/transactions/lock_losing_handler.h"
 #include "sim/transactions/lying_leader.h"
 #include "storage/mvcc/change_tracker.h"
-#include "txn/groups/commit_groups.h"
+#include "txn/node/commit_groups.h"
 
 namespace aerolith::sim {
 
@@ -105,8 +105,7 @@ void TransactionNode::started() {
                                 {PeerService::kRows, &rows_->board()}};
     if (PeerHandler* quorum = cluster_->read_quorum()) handlers[PeerService::kReadQuorum] = quorum;
     if (commit_groups > 0) handlers[PeerService::kGroups] = &cluster_->groups();
-    if (loses_group_locks)
-        group_handler_ = std::make_unique<LockLosingHandler>(cluster_->groups());
+    if (loses_group_locks) group_handler_ = std::make_unique<LockLosingHandler>(cluster_->groups());
     if (intercept_groups) group_handler_ = intercept_groups(cluster_->groups());
     if (group_handler_) handlers[PeerService::kGroups] = group_handler_.get();
     if (manages_cluster) handlers[PeerService::kMembers] = &cluster_manager_->membership();

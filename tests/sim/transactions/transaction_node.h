@@ -5,7 +5,7 @@
 #include "cluster/shards/shard_map.h"
 #include "sim/replica/replica_node.h"
 #include "sim/sim_peers.h"
-#include "txn/leader/cluster_transactions.h"
+#include "txn/node/cluster_transactions.h"
 #include "txn/rows/node_rows.h"
 #include "txn/transaction_manager.h"
 

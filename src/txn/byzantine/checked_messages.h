@@ -1,0 +1,94 @@
+#pragma once
+
+#include "txn/protocol/group_messages.h"
+
+namespace aerolith {
+
+// The requests of PeerService::kGroups that only byzantine mode uses; see docs/internals/byzantine-groups.md.
+
+/// Asks a group's leader to log a `Prepare`. The answer is only a hint; see CheckShare.
+struct PrepareShare {
+    static constexpr GroupMessage kKind = GroupMessage::kPrepareShare;
+    using Answer = GroupVote;
+    RequestGroupVote vote;
+    void fields(auto& archive) { archive(vote, vote.reads); }
+};
+
+// Any member serves the following requests from its own replica, and fails if that lags. See MemberQuorum.
+
+/// Checks a `Prepare` against the rows and the earlier prepared commits.
+struct CheckShare {
+    static constexpr GroupMessage kKind = GroupMessage::kCheckShare;
+    CommitId id;
+    std::string digest;  ///< see digest_of_share()
+    std::uint32_t step =
+        0;  ///< 0 for the reads and the writes in the `Prepare`, n for the nth staged part
+    Timestamp snapshot;  ///< of the reads
+    void fields(auto& archive) { archive(id, digest, step, snapshot); }
+
+    struct Answer {
+        enum class State : std::uint8_t {
+            kValid,
+            kAltered,
+            kRowChanged,
+            kReadChanged,
+            kAwaitsLargeCommit
+        };
+        State state = State::kValid;
+        RaftIndex index = 0;  ///< of the `Prepare`
+        HandoverClock clock;
+        void fields(auto& archive) { archive(state, index, clock); }
+    };
+};
+
+/// Reads rows once the member has applied all commits up to `through`, which is visible at the sender.
+struct ReadAtMember {
+    static constexpr GroupMessage kKind = GroupMessage::kReadAtMember;
+    RowReadRequest read;
+    Timestamp through;
+    void fields(auto& archive) { archive(read, through); }
+
+    struct Answer {
+        enum class State : std::uint8_t { kDone, kMoved, kTooOld, kAwaitsLargeCommit };
+        State state = State::kDone;
+        RowReadResponse rows{};
+        void fields(auto& archive) { archive(state, rows); }
+    };
+};
+
+/// Succeeds if the group has released these rows to `recipient`.
+struct ConfirmRelease {
+    static constexpr GroupMessage kKind = GroupMessage::kConfirmRelease;
+    using Answer = bool;
+    GroupId recipient = 0;
+    AdoptKeys handover;  ///< without the row versions
+    std::string digest;  ///< LoggedWrites::hash() of the encoded row versions
+    void fields(auto& archive) { archive(recipient, handover, digest); }
+};
+
+/// Succeeds if the group has adopted the first `count` handovers of the group `from`.
+struct ConfirmAdoption {
+    static constexpr GroupMessage kKind = GroupMessage::kConfirmAdoption;
+    using Answer = bool;
+    GroupId from = 0;
+    std::uint64_t count = 0;
+    void fields(auto& archive) { archive(from, count); }
+};
+
+/// Succeeds if the member checks the group's entries, and has resolved every `Prepare` up to `index`.
+struct ConfirmResolved {
+    static constexpr GroupMessage kKind = GroupMessage::kConfirmResolved;
+    using Answer = bool;
+    RaftIndex index = 0;
+    bool flushes = false;  ///< makes that durable
+    void fields(auto& archive) { archive(index, flushes); }
+};
+
+/// Requests the GC horizon of the member's copy of the group's rows.
+struct ReadHorizon {
+    static constexpr GroupMessage kKind = GroupMessage::kReadHorizon;
+    using Answer = Timestamp;
+    void fields(auto&) {}
+};
+
+}  // namespace aerolith

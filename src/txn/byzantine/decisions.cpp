@@ -1,0 +1,127 @@
+#include "txn/byzantine/decisions.h"
+
+#include "cluster/shards/group_directory.h"
+#include "cluster/state/group_decisions.h"
+#include "txn/byzantine/member_state.h"
+
+namespace aerolith {
+
+// A deletion is a barrier (see TableLockCondition) on a table number that stands for the group.
+constexpr std::uint8_t kAbortDeletionMode = 1;
+
+static std::uint32_t decisions_table_number(GroupId group) {
+    return static_cast<std::uint32_t>(UINT32_MAX - group);
+}
+
+TableLockCondition no_abort_deleted(GroupId group, Timestamp since) {
+    return {decisions_table_number(group), 0, 1u << kAbortDeletionMode, since};
+}
+
+Status lock_decision_row(CommitGroups& groups, LockOwner& owner, std::string_view key,
+                         CancelToken& cancel) {
+    TRY(groups.host().locks.acquire(owner, LockManager::row_tag(key),
+                                    static_cast<std::uint8_t>(RowLockMode::kUpdate),
+                                    WaitPolicy::kBlock, cancel));
+    return {};
+}
+
+static Status abort_if_undecided(CommitGroups& groups, GroupId group, RaftIndex index,
+                                 CancelToken& cancel) {
+    const CommitGroupsHost& host = groups.host();
+    const std::uint64_t replacements = host.store.replacements();
+    const std::string key = decision_key(group, index);
+    SystemLockOwner owner(host.locks);
+    owner.lock_timeout = kGroupWaitSlice;
+    TRY(lock_decision_row(groups, owner, key, cancel));
+    if (TRY(read_group_decision(host.store, group, index)).kind !=
+            GroupDecision::Kind::kUndecided ||
+        host.system.visible() == Timestamp() || host.store.replacements() != replacements)
+        return {};
+    WriteTransactionBuilder writes({});
+    writes.add(WriteEffect::kInsertNew, key, {}, Timestamp());
+    return commit_in_system_group(host, owner, std::move(writes), cancel);
+}
+
+Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const CommitId& id,
+                             bool aborts, CancelToken& cancel) {
+    using Kind = GroupDecision::Kind;
+    MvccStore& store = groups.host().store;
+    const PendingCommitPtr commit = leader.prepared(id.transaction);
+    if (!commit || commit->id != id) return {};
+    const CheckedShares shares = TRY(read_checked_shares(store, leader.group()));
+    if (!shares.contains(id.name())) return {};
+    const RaftIndex index = shares.at(id.name()).index;
+    if (aborts && TRY(read_group_decision(store, leader.group(), index)).kind == Kind::kUndecided)
+        TRY(abort_if_undecided(groups, leader.group(), index, cancel));
+    const GroupDecision decision = TRY(read_group_decision(store, leader.group(), index));
+    if (decision.kind == Kind::kCommitted || decision.kind == Kind::kAborted)
+        leader.log_decision(commit, decision.kind == Kind::kCommitted, decision.at);
+    return {};
+}
+
+// Each deletion makes the members flush their stores, so it waits until it covers a whole kCommitLifetime.
+Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& cancel) {
+    constexpr std::size_t kMaxRows = 65536;
+    // A member that is down for longer needs a snapshot.
+    constexpr std::chrono::hours kMaxMemberLag{1};
+    const CommitGroupsHost& host = groups.host();
+    const Timestamp now = host.system.visible();
+    const RaftIndex deleted = TRY(last_deleted_decision(host.store, group));
+    const KeySpan span{decision_key(group, deleted + 1), decision_key(group, UINT64_MAX)};
+    WriteTransactionBuilder writes({});
+    RaftIndex last = 0;
+    Timestamp oldest, newest_abort;
+    auto rows = host.store.engine().iterate(Family::kRows, span.start, span.end);
+    rows->seek(span.start);
+    for (std::size_t count = 0; rows->valid() && count < kMaxRows; rows->next(), ++count) {
+        const Timestamp decided = TRY(read_version_head(rows->value())).timestamp;
+        if (count == 0) oldest = decided;
+        if (now < timestamp_after(decided, (count == 0 ? 2 : 1) * kCommitLifetime)) break;
+        if (rows->value().substr(VersionHead::kBytes) != kCommitDecision)
+            newest_abort = std::max(newest_abort, decided);
+        last = number_of_decision_key(rows->key());
+        writes.add(WriteEffect::kDelete, rows->key(), {});
+    }
+    TRY(std::exchange(rows, nullptr)->status());
+    const bool is_overdue = now > timestamp_after(oldest, kMaxMemberLag);
+    for (const bool flushes : {false, true})
+        if (last == 0 ||
+            !TRY(groups.quorum().do_members_confirm(group, {last, flushes}, is_overdue, cancel)))
+            return {};
+
+    const std::string key = deleted_decisions_key(group);
+    SystemLockOwner owner(host.locks);
+    TRY(lock_decision_row(groups, owner, key, cancel));
+    RowBuffer row;
+    const Timestamp replaced = TRY(host.store.latest(key, row)).commit;
+    if (TRY(last_deleted_decision(host.store, group)) != deleted) return {};
+    writes.add(WriteEffect::kReplace, key, ByteWriter().put(last).take(), replaced);
+    CommitConditions conditions;
+    conditions.locks.push_back(
+        {decisions_table_number(group), kAbortDeletionMode, 0, newest_abort});
+    CommitRequest request;
+    request.entry = writes.take();
+    request.cancel = &cancel;
+    request.conditions = &conditions;
+    return host.system_commits().commit(owner, std::move(request));
+}
+
+// After a crash, the system group's replica could apply the deletion before this one has replayed its log.
+Result<bool> confirm_resolved(CommitGroups& groups, GroupId group, const ConfirmResolved& request,
+                              CancelToken&) {
+    const MemberState state = TRY(MemberState::read(groups, group));
+    const auto is_open = [&](const auto& each) { return each.second.index <= request.index; };
+    if (state.applied_before < request.index || std::ranges::any_of(state.shares, is_open))
+        return GroupClient::unavailable(group);
+    if (request.flushes) TRY(groups.host().store.engine().flush());
+    return true;
+}
+
+Status confirm_all_groups_checked(CommitGroups& groups, CancelToken& cancel) {
+    if (groups.host().find(kSystemGroup)->mode_changes() == 0) return {};
+    for (const GroupId group : groups.host().layout.groups())
+        TRY(groups.quorum().ask(group, ConfirmResolved{}, cancel));
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,33 @@
+#pragma once
+
+#include "cluster/commands/checked_commit.h"
+#include "txn/byzantine/member_quorum.h"
+
+namespace aerolith {
+
+class GroupLeader;
+class LockOwner;
+
+// Writes, applies and deletes the rows of cluster/state/group_decisions.h.
+
+/// Locks a row of the system group, so that honest nodes never race for a decision.
+Status lock_decision_row(CommitGroups& groups, LockOwner& owner, std::string_view key,
+                         CancelToken& cancel);
+/// Returns the condition that no abort in the group that was decided after `since` is deleted. Without it, a delayed
+/// commit could insert its decision after all.
+TableLockCondition no_abort_deleted(GroupId group, Timestamp since);
+
+/// Makes the leader log the outcome of a prepared commit if the system group has decided it. With `aborts`, first has
+/// the system group abort it, unless it is decided.
+Status settle_checked_commit(CommitGroups& groups, GroupLeader& leader, const CommitId& id,
+                             bool aborts, CancelToken& cancel);
+
+/// Deletes old decisions that the group's members no longer need.
+Status delete_old_decisions(CommitGroups& groups, GroupId group, CancelToken& cancel);
+/// Serves ConfirmResolved. Fails with 57P03 if this node cannot confirm it.
+Result<bool> confirm_resolved(CommitGroups& groups, GroupId group, const ConfirmResolved& request,
+                              CancelToken& cancel);
+/// Fails with 57P03 while a group may have a commit of crash mode in doubt, which needs the votes of the others.
+Status confirm_all_groups_checked(CommitGroups& groups, CancelToken& cancel);
+
+}  // namespace aerolith

@@ -1,0 +1,212 @@
+#include "txn/gateway/gateway_commits.h"
+
+#include "cluster/commands/write_transaction.h"
+#include "runtime/failpoint.h"
+#include "txn/commit/read_spans.h"
+#include "txn/protocol/leader_errors.h"
+
+namespace aerolith {
+
+Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
+    const std::uint64_t number = next_number();
+    OriginRegistry::OutcomePtr outcome = origins_.expect(number);
+    GatewaySession& session = GatewayLocks::session_of(owner);
+    session.set_committing(outcome);
+    Status result = commit_as(session, request, number, *outcome);
+    session.set_committing(nullptr);
+    origins_.discard(number);
+    if (result.ok() && request.log_index) *request.log_index = outcome->index.load();
+    if (result.ok()) commits_.fetch_add(1, std::memory_order_relaxed);
+    return result;
+}
+
+// Retrying is safe. A new leader is reported only after this node has applied everything committed before its term, so
+// a commit that has not been seen by then can never take effect. Within one term, the leader detects duplicate
+// requests.
+Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& request,
+                                 std::uint64_t number, OriginRegistry::Outcome& outcome) {
+    const bool is_large = TRY(needs_staging(request));
+    Staged staged;
+    CancelToken& cancel = *request.cancel;
+    Deadline deadline = client_.next_leader_deadline();
+    bool asked = false;
+    const auto give_up = [&](Error cause) -> Status {
+        if (outcome.applied.is_set()) return {};
+        if (!asked) return cause;
+        return cancel.is_cancelled() ? commit_wait_cancelled() : outcome_unknown();
+    };
+    for (;; client_.pause()) {
+        Result<Leadership> leader = client_.leader(deadline, cancel);
+        if (outcome.applied.is_set()) return {};
+        if (!leader.ok()) return give_up(leader.take_error());
+        if (asked && outcome.missed.load()) return outcome_unknown();
+        if (is_large && staged.term != leader->term) {
+            staged = TRY(stage(session, request, number));
+            deadline = client_.next_leader_deadline();
+            if (staged.term != leader->term) continue;
+        }
+        Result<std::optional<std::string>> bytes =
+            message(session, *leader, request, staged.bytes, number);
+        if (!bytes.ok()) return outcome.applied.is_set() ? Status() : Status(bytes.take_error());
+        if (*bytes) {
+            asked = true;
+            Result<Reply> reply = client_.call_long(*leader, std::move(**bytes), cancel, deadline);
+            if (!reply.ok())
+                return cancel.is_cancelled() ? give_up(cancel.error()) : reply.take_error();
+            std::optional<Status> result = conclude(session, *leader, *reply, outcome, cancel);
+            if (result) return std::move(*result);
+        }
+        if (cancel.is_cancelled()) return give_up(cancel.error());
+        if (deadline.passed()) return give_up(no_leader_error());
+    }
+}
+
+Result<bool> GatewayCommits::needs_staging(const CommitRequest& request) const {
+    return request.large_writes || !TRY(entry_writes_ahead(request, piece_bytes_)).empty();
+}
+
+// Each reply gives the number of bytes that the leader has received. A new leader has none.
+Result<GatewayCommits::Staged> GatewayCommits::stage(GatewaySession& session,
+                                                     const CommitRequest& request,
+                                                     std::uint64_t number) {
+    for (;;) {
+        Staged staged{TRY(client_.leader(client_.next_leader_deadline(), *request.cancel)).term, 0};
+        bool starts_again = false;
+        const auto send = [&](const WriteChunk& piece) -> Status {
+            TRY(request.cancel->check());
+            if (piece.offset >= 4 * piece_bytes_)
+                TRY(failpoint("commit.partly_staged", *request.cancel));
+            const std::uint64_t end = piece.offset + piece.bytes.size();
+            if (end <= staged.bytes) return {};
+            TRY(locks_.ask(
+                session, *request.cancel,
+                [&](const RequestHead& head, const SessionHead& of_session,
+                    std::uint64_t request_number) {
+                    staged.term = head.term;
+                    return encode_request(StageRequest{head, of_session, request_number, number,
+                                                       request.sync, piece});
+                },
+                [&](const Reply& reply, std::uint64_t) -> Status {
+                    staged.bytes = TRY(reply.as<StageAnswer>()).staged;
+                    session.has_begun = true;
+                    return {};
+                }));
+            starts_again = staged.bytes < end;
+            return starts_again ? Status(no_leader_error()) : Status();
+        };
+        Status sent = for_each_piece(request, piece_bytes_, send);
+        if (starts_again) continue;
+        TRY(std::move(sent));
+        return staged;
+    }
+}
+
+Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& session,
+                                                           const Leadership& leader,
+                                                           const CommitRequest& request,
+                                                           std::uint64_t staged,
+                                                           std::uint64_t number) {
+    CommitMessage message;
+    message.head = client_.head(leader);
+    message.number = number;
+    message.sync = request.sync;
+    message.snapshot = request.snapshot;
+    message.staged = staged;
+    message.entry = request.entry;
+    message.entry.remove_suffix(TRY(entry_writes_ahead(request, piece_bytes_)).size());
+    if (request.read_spans) {
+        message.serializable = true;
+        for (const KeySpan& span : request.read_spans->spans())
+            message.reads.push_back({span.start, span.end});
+    }
+    if (request.written) message.written = request.written->spans();
+    if (request.prepares) message.prepares = *request.prepares;
+    message.ends_prepared = request.ends_prepared;
+    if (request.conditions) message.conditions = *request.conditions;
+    std::lock_guard lock(session.mutex);
+    if (!TRY(locks_.prepare(session, leader))) return std::optional<std::string>();
+    message.session = session.head();
+    if (session.system_snapshot) message.snapshot = *session.system_snapshot;
+    return std::optional<std::string>(encode_request(message));
+}
+
+std::optional<Status> GatewayCommits::conclude(GatewaySession& session, const Leadership& leader,
+                                               Reply& reply, OriginRegistry::Outcome& outcome,
+                                               CancelToken& cancel) {
+    if (reply.verdict == Verdict::kStale) return {};
+    if (reply.verdict == Verdict::kDone) {
+        Result<TimestampAnswer> committed = reply.as<TimestampAnswer>();
+        if (!committed.ok()) return Status(committed.take_error());
+        // The transaction is committed even if this wait is interrupted; the next snapshot waits again.
+        (void)client_.await_visible(committed->timestamp, cancel, true);
+        std::lock_guard lock(session.mutex);
+        if (session.term == leader.term) session.clear_locks();  // the leader has released them
+        return Status();
+    }
+    // An earlier request, whose reply was lost, may have succeeded.
+    const bool has_caught_up = client_.await_visible(reply.visible, cancel, true).ok();
+    if (outcome.applied.is_set()) return Status();
+    if (!has_caught_up)
+        return Status(cancel.is_cancelled() ? commit_wait_cancelled() : outcome_unknown());
+    std::lock_guard lock(session.mutex);
+    if (reply.verdict == Verdict::kFailed) return Status(std::move(*reply.error));
+    if (session.term != leader.term) return {};
+    locks_.lose(session);
+    return Status(locks_lost_error());
+}
+
+std::optional<Timestamp> GatewayCommits::recent() const {
+    if (client_.source().leadership().leader == 0) return std::nullopt;
+    return visible();
+}
+
+Result<Timestamp> GatewayCommits::snapshot(CancelToken& cancel) {
+    const Leadership leader = client_.current();
+    if (leader.leader != 0 && client_.leads(leader) && !locks_.groups()) {
+        const Timestamp visible = replica_.visible();
+        if (client_.source().holds_lease(leader.term)) return visible;
+    }
+    return TRY(snapshots_.take(cancel)).timestamp;
+}
+
+Status GatewayCommits::close(Timestamp timestamp, CancelToken& cancel) {
+    if (timestamp <= visible()) return {};
+    if (locks_.groups() && timestamp <= TRY(snapshot(cancel))) return {};
+    TRY(client_.await_reply(TRY(ask_to_close(timestamp, cancel)), cancel));
+    if (locks_.groups()) TRY(snapshot(cancel));
+    return {};
+}
+
+Status GatewayCommits::advance_past(Timestamp timestamp, CancelToken& cancel) {
+    if (timestamp <= visible()) return {};
+    const auto request = [&](const Leadership& leader) {
+        return encode_request(CloseRequest{client_.head(leader), timestamp, true});
+    };
+    const Reply reply = TRY(client_.ask(cancel, request));
+    TRY(client_.await_reply(reply, cancel));
+    return close(timestamp, cancel);
+}
+
+Result<Reply> GatewayCommits::ask_to_close(Timestamp timestamp, CancelToken& cancel) {
+    return client_.ask(cancel, [&](const Leadership& leader) {
+        return encode_request(CloseRequest{client_.head(leader), timestamp});
+    });
+}
+
+Result<Timestamp> GatewayCommits::begin_serializable(LockOwner& owner, CancelToken& cancel) {
+    GatewaySession& session = GatewayLocks::session_of(owner);
+    Timestamp snapshot;
+    TRY(locks_.ask(
+        session, cancel,
+        [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {
+            return encode_request(BeginSerializableRequest{head, of_session, number});
+        },
+        [&](const Reply& reply, std::uint64_t) -> Status {
+            snapshot = TRY(reply.as<TimestampAnswer>()).timestamp;
+            session.has_begun = true;
+            return {};
+        }));
+    return snapshot;
+}
+
+}  // namespace aerolith

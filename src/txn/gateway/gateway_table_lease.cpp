@@ -1,0 +1,94 @@
+// Grants weak table locks on this node, under a lease from the leader.
+#include "txn/gateway/gateway_table_lease.h"
+
+#include "common/fast_paths.h"
+#include "common/mutex_held.h"
+#include "txn/gateway/gateway_locks.h"
+
+namespace aerolith {
+
+void GatewayTableLease::add(TableLeaseId id, std::span<const LockName> tables) {
+    const std::lock_guard lock(mutex_);
+    if (id < newest_) return;
+    if (std::exchange(newest_, id) != id) tables_.clear();
+    for (const LockName& table : tables) tables_.insert(table.low);
+}
+
+std::optional<TableLeaseId> GatewayTableLease::covering(std::span<const LockName> locks) {
+    const std::lock_guard lock(mutex_);
+    const auto is_covered = [&](const LockName& table) {
+        return (lock_bit(table.mode) & kWeakModes) && tables_.contains(table.low);
+    };
+    if (newest_ <= ended_ || !std::ranges::all_of(locks, is_covered)) return std::nullopt;
+    return newest_;
+}
+
+void GatewayTableLease::end(TableLeaseId id) {
+    const std::lock_guard lock(mutex_);
+    ended_ = std::max(ended_, id);
+}
+
+std::uint64_t GatewayTableLease::to_return(RaftTerm term) {
+    const std::lock_guard lock(mutex_);
+    return ended_.term == term && returned_ < ended_ ? ended_.number : 0;
+}
+
+void GatewayTableLease::confirm_return(TableLeaseId id) {
+    const std::lock_guard lock(mutex_);
+    returned_ = id;
+}
+
+Result<std::optional<TableLeaseId>> GatewayLocks::usable_table_lease(
+    GatewaySession& session, const Leadership& leader, std::span<const LockName> tables) {
+    DEBUG_ASSERT(is_held(session.mutex));
+    const std::optional<TableLeaseId> none, lease = table_lease_.covering(tables);
+    if (!is_enabled(FastPath::kLockLease) || !lease || lease->term != leader.term) return none;
+    if (!TRY(prepare(session, leader)) ||
+        session.leased_tables.locks.size() + tables.size() > kMaxLeasedBatch)
+        return none;
+    return lease;
+}
+
+// No reply confirms the lease here. If the leader has revoked it, it rejects the report of the lock.
+Status GatewayLocks::acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
+                                              CancelToken& cancel) {
+    GatewaySession& session = session_of(owner);
+    const LockName table(relation.tag, relation.mode);
+    const Leadership leader = client_.current();
+    {
+        const std::lock_guard lock(session.mutex);
+        if (!session.lost && session.covers(relation.tag, relation.mode)) return {};
+        if (const auto lease = TRY(usable_table_lease(session, leader, {&table, 1}))) {
+            session.record_leased_table(table, lease->number);
+            count_hit(FastPath::kLockLease);
+            return {};
+        }
+    }
+    TRY(acquire_all(owner, {&relation, 1}, cancel));
+    return {};
+}
+
+// The lease covers the tables both before and after the snapshot is taken. So no strong lock was granted in between,
+// and the snapshot is as good as one taken under the locks.
+Result<std::optional<Timestamp>> GatewayLocks::lock_tables_under_lease(
+    GatewaySession& session, std::span<const LockName> tables, CancelToken& cancel) {
+    using Newest = std::optional<Timestamp>;
+    const Leadership leader = client_.current();
+    std::optional<TableLeaseId> lease;
+    {
+        const std::lock_guard lock(session.mutex);
+        lease = TRY(usable_table_lease(session, leader, tables));
+    }
+    if (!lease) return Newest();
+    const SnapshotBatcher::Answer answer = TRY(snapshot_confirming(*lease, cancel));
+    if (answer.table_lease != *lease) table_lease_.end(*lease);
+    // settle() looks at the session after a lease has ended, so the check and the grant must share the mutex.
+    const std::lock_guard lock(session.mutex);
+    if (session.lost || session.term != lease->term || table_lease_.covering(tables) != lease)
+        return Newest();
+    for (const LockName& table : tables) session.record_leased_table(table, lease->number);
+    count_hit(FastPath::kLockLease);
+    return Newest(answer.timestamp);
+}
+
+}  // namespace aerolith

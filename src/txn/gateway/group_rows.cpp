@@ -1,0 +1,318 @@
+#include "txn/gateway/group_rows.h"
+
+#include "txn/byzantine/member_reads.h"
+#include "txn/group_leader/span_versions.h"
+#include "txn/node/commit_groups.h"
+#include "txn/placement/group_health.h"
+#include "txn/rows/execute_row_read.h"
+
+namespace aerolith {
+
+Timestamp newest_version_read(const RowReadRequest& read) {
+    return read.must_have_applied({UINT64_MAX});
+}
+
+bool reads_within(const RowReadRequest& read, const SpanSet& keys) {
+    if (!read.has_keys()) return keys.covers(read.span);
+    return std::ranges::all_of(read.keys,
+                               [&](const std::string& key) { return keys.contains(key); }) &&
+           std::ranges::all_of(read.scans,
+                               [&](const SpanRead& scan) { return keys.covers(scan.span); });
+}
+
+Result<RowReadResponse> read_group_rows(MvccStore& store, const RowReadRequest& read) {
+    RowReadResponse answer = TRY(execute_row_read(store, read));
+    if (read.kind != RowReadKind::kDivide) return answer;
+    // The cuts can become shard boundaries, which must not lie between a row and its history.
+    const auto rows = store.engine().iterate(Family::kRows, read.span.start, read.span.end);
+    for (RowReadEntry& cut : answer.lines) {
+        if (cut.key == read.span.start) continue;
+        rows->seek(cut.key);
+        cut.key = rows->valid() ? rows->key() : std::string_view(read.span.end);
+    }
+    return answer;
+}
+
+Status check_group_horizon(const MvccStore& store, const GroupOwnership& ownership,
+                           const RowReadRequest& read) {
+    if (!reads_at_snapshot(read.kind)) return {};
+    const auto is_collected = [&](std::string_view key) {
+        return group_horizon(store, ownership, key) > read.at;
+    };
+    // A scan of changes covers many indexes. The empty key has the general horizon, which is the highest of theirs.
+    const std::string_view first =
+        read.kind == RowReadKind::kChanges ? std::string_view() : read.span.start;
+    const auto start_of = [](const SpanRead& scan) { return std::string_view(scan.span.start); };
+    if (read.has_keys() ? std::ranges::any_of(read.keys, is_collected) ||
+                              std::ranges::any_of(read.scans, is_collected, start_of)
+                        : is_collected(first))
+        return Error(SqlState::kSnapshotTooOld, "snapshot too old");
+    return {};
+}
+
+GroupRows::GroupRows(CommitGroups& groups, MemberReads* byzantine)
+    : groups_(groups),
+      layout_(groups.host().layout),
+      find_(groups.host().find),
+      store_(groups.host().store),
+      client_(groups.client()),
+      routes_(groups.routes()),
+      system_(groups.host().system),
+      byzantine_(byzantine) {}
+
+bool GroupRows::is_applied(GroupId group, const ResolvedTimestamp& resolved) const {
+    const std::shared_ptr<RaftReplica> replica = find_(group);
+    return replica && replica->has_rows() && replica->applied_index() >= resolved.index;
+}
+
+void GroupRows::note_resolved(GroupId group, ResolvedTimestamp resolved) {
+    const std::lock_guard lock(mutex_);
+    Progress& progress = progress_[group];
+    if (resolved.timestamp <= progress.newest.timestamp) return;
+    if (progress.applied.timestamp < progress.newest.timestamp &&
+        is_applied(group, progress.newest))
+        progress.applied = progress.newest;
+    progress.newest = resolved;
+}
+
+ResolvedTimestamp GroupRows::applied_through(GroupId group) {
+    const std::lock_guard lock(mutex_);
+    Progress& progress = progress_[group];
+    for (const ResolvedTimestamp& next : {progress.awaited, progress.newest})
+        if (progress.applied.timestamp < next.timestamp && is_applied(group, next))
+            progress.applied = next;
+    if (progress.awaited.timestamp <= progress.applied.timestamp)
+        progress.awaited = progress.newest;
+    return progress.applied;
+}
+
+Timestamp GroupRows::resolved() {
+    const std::lock_guard lock(mutex_);
+    Timestamp lowest = system_.visible();  // unknown groups commit above it
+    for (const GroupId group : layout_.groups())
+        lowest = std::min(lowest, progress_[group].newest.timestamp);
+    return lowest;
+}
+
+Status GroupRows::note_answer(GroupId group, const RowReadRequest& read,
+                              const ReadGroupRows::Answer& answer, CancelToken& cancel) {
+    if (answer.is_outdated) return read_restart();
+    note_resolved(group, answer.resolved);
+    if (read.ticket == 0 || answer.last_commit.timestamp == Timestamp()) return {};
+    // Otherwise a pending commit can still get a higher timestamp from another group.
+    if (answer.resolved.timestamp >= answer.last_commit.timestamp) {
+        const std::lock_guard lock(mutex_);
+        Progress& progress = progress_[group];
+        if (progress.ticket < read.ticket) {
+            progress.ticket = read.ticket;
+            progress.last_commit = answer.last_commit.timestamp;
+        }
+    }
+    // The next provisional snapshot is then less likely to be outdated.
+    return answer.last_commit.timestamp > read.seen ? system_.reach(answer.last_commit, cancel)
+                                                    : Status();
+}
+
+bool GroupRows::can_read_here(GroupId group, ReadTime time) {
+    const auto covers = [&](const ResolvedTimestamp& resolved) {
+        return time.at <= resolved.timestamp && is_applied(group, resolved);
+    };
+    const std::lock_guard lock(mutex_);
+    const Progress& progress = progress_[group];
+    if (time.ticket != 0 && (progress.ticket < time.ticket || progress.last_commit > time.at))
+        return false;
+    return covers(progress.applied) || covers(progress.newest);
+}
+
+bool GroupRows::is_member(GroupId group) const {
+    const std::shared_ptr<RaftReplica> replica = find_(group);
+    if (!replica || replica->is_dormant() || replica->is_witness()) return false;
+    return replica->has_rows() || is_voter(replica->status().configuration, replica->self());
+}
+
+// If the replica still owns the keys after it has applied a resolved timestamp, their next owner commits above that.
+std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowReadRequest& read) {
+    const std::uint64_t rewrites = store_.rewrites();
+    if (!can_read_here(group, {newest_version_read(read), read.ticket})) return std::nullopt;
+    Result<HandoverClocks> clocks = read_handover_clocks(store_);
+    if (!clocks.ok() || is_overtaken(*clocks, group)) return std::nullopt;
+    const RaftIndex index = (*clocks)[group].index;
+    const std::lock_guard lock(mutex_);
+    // The store's caches follow an entry's write, and precede the applied index.
+    if (!is_applied(group, {{}, index})) return std::nullopt;
+    std::optional<GroupOwnership>& ownership = progress_[group].ownership;
+    if (std::exchange(progress_[group].rewrites, rewrites) != rewrites) ownership.reset();
+    if (!ownership || ownership->clock.index != index) {
+        Result<GroupOwnership> stored = GroupOwnership::read(store_, group);
+        if (!stored.ok()) return std::nullopt;
+        ownership = std::move(*stored);
+    }
+    // The leader's reply does not cover the keys that have arrived since.
+    if (read.ticket != 0 && ownership->adopted_at > read.at) return std::nullopt;
+    if (!reads_within(read, ownership->owned) ||
+        !check_group_horizon(store_, *ownership, read).ok())
+        return std::nullopt;
+    return index + rewrites;
+}
+
+void GroupRows::catch_up(GroupId group, ReadTime time, CancelToken& cancel) {
+    if (!is_member(group) || can_read_here(group, time)) return;
+    const Timestamp snapshot = time.at;
+    if (byzantine_) return (void)byzantine_->catch_up(group, snapshot, cancel);
+    ReadGroupRows request{{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
+    request.read.ticket = time.ticket;
+    const auto answer =
+        std::move(client_.call_all<ReadGroupRows>({{group, request}}, cancel).at(group));
+    if (!answer.ok() || answer->resolved.timestamp < snapshot) return;
+    if (time.ticket != 0 && !note_answer(group, request.read, *answer, cancel).ok()) return;
+    for (const Deadline deadline = Deadline::after(kGroupWaitSlice);
+         !is_applied(group, answer->resolved); system_.pause())
+        if (deadline.passed() || cancel.is_cancelled()) return;
+    const std::lock_guard lock(mutex_);
+    ResolvedTimestamp& applied = progress_[group].applied;
+    if (applied.timestamp < answer->resolved.timestamp) applied = answer->resolved;
+}
+
+Result<std::optional<RowReadResponse>> GroupRows::read_here(GroupId group,
+                                                            const RowReadRequest& read) {
+    using Rows = std::optional<RowReadResponse>;
+    const std::optional<std::uint64_t> version = local_version(group, read);
+    if (!version) return Rows();
+    RowReadResponse rows = TRY(read_group_rows(store_, read));
+    return local_version(group, read) == version ? Rows(std::move(rows)) : Rows();
+}
+
+Result<std::map<GroupId, RowReadResponse>> GroupRows::try_read_all(
+    const std::map<GroupId, RowReadRequest>& requests, CancelToken& cancel) {
+    std::map<GroupId, RowReadResponse> results;
+    std::map<GroupId, ReadGroupRows> remote;
+    for (const auto& [group, read] : requests) {
+        auto rows = byzantine_ ? byzantine_->read(group, read, cancel) : read_here(group, read);
+        if (rows.ok() && *rows)
+            results[group] = std::move(**rows);
+        else if (!byzantine_)
+            (remote[group].read = read).seen = system_.visible();
+    }
+    for (auto& [group, answer] : client_.call_all(remote, cancel)) {
+        if (!answer.ok()) continue;
+        if (Status noted = note_answer(group, remote.at(group).read, *answer, cancel);
+            !noted.ok() && is_read_restart(noted.error()))
+            return noted.take_error();
+        if (answer->rows) results[group] = std::move(*answer->rows);
+    }
+    return results;
+}
+
+Result<std::map<GroupId, RowReadResponse>> GroupRows::read_all(
+    std::map<GroupId, ReadGroupRows> requests, CancelToken& cancel) {
+    std::map<GroupId, RowReadResponse> results;
+    if (byzantine_) {
+        for (const auto& [group, request] : requests)
+            if (auto rows = TRY(byzantine_->read(group, request.read, cancel)))
+                results[group] = std::move(*rows);
+        return results;
+    }
+    for (auto& [group, request] : requests) {
+        if (request.read.kind == RowReadKind::kChanges)
+            continue;  // only a leader's ChangeTracker is reliable
+        request.read.seen = system_.visible();
+        if (auto rows = TRY(read_here(group, request.read))) results[group] = std::move(*rows);
+    }
+    for (Deadline deadline = system_.next_leader_deadline();;) {
+        std::erase_if(requests, [&](const auto& each) { return results.contains(each.first); });
+        if (requests.empty()) return results;
+        TRY(cancel.check());
+        if (deadline.passed() && !routes_.are_all_groups_up(cancel))
+            return GroupClient::unavailable(requests.begin()->first)
+                .detail("The outcome of a commit that writes the rows is not known.");
+        auto answers = TRY(client_.ask_all(requests, cancel, [&] {
+            return check_not_lost(groups_, requests.begin()->second.read.span.start, cancel);
+        }));
+        for (auto& [group, answer] : answers) {
+            TRY(note_answer(group, requests.at(group).read, answer, cancel));
+            if (answer.rows) results[group] = std::move(*answer.rows);
+            if (answer.has_moved) requests.erase(group);
+            if (answer.awaits_large_commit) deadline = system_.next_leader_deadline();
+        }
+    }
+}
+
+Result<RowReadResponse> GroupRows::read_piece(RowReadRequest& rest, CancelToken& cancel) {
+    for (const Deadline deadline = system_.next_leader_deadline();;) {
+        const auto [group, span] = routes_.first_piece(
+            rest.span, rest.reverse ? Direction::kReverse : Direction::kForward);
+        std::map<GroupId, ReadGroupRows> requests;
+        (requests[group].read = rest).span = span;
+        auto results = TRY(read_all(std::move(requests), cancel));
+        if (!results.empty()) {
+            if (rest.reverse)
+                rest.span.end = span.start;
+            else
+                rest.span.start = span.end;
+            return std::move(results.at(group));
+        }
+        TRY(check_not_lost(groups_, span.start, cancel));
+        TRY(routes_.reroute(deadline, cancel));
+    }
+}
+
+// An estimate waits neither for commits nor for an election.
+Result<RowReadResponse> GroupRows::estimate(RowReadRequest request, CancelToken& cancel) {
+    request.at = {};
+    if (const GroupId group = routes_.group_of(request.span.start); !is_member(group)) {
+        auto answer =
+            std::move(client_.call_all<ReadGroupRows>({{group, {request}}}, cancel).at(group));
+        if (answer.ok() && answer->rows) return std::move(*answer->rows);
+        return GroupClient::unavailable(group);
+    }
+    return read_group_rows(store_, request);
+}
+
+Result<RowReadResponse> GroupRows::read(const RowReadRequest& request, CancelToken& cancel) {
+    if (request.kind == RowReadKind::kDivide || request.kind == RowReadKind::kSize) {
+        Result<RowReadResponse> answer = estimate(request, cancel);
+        return answer.ok() ? std::move(*answer) : RowReadResponse();
+    }
+    for (RowReadRequest rest = request;;) {
+        RowReadResponse answer = TRY(read_piece(rest, cancel));
+        if (rest.span.start >= rest.span.end) return answer;
+        answer.more = true;
+        if (request.kind == RowReadKind::kScan ? !answer.lines.empty() : !answer.found)
+            return answer;
+    }
+}
+
+Status GroupRows::read_changes(const RowReadRequest& request,
+                               const std::function<Status(const RowReadResponse&)>& visit,
+                               CancelToken& cancel) {
+    for (RowReadRequest rest = request; rest.span.start < rest.span.end;) {
+        const RowReadResponse page = TRY(read_piece(rest, cancel));
+        TRY(visit(page));
+        if (page.more) rest.span.start = page.row;
+    }
+    return {};
+}
+
+Status GroupRows::read_newest(std::vector<std::string> keys, Timestamp since,
+                              const RemoteKeyVisitor& visit, CancelToken& cancel) {
+    std::map<GroupId, ReadGroupRows> requests;
+    for (std::string& key : keys) {
+        if (!GroupLayout::is_data(key)) continue;
+        RowReadRequest& request = requests[routes_.group_of(key)].read;
+        request.kind = RowReadKind::kNewestRows;
+        request.at = since;
+        request.keys.push_back(std::move(key));
+    }
+    const auto results = TRY(read_all(requests, cancel));
+    for (const auto& [group, result] : results) {
+        const std::vector<std::string>& asked = requests[group].read.keys;
+        auto entry = result.lines.begin();
+        for (std::size_t i = 0; i < result.size && i < asked.size(); ++i) {
+            const bool has_entry = entry != result.lines.end() && entry->key == asked[i];
+            if (!visit(asked[i], has_entry ? &*entry++ : nullptr)) return {};
+        }
+    }
+    return {};
+}
+
+}  // namespace aerolith

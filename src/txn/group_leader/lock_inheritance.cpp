@@ -1,0 +1,240 @@
+// How a group's new leader gets the row locks: from its predecessor, or else from the gateways.
+#include "txn/group_leader/lock_inheritance.h"
+
+#include "cluster/replica/pending_proposal.h"
+#include "txn/gateway/group_locks.h"
+
+namespace aerolith {
+
+Result<std::optional<LeaderIdentity>> GroupLeader::predecessor() {
+    DEBUG_ASSERT(first_index_ != 0);
+    const auto last = TRY(read_record<LeaderIdentity>(kLeaderRecord));
+    if (last && last->first_index > first_index_) return no_leader_error();
+    return last;
+}
+
+static std::string revocation_record(RaftNode gateway) {
+    return GroupLeader::kRevocationRecord + encode_group_fields(gateway);
+}
+
+Status GroupLeader::log_identity(const std::set<RaftNode>& revoked, Timestamp now,
+                                 CancelToken& cancel) {
+    DEBUG_ASSERT(first_index_ != 0);
+    GroupCommit entry;
+    for (const RaftNode gateway : revoked)
+        entry.records.push_back({revocation_record(gateway), encode_group_fields(now)});
+    entry.records.push_back(
+        {kLeaderRecord, encode_group_fields(LeaderIdentity{replica_->self(), first_index_})});
+    PendingProposal proposal(*replica_, encode_entry(entry), {.term = term_});
+    return proposal.await_or_fail(cancel, [this] { return is_current(); });
+}
+
+// No grant is acknowledged after end(), so the answer has every lock that a transaction relies on.
+Result<InheritLocks::Answer> GroupLeader::serve(const InheritLocks& request, CancelToken&) {
+    if (request.first_index != first_index_) return no_leader_error();
+    end();
+    const Lock lock(mutex_);
+    InheritLocks::Answer answer;
+    LockBudget budget;
+    for (const auto& [id, each] : locks_.holders()) {
+        if (id.node == PreparedHolds::kNoGateway) continue;
+        InheritLocks::Holder holder{id,         each.process_id, each.transaction_id, each.request,
+                                    each.token, each.has_waited, each.awaited,        each.spilled};
+        budget.add(holder, each.locks, each.bytes);
+        if (const auto own = pending_.find(id); own != pending_.end())
+            holder.commit = own->second->id;
+        answer.push_back(std::move(holder));
+    }
+    std::ranges::stable_sort(answer, {}, [&](const InheritLocks::Holder& each) {
+        return locks_.holders().at(each.id).arrival;
+    });
+    return answer;
+}
+
+Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
+    const Lock lock(mutex_);
+    // The first request follows advance(), which raises both timestamps.
+    DEBUG_ASSERT(first_index_ != 0 && newest_.timestamp == Timestamp() && issued_ == Timestamp());
+    for (const InheritLocks::Holder& each : holders) {
+        if (each.commit) {
+            const auto vote = TRY(read_record<GroupVote>(kVoteRecord + each.commit->name()));
+            if (vote && vote->kind != GroupVote::Kind::kMoved) continue;
+        }
+        KeyLockTable::Holder& holder = locks_.holder(each.id);
+        holder.process_id = each.process_id;
+        holder.transaction_id = each.transaction_id;
+        holder.request = each.request;
+        holder.token = each.token;
+        holder.has_waited = each.has_waited;
+        // A prepared commit has its locks from the log.
+        if (!holder.is_committing && holder.count() == 0)
+            locks_.restore(holder, each.spilled, each.locks);
+    }
+    for (const InheritLocks::Holder& each : holders) {
+        if (!each.awaited || each.commit) continue;
+        KeyLockTable::Holder& holder = locks_.holder(each.id);
+        if (holder.awaited) continue;  // a Byzantine predecessor can list a holder twice
+        if (locks_.conflicts(holder, *each.awaited).empty())
+            locks_.grant(holder, *each.awaited);
+        else
+            locks_.enqueue(holder, *each.awaited);
+    }
+    return {};
+}
+
+// The record precedes the release, and the transaction gets no lock in between.
+void GroupLeader::revoke_locks(GlobalTransactionId id) {
+    if (!guards(GroupGuard::kLoggedRevocation)) return drop_locks(id);
+    const Lock lock(mutex_);
+    if (pending_.contains(id) || !revoking_.insert(id).second) return;
+    GroupCommit entry;
+    entry.records.push_back({revocation_record(id.node), encode_group_fields(newest_.timestamp)});
+    propose(entry, [this, id] {
+        revoking_.erase(id);
+        remove_holder(id);
+    });
+}
+
+// A leader releases the locks of a running transaction only after it has logged a revocation or a final vote.
+Result<bool> GroupLeader::is_intact(RaftNode gateway, const ReportLocks::Claim& claim) {
+    const Lock lock(mutex_);
+    for (const std::string& name : {std::string(kRevocationRecord), revocation_record(gateway)})
+        if (TRY(read_record<Timestamp>(name)).value_or(Timestamp()) >= claim.since) return false;
+    for (const CommitId& attempt : claim.attempts) {
+        const auto vote = TRY(read_record<GroupVote>(kVoteRecord + attempt.name()));
+        if (vote && vote->kind != GroupVote::Kind::kMoved) return false;
+    }
+    // Only a Byzantine gateway fails these checks.
+    const auto is_valid = [&](const KeyLock& each) {
+        return each.mode >= RowLockMode::kKeyShare && each.mode <= RowLockMode::kUpdate &&
+               ownership_.owned.contains(each.key);
+    };
+    return claim.holder.id.node == gateway && !claim.holder.awaited &&
+           std::ranges::all_of(claim.holder.locks, is_valid);
+}
+
+// A successor logs its identity after it has inherited the locks.
+bool GroupLeader::awaits_inheritance() {
+    const RaftNode successor = replica_->leadership().leader;
+    if (successor == 0 || successor == replica_->self()) return false;
+    const auto last = read_record<LeaderIdentity>(kLeaderRecord);
+    const Lock lock(mutex_);
+    return last.ok() && *last && (*last)->first_index == first_index_ && !locks_.holders().empty();
+}
+
+void CommitGroups::announce_shutdown() {
+    for (const RaftNode node : host_.members())
+        if (node != host_.system.self())
+            host_.network.send(node, PeerService::kGroups,
+                               encode_group_fields(GroupMessage::kShuttingDown, kSystemGroup));
+}
+
+bool CommitGroups::is_shutting_down(RaftNode node) {
+    const std::lock_guard lock(mutex_);
+    const auto found = shutting_down_.find(node);
+    return found != shutting_down_.end() && !found->second.passed();
+}
+
+// The node can still count as connected for a moment.
+void CommitGroups::disconnected(RaftNode node) {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = shutting_down_.find(node); found != shutting_down_.end())
+        found->second = earlier(found->second, Deadline::after(kGroupWaitSlice));
+}
+
+void CommitGroups::await_lock_inheritance() {
+    std::vector<std::shared_ptr<GroupLeader>> all = leaders();
+    {
+        const std::lock_guard lock(mutex_);
+        for (const auto& [group, former] : former_leaders_) all.push_back(former.leader);
+    }
+    const Deadline deadline = Deadline::after(host_.system.timeouts().answer);
+    while (std::ranges::any_of(all, &GroupLeader::awaits_inheritance) && !deadline.passed())
+        host_.system.pause();
+}
+
+// A node that still answers pings is only slow, and gets longer attempts.
+std::map<RaftNode, std::string> CommitGroups::ask_live_nodes(std::vector<RaftNode> nodes,
+                                                             const std::string& request) {
+    std::map<RaftNode, std::string> answers;
+    if (const RaftNode self = host_.system.self(); std::erase(nodes, self) > 0)
+        if (Result<std::string> own = called(self, request, stopping_); own.ok())
+            answers[self] = std::move(*own);
+    const std::chrono::milliseconds release = host_.system.timeouts().release;
+    for (auto timeout = release / 2; timeout <= 2 * release && !nodes.empty(); timeout *= 2) {
+        const Deadline deadline = Deadline::after(timeout);
+        std::vector<PeerNetwork::Request> requests;
+        for (const RaftNode node : nodes) requests.push_back({node, request});
+        auto replies =
+            host_.network.call_all(PeerService::kGroups, std::move(requests), deadline, &stopping_);
+        for (std::size_t i = 0; i < nodes.size(); ++i)
+            if (replies[i].ok()) answers[nodes[i]] = std::move(*replies[i]);
+        std::erase_if(nodes, [&](RaftNode node) {
+            return answers.contains(node) || !deadline.passed() ||
+                   !host_.network.is_responsive(node);
+        });
+    }
+    return answers;
+}
+
+Result<std::set<RaftNode>> CommitGroups::inherit_locks(GroupLeader& next) {
+    const std::optional<LeaderIdentity> previous = TRY(next.predecessor());
+    if (!previous) return std::set<RaftNode>();
+    const auto answers =
+        ask_live_nodes({previous->node}, encode_group_fields(InheritLocks::kKind, next.group(),
+                                                             InheritLocks{previous->first_index}));
+    if (answers.empty()) return collect_locks(next, previous->node);
+    TRY(next.inherit(TRY(decode_group_fields<InheritLocks::Answer>(answers.begin()->second))));
+    return std::set<RaftNode>();
+}
+
+Result<std::set<RaftNode>> CommitGroups::collect_locks(GroupLeader& next, RaftNode predecessor) {
+    std::vector<RaftNode> gateways = host_.members();
+    std::set<RaftNode> revoked(gateways.begin(), gateways.end());
+    // A predecessor that hangs must not delay the failover twice.
+    if (!host_.network.is_responsive(predecessor)) std::erase(gateways, predecessor);
+    InheritLocks::Answer holders;
+    for (const auto& [gateway, reply] : ask_live_nodes(
+             std::move(gateways), encode_group_fields(ReportLocks::kKind, next.group()))) {
+        Result<ReportLocks::Answer> claims = decode_group_fields<ReportLocks::Answer>(reply);
+        if (!claims.ok()) continue;
+        revoked.erase(gateway);
+        for (ReportLocks::Claim& claim : *claims)
+            if (TRY(next.is_intact(gateway, claim))) holders.push_back(std::move(claim.holder));
+    }
+    TRY(next.inherit(holders));
+    return revoked;
+}
+
+std::string CommitGroups::report_locks(GroupId group) {
+    ReportLocks::Answer claims;
+    LockBudget budget;
+    const std::lock_guard lock(mutex_);
+    for (const auto& [number, locks] : running_)
+        if (auto claim = locks->report(group, budget)) claims.push_back(std::move(*claim));
+    return encode_group_fields(claims);
+}
+
+Result<std::string> CommitGroups::hand_over_locks(GroupId group, std::string_view fields,
+                                                  CancelToken& cancel) {
+    const auto request = TRY(decode_group_fields<InheritLocks>(fields));
+    std::vector<std::shared_ptr<GroupLeader>> candidates;
+    if (auto current = leader(group)) candidates.push_back(std::move(current));
+    {
+        const std::lock_guard lock(mutex_);
+        for (auto [each, end] = former_leaders_.equal_range(group); each != end; ++each)
+            candidates.push_back(each->second.leader);
+    }
+    for (const auto& candidate : candidates)
+        if (const auto answer = candidate->serve(request, cancel); answer.ok())
+            return encode_group_fields(*answer);
+    return no_leader_error();
+}
+
+void CommitGroups::expire_former_leaders() {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(former_leaders_,
+                  [](const auto& each) { return each.second.kept_until.passed(); });
+}
+
+}  // namespace aerolith

@@ -1,0 +1,19 @@
+#include "txn/protocol/group_layout.h"
+
+#include "cluster/shards/group_directory.h"
+#include "storage/log/log_store.h"
+
+namespace aerolith {
+
+std::vector<GroupId> GroupLayout::groups() const {
+    const Result<GroupDirectory> directory =
+        store ? GroupDirectory::read(*store) : GroupDirectory();
+    if (!directory.ok()) stop_node(directory.error());
+    std::vector<GroupId> all;
+    for (GroupId group = kFirstCommitGroup;
+         group < kFirstCommitGroup + count || directory->find(group); ++group)
+        if (!directory->has_ended(group)) all.push_back(group);
+    return all;
+}
+
+}  // namespace aerolith

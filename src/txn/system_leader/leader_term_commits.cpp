@@ -1,0 +1,228 @@
+// The leader's handlers for snapshot, commit and sequence requests.
+#include "cluster/commands/originated.h"
+#include "cluster/commands/write_transaction.h"
+#include "cluster/replica/raft_replica.h"
+#include "runtime/timeout_scale.h"
+#include "txn/commit/read_spans.h"
+#include "txn/protocol/leader_errors.h"
+#include "txn/system_leader/leader_term.h"
+#include "txn/system_leader/leader_term_reply.h"
+
+namespace aerolith {
+
+namespace {
+
+/// Shorter than the gateway's timeout for a reply.
+constexpr std::chrono::seconds kConfirmation{4};
+constexpr std::chrono::milliseconds kLookAgain{5};
+
+}  // namespace
+
+std::optional<Timestamp> LeaderTerm::latest(CancelToken& cancel) {
+    const std::int64_t asked = parts_.clock.monotonic_nanos();
+    const Deadline deadline = Deadline::after(kConfirmation * failure_timeout_scale);
+    for (;;) {
+        // Read the timestamp first, so that the leadership check proves that no later commit existed at that time.
+        const Timestamp visible = parts_.replica.visible();
+        if (parts_.source.holds_lease(term_) || parts_.source.is_followed_since(term_, asked))
+            return visible;
+        if (ended_.load() || deadline.passed() || cancel.is_cancelled()) return std::nullopt;
+        Event nothing;
+        (void)wait(nothing, Deadline::after(kLookAgain), &cancel);
+    }
+}
+
+std::string LeaderTerm::take(RaftNode from, const SnapshotRequest&, CancelToken& cancel) {
+    if (uses_commit_groups() && !parts_.byzantine) {
+        const Result<OracleTime> time = issue_timestamps(1, cancel);
+        if (!time.ok()) return failure(time.error());
+        return done(SnapshotAnswer{time->timestamp, table_leases_.lease_of(from)});
+    }
+    const std::optional<Timestamp> visible = latest(cancel);
+    return visible ? done(SnapshotAnswer{*visible, table_leases_.lease_of(from)}) : stale();
+}
+
+std::string LeaderTerm::take(RaftNode from, const CommitMessage& request, CancelToken& cancel) {
+    return for_session_or(
+        from, request.session,
+        [&](LeaderSession& session) -> std::optional<std::string> {
+            if (session.commit_number != request.number) return {};
+            return session.commit_answer ? *session.commit_answer : stale();
+        },
+        [&](LeaderSession& session) { return commit(from, session, request, cancel); });
+}
+
+/// The reply tells the gateway from which offset to continue, because a chunk may arrive twice and a new leader has
+/// none.
+std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelToken& cancel) {
+    return for_session(from, request.session, [&](LeaderSession& session) {
+        session.transaction_number = request.number;
+        if (!session.staged || session.staged->number() != request.commit)
+            session.staged = std::make_unique<PartStager::Staged>(stager_, request.commit);
+        PartStager::Staged& staged = *session.staged;
+        if (request.piece.offset == staged.bytes()) {
+            const auto go_on = [&] { return !ended_.load() && !cancel.is_cancelled(); };
+            WriteChunk piece = request.piece;
+            // Replicas check every write when the commit is applied, so files cannot be written earlier.
+            if (parts_.byzantine) piece.order = WriteChunk::Order::kAny;
+            const std::size_t sorted_before = staged.sorted_parts();
+            Status added = stager_.add(staged, piece, request.sync, go_on);
+            if (added.ok() && staged.sorted_parts() > sorted_before)
+                prepare_replicas(staged, sorted_before,
+                                 piece.order == WriteChunk::Order::kLastSorted, go_on);
+            if (ended_.load()) return stale();
+            Status cancelled = cancel.check();
+            if (!cancelled.ok()) return failure(cancelled.error());
+            if (!added.ok()) return failure(added.error());
+        }
+        return done(StageAnswer{staged.bytes()});
+    });
+}
+
+void LeaderTerm::prepare_replicas(const PartStager::Staged& staged, std::size_t first_new,
+                                  bool is_last, const std::function<bool()>& go_on) {
+    const PrepareParts command = staged.announcement(first_new, is_last);
+    // If this fails, the commit writes the files.
+    if (!replica_.propose_and_wait(encode_entry(command), go_on).ok()) return;
+    while (is_last && replica_.is_preparing(command.first.stored().name) && go_on()) {
+        Event nothing;
+        (void)wait(nothing, Deadline::after(kLookAgain));
+    }
+}
+
+std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const CommitMessage& request,
+                               CancelToken& cancel) {
+    const Status sound = for_each_key(request.entry, [](std::string_view) {});
+    if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
+        (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
+        return failure(FieldReader::corrupt());
+    if (request.serializable && session.serializable != request.snapshot)
+        return failure(locks_lost_error());  // this term has not tracked conflicts with its reads
+    PartStager::Staged alone(stager_, request.number);
+    const bool is_large = session.staged && session.staged->number() == request.number;
+    PartStager::Staged& staged = is_large ? *session.staged : alone;
+    // The locks stay: if this reply is lost, the gateway may repeat the commit under the next leader.
+    if (staged.bytes() != request.staged) return failure(locks_lost_error());
+    Result<std::string> entry = stager_.finish(staged, request.entry, request.sync, [&] {
+        return !ended_.load() && !cancel.is_cancelled();
+    });
+    if (!entry.ok()) {
+        if (ended_.load()) return stale();
+        if (cancel.is_cancelled()) {
+            session.staged.reset();  // a repeated request must not finish it a second time
+            return failure(cancel.error());
+        }
+        return failure(entry.error());
+    }
+    session.commit_number = request.number;
+    session.commit_answer.reset();
+    CommitRequest commit;
+    const Origin origin{from, request.number};
+    commit.entry = request.conditions ? CheckedCommit{origin, *request.conditions, *entry}.entry()
+                                      : encode_entry(OriginatedCommand{origin, *entry});
+    RaftIndex index = 0;
+    if (request.conditions) commit.proposed_at = &index;
+    commit.effects = request.entry;
+    commit.written = staged.keys();
+    if (!request.written.empty()) commit.written = std::make_shared<WrittenKeys>(request.written);
+    commit.sync = request.sync;
+    // Followers must learn of the commit at once if a session on another node waits for it, or if it carries
+    // notifications. In byzantine mode every read on another node may wait for it.
+    commit.quiet = from == parts_.source.self() && !request.conditions &&
+                   load_little<CommandKind>(request.entry.data()) != CommandKind::kNotify;
+    commit.snapshot = request.snapshot;
+    ReadSpans spans;
+    for (const ReadSpan& span : request.reads) spans.add(span.start, span.end);
+    spans.settle();
+    if (request.serializable) commit.read_spans = &spans;
+    if (request.prepares) commit.prepares = &*request.prepares;
+    commit.ends_prepared = request.ends_prepared;
+    commit.cancel = &cancel;
+    const std::optional<SessionXids>& xids = request.session.xids;
+    const bool adopts = xids && xids->prepared != 0;
+    if (adopts) xids_.adopt(session.owner, xids->prepared, xids->commits_prepared);
+    Result<Timestamp> committed = commits_.commit_entry(session.owner, std::move(commit));
+    if (adopts) xids_.cancel_adoption(session.owner);
+    // The gateway learns the outcome from the log, if it waits that long.
+    if (!committed.ok() && committed.error().state() == SqlState::kStatementCompletionUnknown)
+        return stale();
+    if (!committed.ok() && is_leadership_error(committed.error())) {
+        // The entry was rejected during a leadership transfer that may still fail, so allow a retry.
+        if (committed.error().state() == SqlState::kCannotConnectNow) session.commit_number = 0;
+        return stale();
+    }
+    if (committed.ok()) {
+        staged.committed();
+        session.xid = 0;
+        sessions_.end_transaction(session);
+        session.commit_answer =
+            request.conditions ? attested(index, origin) : done(TimestampAnswer{*committed});
+    } else {
+        session.commit_answer = failure(committed.error());
+    }
+    return *session.commit_answer;
+}
+
+std::string LeaderTerm::attested(RaftIndex index, const Origin& origin) {
+    AttestedAnswer answer;
+    encode_attestation(answer.attestation, parts_.byzantine->attest_commit(term_, index, origin));
+    return done(answer);
+}
+
+std::string LeaderTerm::take(RaftNode from, const AbandonRequest& request, CancelToken& cancel) {
+    if (!parts_.byzantine) return failure(FieldReader::corrupt());
+    const CheckedCommit empty{{from, request.number}, {request.ticket, {}, {}, {}}, {}};
+    const Status logged = replica_.propose_and_wait(
+        empty.entry(), [&] { return !ended_.load() && !cancel.is_cancelled(); });
+    return logged.ok() ? done() : failure(logged.error());
+}
+
+std::string LeaderTerm::take(RaftNode, const CloseRequest& request, CancelToken&) {
+    // A faulty node must not be able to move the time.
+    Status closed = request.may_be_in_future && !parts_.byzantine
+                        ? commits_.advance_past(request.timestamp)
+                        : commits_.close(request.timestamp);
+    if (!closed.ok()) return failure(closed.error());
+    return done(TimestampAnswer{parts_.replica.visible()});
+}
+
+std::string LeaderTerm::take(RaftNode from, const BeginSerializableRequest& request,
+                             CancelToken& cancel) {
+    return for_session(from, request.session, [&](LeaderSession& session) {
+        sessions_.end_serializable(session);
+        Result<Timestamp> snapshot = commits_.begin_serializable();
+        if (!snapshot.ok()) return failure(snapshot.error());
+        session.serializable = *snapshot;
+        session.transaction_number = request.number;
+        if (!latest(cancel)) return stale();
+        return done(TimestampAnswer{*snapshot});
+    });
+}
+
+std::string LeaderTerm::take(RaftNode, const TakeValuesRequest& request, CancelToken&) {
+    const SequenceOptions options = request.sequence.options();
+    if (options.increment == 0) return failure(FieldReader::corrupt());
+    Result<std::optional<SequenceValues>> values = sequences_.take(request.sequence.id(), options);
+    if (!values.ok()) return failure(values.error());
+    if (!values->has_value()) return done(TakeValuesAnswer{});
+    return done(TakeValuesAnswer{(*values)->first, (*values)->count});
+}
+
+std::string LeaderTerm::take(RaftNode, const SetSequenceRequest& request, CancelToken&) {
+    Status set = sequences_.set(request.sequence.id(), request.value, request.is_called);
+    return set.ok() ? done() : failure(set.error());
+}
+
+std::string LeaderTerm::take(RaftNode, const SequenceStateRequest& request, CancelToken&) {
+    Result<SequenceState> state =
+        sequences_.state(request.sequence.id(), request.sequence.options());
+    if (!state.ok()) return failure(state.error());
+    return done(SequenceStateAnswer{state->last_value, state->is_called, state->log_count});
+}
+
+std::string LeaderTerm::take(RaftNode, const DropSequenceRequest& request, CancelToken&) {
+    Status forgotten = sequences_.discard(request.sequence.id());
+    return forgotten.ok() ? done() : failure(forgotten.error());
+}
+
+}  // namespace aerolith

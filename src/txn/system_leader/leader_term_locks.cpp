@@ -1,0 +1,230 @@
+// The leader's handlers for lock requests.
+#include <algorithm>
+
+#include "common/fast_paths.h"
+#include "runtime/timeout_scale.h"
+#include "txn/protocol/leader_errors.h"
+#include "txn/system_leader/leader_term.h"
+#include "txn/system_leader/leader_term_reply.h"
+
+namespace aerolith {
+
+std::string LeaderTerm::for_session(RaftNode from, const SessionHead& head,
+                                    const std::function<std::string(LeaderSession&)>& work) {
+    return for_session_or(
+        from, head, [](LeaderSession&) { return std::optional<std::string>(); }, work);
+}
+
+std::string LeaderTerm::for_session_or(
+    RaftNode from, const SessionHead& head,
+    const std::function<std::optional<std::string>(LeaderSession&)>& known,
+    const std::function<std::string(LeaderSession&)>& work) {
+    for (;;) {
+        LeaderSessionPtr session = sessions_.find_or_create(from, head);
+        std::lock_guard busy(session->busy);
+        if (session->gone) continue;
+        // A request from a broken connection can run after its retry. Its outdated lock state would drop the session
+        // without a log entry, so that the node could register the same locks with the next leader.
+        if (ended_.load() || head.sequence < session->last_sequence) return stale();
+        session->last_sequence = head.sequence;
+        if (std::optional<std::string> answer = known(*session)) return std::move(*answer);
+        if (session->is_expired) {
+            sessions_.drop(from, *session);
+            continue;
+        }
+        if (!sessions_.bring_up_to_date(from, *session, head))
+            return encode_reply(Verdict::kLost, parts_.replica.visible());
+        return work(*session);
+    }
+}
+
+Timestamp LeaderTerm::snapshot_of_groups(CancelToken& cancel) {
+    if (!uses_commit_groups() || parts_.byzantine) return {};
+    const Result<OracleTime> time = issue_timestamps(1, cancel);
+    return time.ok() ? time->timestamp : Timestamp();
+}
+
+std::string LeaderTerm::take(RaftNode from, const AcquireRequest& request, CancelToken& cancel) {
+    const bool advisory = request.lock.lock_class == LockClass::kAdvisory;
+    const bool relation = request.lock.lock_class == LockClass::kRelation;
+    if (!request.lock.valid() ||
+        request.policy > (relation ? WaitPolicy::kOutwait : WaitPolicy::kNoWait) ||
+        request.kind > AcquireKind::kSessionAdvisory ||
+        advisory != (request.kind != AcquireKind::kPlain))
+        return failure(FieldReader::corrupt());
+    return for_session(from, request.session, [&](LeaderSession& session) {
+        const LockName& lock = request.lock;
+        const bool of_session = request.kind == AcquireKind::kSessionAdvisory;
+        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
+            return failure(bounded.error());
+        Result<LockOutcome> outcome =
+            advisory ? locks_.acquire_advisory(
+                           session.owner, lock.tag(), lock.mode,
+                           of_session ? LockDuration::kSession : LockDuration::kTransaction,
+                           request.policy, cancel)
+                     : table_leases_.acquire(session.owner, lock, request.policy, cancel);
+        if (!outcome.ok()) return failure(outcome.error());
+        if (*outcome != LockOutcome::kNotAvailable) {
+            if (of_session) {
+                ++session.session_held;
+                session.last_advisory_change = {lock, request.number};
+            } else {
+                session.record_acquisition(request.number);
+            }
+        }
+        return done(AcquireAnswer{*outcome, snapshot_of_groups(cancel)});
+    });
+}
+
+std::string LeaderTerm::take(RaftNode from, const AcquireRowsRequest& request,
+                             CancelToken& cancel) {
+    auto is_row = [](const LockName& lock) {
+        return lock.valid() && lock.lock_class == LockClass::kRow;
+    };
+    if (!std::ranges::all_of(request.locks, is_row)) return failure(FieldReader::corrupt());
+    return for_session(from, request.session, [&](LeaderSession& session) {
+        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
+            return failure(bounded.error());
+        AcquireRowsAnswer answer;
+        for (const LockName& row : request.locks) {
+            Result<LockOutcome> outcome =
+                locks_.acquire(session.owner, row.tag(), row.mode, WaitPolicy::kNoWait, cancel);
+            if (!outcome.ok() || *outcome == LockOutcome::kNotAvailable) break;
+            session.record_acquisition(request.number + answer.locked++);
+        }
+        return done(answer);
+    });
+}
+
+std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, CancelToken& cancel) {
+    auto is_relation = [](const LockName& lock) {
+        return lock.valid() && lock.lock_class == LockClass::kRelation;
+    };
+    if (!std::ranges::all_of(request.locks, is_relation)) return failure(FieldReader::corrupt());
+    return for_session(from, request.session, [&](LeaderSession& session) {
+        const std::size_t before = session.owner.position();
+        std::uint64_t number = request.number;
+        for (const LockName& lock : request.locks) {
+            const Result<LockOutcome> outcome =
+                table_leases_.acquire(session.owner, lock, WaitPolicy::kBlock, cancel);
+            if (!outcome.ok()) {
+                locks_.release_after(session.owner, before);
+                session.acquired.truncate(before);
+                return failure(outcome.error());
+            }
+            session.record_acquisition(number++);
+        }
+        // Read the timestamp first, so that the lease check proves that no later commit existed at that time.
+        const Timestamp newest = parts_.replica.visible();
+        AcquireAllAnswer answer{parts_.source.holds_lease(term_) ? newest : Timestamp()};
+        if (!parts_.byzantine && from != parts_.source.self() && is_enabled(FastPath::kLockLease))
+            answer.table_lease = table_leases_.try_grant(from, request.locks);
+        if (const Timestamp issued = snapshot_of_groups(cancel);
+            issued != Timestamp() &&
+            (answer.table_lease == 0 || table_leases_.lease_of(from) == answer.table_lease))
+            answer = {issued, answer.table_lease, true};
+        return done(answer);
+    });
+}
+
+std::string LeaderTerm::take(RaftNode from, const ClaimRequest& request, CancelToken& cancel) {
+    return for_session(from, request.session, [&](LeaderSession& session) {
+        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
+            return failure(bounded.error());
+        std::vector<LockTag> rows;
+        rows.reserve(request.rows.size());
+        for (std::uint64_t row : request.rows)
+            rows.push_back({LockClass::kRow, request.index, row});
+        const std::size_t position = session.owner.position();
+        ClaimAnswer answer;
+        answer.all = locks_.claim_rows(session.owner, rows);
+        answer.recorded = session.owner.position() > position;
+        if (answer.recorded) session.record_acquisition(request.number);
+        if (!answer.all) {
+            constexpr auto kUpdate = static_cast<std::uint8_t>(RowLockMode::kUpdate);
+            for (const LockTag& row : rows) {
+                if (locks_.holds(session.owner, row, kUpdate)) answer.claimed.push_back(row.low);
+            }
+        }
+        return done(answer);
+    });
+}
+
+std::string LeaderTerm::take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken&) {
+    if (!request.lock.valid()) return failure(FieldReader::corrupt());
+    const auto answer_retry = [&](LeaderSession& session) -> std::optional<std::string> {
+        const auto& change = session.last_advisory_change;
+        if (change && change->granted_by == 0 && change->lock == request.lock &&
+            session.session_held + 1 == request.session.session_held)
+            return done();
+        return std::nullopt;
+    };
+    return for_session_or(from, request.session, answer_retry, [&](LeaderSession& session) {
+        if (locks_.release_advisory(session.owner, request.lock.tag(), request.lock.mode))
+            --session.session_held;
+        session.last_advisory_change = {request.lock, 0};
+        return done();
+    });
+}
+
+// A busy session can be skipped, because its running request carries the same release. Sessions of older terms no
+// longer exist.
+void LeaderTerm::release(RaftNode from, const ReleaseRequest& request) {
+    if (ended_.load() || !is_registered(from, request.head.incarnation)) return;
+    LeaderSessionPtr session = sessions_.find(from, request.release.session.id);
+    if (!session || !session->busy.try_lock()) return;
+    std::lock_guard busy(session->busy, std::adopt_lock);
+    if (!session->gone && !session->is_expired) sessions_.release(from, *session, request.release);
+}
+
+std::string LeaderTerm::take(RaftNode from, const SettleRequest& request, CancelToken&) {
+    SettleAnswer answer;
+    auto for_idle = [&](std::uint64_t id, auto work) {
+        LeaderSessionPtr session = sessions_.find(from, id);
+        if (!session) return;
+        if (!session->busy.try_lock()) {
+            answer.busy.push_back(id);
+            return;
+        }
+        std::lock_guard busy(session->busy, std::adopt_lock);
+        if (!session->gone) work(*session);
+    };
+    bool has_all_tables = true;
+    for (const Release& release : request.releases) {
+        // An expired session would take the locks of a newer lease with it.
+        if (const LeaderSessionPtr old = sessions_.find(from, release.session.id);
+            old && old->is_expired)
+            for_idle(old->id, [&](LeaderSession& session) { sessions_.drop(from, session); });
+        const LeasedTableLocks& tables = release.session.tables;
+        const LeaderSessionPtr holder =
+            tables.locks.empty() ? nullptr : sessions_.find_or_create(from, release.session);
+        for_idle(release.session.id,
+                 [&](LeaderSession& session) { sessions_.release(from, session, release); });
+        // A busy session may have reported the same locks with its running request.
+        if (holder && holder->tables_through.load() < tables.through) has_all_tables = false;
+    }
+    answer.is_lease_returned = request.table_lease != 0 && has_all_tables;
+    if (answer.is_lease_returned) table_leases_.end(from, request.table_lease);
+    for (std::uint64_t id : request.ended) {
+        for_idle(id, [&](LeaderSession& session) { sessions_.drop(from, session); });
+    }
+    return done(answer);
+}
+
+std::string LeaderTerm::take(RaftNode, const ListLocksRequest&, CancelToken& cancel) {
+    // The list is most needed when a node hangs, so it omits the leased locks of such a node.
+    constexpr std::chrono::milliseconds kRecallTimeout{500};
+    table_leases_.recall_all(Deadline::after(kRecallTimeout * failure_timeout_scale), cancel);
+    ListLocksAnswer answer;
+    for (const LockManager::Listed& lock : locks_.list()) {
+        answer.lines.push_back({LockName(lock.tag, lock.mode), lock.granted, lock.fast_path,
+                                lock.process_id, lock.transaction_id});
+    }
+    return done(answer);
+}
+
+std::string LeaderTerm::take(RaftNode, const BlockersRequest& request, CancelToken&) {
+    return done(BlockersAnswer{locks_.blockers(request.process_id)});
+}
+
+}  // namespace aerolith

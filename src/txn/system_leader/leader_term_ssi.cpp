@@ -1,0 +1,67 @@
+// The leader's handlers for serializable snapshot isolation. gateway_ssi.cpp sends the requests.
+#include "txn/system_leader/leader_term.h"
+#include "txn/system_leader/leader_term_reply.h"
+
+namespace aerolith {
+
+std::string LeaderTerm::take(RaftNode from, const BeginSsiRequest& request, CancelToken& cancel) {
+    if (request.mode > SsiMode::kDeferrable) return failure(FieldReader::corrupt());
+    return for_session(from, request.session, [&](LeaderSession& session) {
+        sessions_.end_serializable(session);
+        // This comes first, so that the tracked snapshot includes all of this group's commits up to `issued`.
+        const Result<OracleTime> issued =
+            uses_commit_groups() ? issue_timestamps(1, cancel) : Result<OracleTime>(OracleTime());
+        if (!issued.ok()) return failure(issued.error());
+        auto ssi = std::make_unique<LeaderSession::Ssi>();
+        auto begun = commits_.begin_ssi(session.owner, request.mode, ssi->reads, cancel);
+        if (!begun.ok()) {
+            locks_.release_after(session.owner, session.acquired.size());
+            return failure(begun.error());
+        }
+        if (request.mode == SsiMode::kReadWrite) session.record_acquisition(request.number);
+        ssi->begun_by = session.transaction_number = request.number;
+        ssi->transaction = std::move(*begun);
+        const Timestamp snapshot = ssi->transaction->snapshot();
+        const BeginSsiAnswer answer{snapshot, ssi->transaction->is_safe(),
+                                    std::max(snapshot, issued->timestamp)};
+        session.serializable = answer.snapshot;
+        session.ssi = std::move(ssi);
+        if (request.mode == SsiMode::kDeferrable) sessions_.end_serializable(session);
+        return latest(cancel) ? done(answer) : stale();
+    });
+}
+
+/// Returns SsiStepAnswer::is_overwritten.
+static Result<bool> run_ssi_step(SsiTransaction& transaction, const SsiStepRequest& request) {
+    switch (request.step) {
+        case SsiStep::kQuickCheck:
+        case SsiStep::kCompleteCheck:
+            return transaction.check(
+                request.writes.empty() ? nullptr : std::make_shared<WrittenKeys>(request.writes),
+                request.step == SsiStep::kQuickCheck ? SsiEffort::kQuick : SsiEffort::kComplete);
+        case SsiStep::kCommitReads:
+            TRY(transaction.commit_reads());
+            return false;
+        case SsiStep::kWithdraw:
+            transaction.withdraw();
+            return false;
+    }
+    return FieldReader::corrupt();
+}
+
+// This needs no proof of leadership. A pivot for a reader has an older snapshot, so no later term can commit one.
+std::string LeaderTerm::take(RaftNode from, const SsiStepRequest& request, CancelToken&) {
+    const SsiStepAnswer unknown{.is_tracked = parts_.disabled_ssi_guard == SsiGuard::kLostTracking};
+    const LeaderSessionPtr session = sessions_.find(from, request.session);
+    if (!session) return done(unknown);
+    const std::lock_guard busy(session->busy);
+    LeaderSession::Ssi* ssi = session->ssi.get();
+    if (!ssi || ssi->begun_by != request.begun_by) return done(unknown);
+    if (parts_.disabled_ssi_guard != SsiGuard::kReportedReads)
+        for (const ReadSpan& span : request.reads) ssi->reads.add(span.start, span.end);
+    const Result<bool> is_overwritten = run_ssi_step(*ssi->transaction, request);
+    if (!is_overwritten.ok()) return failure(is_overwritten.error());
+    return done(SsiStepAnswer{true, ssi->transaction->is_safe(), *is_overwritten});
+}
+
+}  // namespace aerolith
