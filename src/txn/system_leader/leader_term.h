@@ -46,7 +46,6 @@ struct LeaderComponents {
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
     bool skips_grace_period = false;  ///< only for the simulator; see GroupGuard::kGracePeriod
 };
-};
 
 /// The leader's state for one Raft term: the lock table, the commit pipeline and the sequences. A term starts without
 /// session locks, and each node then registers the locks that its sessions hold. Thread-safe.

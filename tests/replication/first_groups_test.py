@@ -1,4 +1,4 @@
-"""Tests the online activation of commit groups; see docs/internals/group-activation.md."""
+"""Tests how a new cluster gets its first commit groups, and further ones while it is in use."""
 import contextlib
 import random
 import threading
@@ -7,15 +7,7 @@ from concurrent.futures import ThreadPoolExecutor
 from servers import Cluster, Node, equal, run_tests, wait_until
 
 SLOW = "--timeout-scale=5"
-TRANSITION = "SELECT min(state) FROM aerolith.jobs WHERE kind = 'group activation' AND target LIKE 'row locks%'"
-
-
-def is_active(node):
-    return "commit groups are active" in node.log.read_text()
-
-
-def wait_for_activation(nodes):
-    wait_until(lambda: all(map(is_active, nodes)), "the activation")
+GROUPS = "SELECT count(*) FROM aerolith.raft_groups WHERE consensus_group > 1"
 
 
 def begin(node, statements, isolation="READ COMMITTED"):
@@ -54,7 +46,7 @@ def transfers(cluster):
     equal(cluster.value("SELECT sum(changes) FROM account"), 2 * len(acknowledged))
 
 
-def test_the_sixth_node_activates_them_beside_open_transactions():
+def test_the_sixth_node_adds_a_group_beside_open_transactions():
     cluster = Cluster(3)
     first, second, third = cluster.nodes
     cluster.sql("CREATE TABLE item (id int PRIMARY KEY, n int)", "INSERT INTO item SELECT generate_series(1, 6), 0")
@@ -65,13 +57,13 @@ def test_the_sixth_node_activates_them_beside_open_transactions():
     begin(second, "SELECT n FROM item WHERE id = 5; UPDATE item SET n = 1 WHERE id = 6; PREPARE TRANSACTION 'skew'",
           "SERIALIZABLE")
     reader = begin(second, "DECLARE c CURSOR FOR SELECT n FROM item; FETCH c", "REPEATABLE READ")
+    equal(first.value(GROUPS), 1)
     with transfers(cluster):
         for count in 4, 5, 6:
-            assert not is_active(first)
             cluster.add_node(SLOW)
             cluster.wait_for("SELECT count(*) FROM aerolith.nodes WHERE role IN ('voter', 'standby')", count)
-        wait_for_activation(cluster.nodes)
         last = cluster.nodes[5]
+        last.wait_for(GROUPS, 2)
         last.wait_for("SELECT sum(n) FROM item", 0)
         for key in 1, 2, 3, 4:
             last.fails("55P03", f"SELECT FROM item WHERE id = {key} FOR UPDATE NOWAIT")
@@ -82,9 +74,7 @@ def test_the_sixth_node_activates_them_beside_open_transactions():
         writer.execute("INSERT INTO item VALUES (7, 1); COMMIT")
         last.sql("COMMIT PREPARED 'before'", "ROLLBACK PREPARED 'skew'")
         last.fails("55P03", "SET lock_timeout = '1s'", "UPDATE item SET n = 9 WHERE id = 3")
-        cluster.leader().wait_for(TRANSITION, "running")
         last.sql("COMMIT PREPARED 'after'")
-        cluster.leader().wait_for(TRANSITION, "done")
         wait_until(lambda: any("deleted the rows of commit group 2" in node.log.read_text() for node in cluster.nodes),
                    "a node to leave the first group")
     reader.execute("FETCH ALL c")
@@ -95,7 +85,7 @@ def test_the_sixth_node_activates_them_beside_open_transactions():
     cluster.kill()
 
 
-def test_a_placement_activates_them_within_a_transaction():
+def test_a_placement_adds_a_group_within_a_transaction():
     cluster = Cluster(4, timeout_scale=3)
     cluster.sql("CREATE TABLE item (id int PRIMARY KEY)", *(f"ALTER NODE {n} SET (region = 'eu')" for n in (1, 2, 3)))
     outside = cluster.nodes[3]
@@ -109,19 +99,12 @@ def test_a_placement_activates_them_within_a_transaction():
     assert any(stores) and not stores[3], stores
 
 
-def test_a_node_beyond_the_replication_factor_activates_them():
-    cluster = Cluster(3, timeout_scale=3)
-    cluster.sql("CREATE TABLE item WITH (replicas = 3) AS SELECT generate_series(1, 100) n")
-    assert not is_active(cluster.nodes[0])
-    cluster.add_node(SLOW)
-    wait_for_activation(cluster.nodes)
-    cluster.nodes[3].wait_for("SELECT sum(n) FROM item", 5050)
-    cluster.kill()
-
-
-def test_the_replication_factor_from_single_node_mode_activates_them():
+def test_a_standalone_node_founds_a_cluster_with_its_rows_options_and_prepared_transactions():
     founder = Node(SLOW)
-    founder.sql("CREATE TABLE item WITH (replicas = 1) AS SELECT generate_series(1, 100) n")
+    founder.sql("CREATE TABLE item WITH (replicas = 1) AS SELECT generate_series(1, 100) n",
+                *(f"CREATE TABLE {name} AS SELECT 1 n" for name in ("written", "locked", "unlocked")))
+    founder.sql("BEGIN", "UPDATE written SET n = n + 1", "SELECT FROM locked FOR KEY SHARE", "SELECT FROM unlocked",
+                "PREPARE TRANSACTION 'early'")
     founder.stop()
 
     class FoundedCluster(Cluster):
@@ -129,31 +112,29 @@ def test_the_replication_factor_from_single_node_mode_activates_them():
             return founder if founder.process is None else Node(*options, start=start)
 
     cluster = FoundedCluster(1)
-    assert not is_active(founder)
-    cluster.add_node(SLOW)
-    wait_for_activation(cluster.nodes)
-    cluster.nodes[1].wait_for("SELECT sum(n) FROM item", 5050)
-    cluster.kill()
-
-
-def test_the_option_of_one_node_activates_them_and_a_crash_keeps_early_locks():
-    cluster = Cluster(3, timeout_scale=2)
-    first, second, third = cluster.nodes
-    cluster.sql("CREATE TABLE item AS SELECT 0 n", "BEGIN", "UPDATE item SET n = 1", "PREPARE TRANSACTION 'early'")
-    second.kill()
-    third.kill()
-    second.command.append("--commit-groups=2")
-    second.start()
-    wait_for_activation([first, second])
-    cluster.kill()
-    second.command.pop()
+    second = cluster.add_node(SLOW)
+    second.wait_for("SELECT sum(n) FROM item", 5050)
     for node in cluster.nodes:
-        node.start(wait=False)
-    third.wait_for("SELECT n FROM item", 0)
-    third.wait_for("SELECT n FROM item FOR UPDATE SKIP LOCKED", [])
-    third.sql("COMMIT PREPARED 'early'")
-    first.wait_for("SELECT n FROM item FOR UPDATE", 1)
-    assert is_active(third)
+        equal(node.value("SELECT n FROM written"), 1)
+        for statement in "UPDATE written SET n = n + 10", "DELETE FROM locked":
+            node.fails("55P03", "SET lock_timeout = '200ms'", statement)
+        node.sql("UPDATE unlocked SET n = n + 1")
+    second.sql("COMMIT PREPARED 'early'", "DELETE FROM locked")
+    equal(second.value("UPDATE written SET n = n + 10 RETURNING n"), 12)
+    cluster.kill()
+
+
+def test_the_cluster_keeps_the_highest_minimum_of_groups():
+    cluster = Cluster(1, timeout_scale=2)
+    node = cluster.nodes[0]
+    node.sql("CREATE TABLE item AS SELECT 1 n")
+    for options in ["--commit-groups=3"], []:
+        node.stop()
+        node.command += options
+        node.start()
+        del node.command[len(node.command) - len(options):]
+        node.wait_for(GROUPS, 3)
+        equal(node.value("SELECT n FROM item"), 1)
     cluster.kill()
 
 
