@@ -49,8 +49,8 @@ void split_by_size(Cluster& cluster) {
     await(cluster, 3, "SELECT count(*) > 4 FROM aerolith.shards WHERE relation = 'wide'::regclass",
           "t");
     expect(scalar(cluster, 3,
-                  "SELECT count(*) FROM aerolith.shards WHERE relation = 'wide'::regclass AND "
-                  "consensus_group <> 1") == "0",
+                  "SELECT count(DISTINCT consensus_group) FROM aerolith.shards WHERE relation = "
+                  "'wide'::regclass") == "1",
            "commits to a table that has grown take a second round");
     (void)scalar(cluster, 3, "UPDATE wide SET pad = reverse(pad) WHERE id % 2 = 0");
     expect_everywhere(cluster,

@@ -2,6 +2,7 @@
 #include <signal.h>
 
 #include <filesystem>
+#include <fstream>
 
 #include "ledger.h"
 
@@ -40,14 +41,20 @@ void create_table_elsewhere(Cluster& cluster) {
         "SELECT DISTINCT node FROM aerolith.row_places WHERE relation = 'elsewhere'::regclass",
         "2");
     client.ask("INSERT INTO elsewhere VALUES (1)");
-    constexpr std::uintmax_t kPointWithOneGroupBytes = 68;
-    const std::string point = cluster.data(3) + "/cluster/recovery-point";
+}
+
+/// Waits until the recovery point of node 3 includes all commits so far. REQUIRES: writers are running.
+void await_recovery_point(Cluster& cluster) {
+    constexpr int kCounterBits = 18;  // below the milliseconds of the timestamp with which the file begins
+    const auto now = std::chrono::system_clock::now().time_since_epoch();
     wait_until(
         [&] {
-            return std::filesystem::exists(point) &&
-                   std::filesystem::file_size(point) >= kPointWithOneGroupBytes;
+            std::uint64_t timestamp = 0;
+            std::ifstream(cluster.data(3) + "/cluster/recovery-point")
+                .read(reinterpret_cast<char*>(&timestamp), sizeof timestamp);
+            return std::chrono::milliseconds(timestamp >> kCounterBits) > now;
         },
-        [] { return "node 3 has no recovery point"; });
+        [] { return "the recovery point of node 3 does not advance"; });
 }
 
 void expect_removed(Cluster& cluster, int node, const std::string& binary) {
@@ -75,7 +82,6 @@ void removed_nodes(const std::string& binary, const std::string&) {
                 "has been removed from its cluster");
 }
 
-/// A placement activates commit groups.
 static void lose_majority(const std::string& binary, bool has_placement) {
     Cluster cluster(binary, 3);
     {
@@ -90,6 +96,7 @@ static void lose_majority(const std::string& binary, bool has_placement) {
                                : "while one is unreachable, the cluster cannot tolerate");
     Writers writers({cluster.conninfo(1)});
     for (int i = 0; i < 5; ++i) writers.await_steps();
+    await_recovery_point(cluster);
     Client(cluster.conninfo(3)).ask("CHECKPOINT");
     for (int i = 0; i < 5; ++i) writers.await_steps();
     cluster.signal(1, SIGKILL);
@@ -117,16 +124,14 @@ static void lose_majority(const std::string& binary, bool has_placement) {
         expect_part(output_of(recover), "is now a standalone database");
     }
 
-    // Its directory is as it was. Without commit groups, it answers though it has started alone after a crash.
+    // Its directory is as it was. It answers though it has started alone after a crash.
     cluster.start(3);
-    if (!has_placement) {
-        await_status(binary, cluster.conninfo(3), "only 1 of them is reachable");
-        expect_read_only(cluster.conninfo(3));
-        std::string problem;
-        expect(!Connection::open(cluster.conninfo(3), &problem),
-               "who has not asked for old rows gets in");
-        expect_part(problem, "read_from=local");
-    }
+    await_status(binary, cluster.conninfo(3), "only 1 of them is reachable");
+    expect_read_only(cluster.conninfo(3));
+    std::string problem;
+    expect(!Connection::open(cluster.conninfo(3), &problem),
+           "who has not asked for old rows gets in");
+    expect_part(problem, "read_from=local");
     cluster.start(1);
     cluster.wait_until_it_answers(3);
     Client rejoined(cluster.conninfo(3));

@@ -204,6 +204,8 @@ def test_init_join_and_recover(_):
             rejected("already belongs to a cluster node", *repeated, directory, unchanged=directory)
     rejected("has already been created", *init, WORK / "second_founder", unchanged=authority)
     member.start()
+    point, bytes_with_one_group = member.data / "cluster" / "recovery-point", 68
+    wait_until(lambda: member.value(COUNT) and point.exists() and point.stat().st_size >= bytes_with_one_group)
     check_copy(["cluster", "recover"], member)
     (member.data / "store.unsound").touch()
     rejected("marked as corrupt", *recover, unchanged=member.data)

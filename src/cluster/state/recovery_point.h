@@ -14,6 +14,7 @@ struct RecoveryPoint {
     struct Position {
         std::uint64_t group = 0;
         RaftIndex index = 0;  ///< the group's log has these commits up to this index
+        bool operator==(const Position&) const = default;
         void fields(auto& archive) { archive(group, index); }
     };
     Timestamp timestamp;
@@ -21,6 +22,14 @@ struct RecoveryPoint {
     std::vector<Position> groups;
     void fields(auto& archive) { archive(timestamp, system, groups); }
 };
+
+class MvccStore;
+
+/// Copies the point into the store. All families are flushed together, so after a crash the store has reached its copy,
+/// even if it is behind the RecoveryPointFile.
+Status store_recovery_point(MvccStore& store, const RecoveryPoint& point);
+/// Returns the store's copy; its timestamp is 0 if there is none that can be read.
+RecoveryPoint read_stored_recovery_point(MvccStore& store);
 
 /// The file that holds the fields of a node's RecoveryPoint, followed by their SHA-256 hash.
 class RecoveryPointFile {

@@ -13,8 +13,12 @@ void RecoveryPointTracker::start(TransactionManager& transactions, Scheduler& sc
     transactions_ = &transactions;
     history_ = transactions.attach_session(0);
     if (const Timestamp saved = point().timestamp; saved != Timestamp()) {
+        CommitGroups& groups = *transactions.rows().groups();
+        const RecoveryPoint stored = read_stored_recovery_point(transactions.store());
+        stored_at_start_ = stored.timestamp;
         (void)transactions.hold_history(*history_, saved);
-        if (CommitGroups* groups = transactions.rows().groups()) resume(*groups);
+        resume(groups, stored);
+        resume(groups, point());
     }
     service_ = scheduler.start_service({"recovery", {}, kRecoveryPointInterval}, [this] {
         advance();
@@ -45,8 +49,7 @@ void RecoveryPointTracker::set_point(RecoveryPoint point) {
     point_ = std::move(point);
 }
 
-void RecoveryPointTracker::resume(CommitGroups& groups) {
-    const RecoveryPoint saved = point();
+void RecoveryPointTracker::resume(CommitGroups& groups, const RecoveryPoint& saved) {
     if (groups.host().find(kSystemGroup)->visible() < saved.system) return;
     CancelToken never;
     if (!groups.host().byzantine)
@@ -86,7 +89,6 @@ RecoveryPoint RecoveryPointTracker::next_point(CommitGroups& groups,
 
 void RecoveryPointTracker::advance() {
     CommitGroups* groups = transactions_->rows().groups();
-    if (!groups) return;
     const std::lock_guard lock(file_mutex_);
     const RecoveryPoint previous = point();
     RecoveryPoint next = next_point(*groups, previous);
@@ -96,6 +98,9 @@ void RecoveryPointTracker::advance() {
          !transactions_->hold_history(*history_, next.timestamp)))
         return;
     groups->host().store.sync_log();
+    // An idle node must not write to its store. If this write fails, local reads after a crash are older.
+    if (next.groups != previous.groups || next.system != previous.system)
+        (void)store_recovery_point(transactions_->store(), next);
     // On a full disk, an old point must not keep garbage from being collected.
     if (!file_.write(next).ok() && !file_.remove().ok()) return;
     set_point(next);
@@ -106,7 +111,6 @@ Timestamp RecoveryPointTracker::local_snapshot(CancelToken& cancel) {
     const RecoveryPoint saved = point();
     const Timestamp visible = transactions_->visible();
     CommitGroups* groups = transactions_->rows().groups();
-    if (!groups) return visible;
     const CommitGroupsHost& host = groups->host();
     Timestamp snapshot = visible;
     for (const auto& [group, index] : saved.groups) {
@@ -116,7 +120,8 @@ Timestamp RecoveryPointTracker::local_snapshot(CancelToken& cancel) {
         if (const Result<GroupOwnership> keys = GroupOwnership::read(host.store, group); keys.ok())
             groups->routes().learn(keys->owned, group);
     }
-    return snapshot < saved.timestamp ? visible : snapshot;
+    const bool is_resumed = stored_at_start_ != Timestamp() && snapshot == stored_at_start_;
+    return snapshot < saved.timestamp && !is_resumed ? visible : snapshot;
 }
 
 }  // namespace aerolith

@@ -9,7 +9,7 @@
 
 namespace aerolith {
 
-/// Advances this node's RecoveryPoint while the cluster has commit groups, and keeps the GC horizon below it. See
+/// Advances this node's RecoveryPoint, and keeps the GC horizon below it. See
 /// docs/internals/salvage.md. Thread-safe.
 class RecoveryPointTracker {
   public:
@@ -23,21 +23,22 @@ class RecoveryPointTracker {
     /// Discards the point. Must precede the installation of a snapshot of the system group, which may lack its history.
     Status invalidate();
 
-    /// Returns the newest snapshot at which the groups of the point can be read without their leaders. If the store is
-    /// behind the point, as after a crash, returns the visible timestamp instead.
+    /// Returns the newest snapshot at which the groups of the point can be read without their leaders. Returns the
+    /// visible timestamp if there is none.
     Timestamp local_snapshot(CancelToken& cancel);
 
   private:
     RecoveryPoint point();
     void set_point(RecoveryPoint point);
-    /// Makes the point of an earlier process readable, if the store has reached it.
-    void resume(CommitGroups& groups);
+    /// Makes a point of an earlier process readable, if the store has reached it.
+    static void resume(CommitGroups& groups, const RecoveryPoint& saved);
     RecoveryPoint next_point(CommitGroups& groups, const RecoveryPoint& previous);
     void advance();
 
     const RecoveryPointFile file_;
     TransactionManager* transactions_ = nullptr;
     std::unique_ptr<SessionSlot> history_;  // holds back the GC horizon
+    Timestamp stored_at_start_;  // of the point in the store; 0 if there was none
 
     std::mutex file_mutex_;  // also protects the next two members
     Timestamp last_visible_;

@@ -17,8 +17,7 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
       groups_(2 + static_cast<std::uint32_t>(random_.below(2))),
       calmness_(1 + random_.below(6)),
       moves_(focus == Focus::kNone ? seed % 4 != 2 : focus == Focus::kMoves),
-      forces_snapshots_(seed % 8 < 5),
-      starts_with_one_group_(count() == 6 && groups_ == 2) {
+      forces_snapshots_(seed % 8 < 5) {
     set_replication({seed % 11 < 4 ? ReplicationMode::kCrash : ReplicationMode::kUnsigned});
     scheduler_.waiting_services.insert("groups");
     network_.faults.delay_millis = 1 + random_.below(15);  // a commit has more steps
@@ -42,7 +41,7 @@ CommitGroupsStory::CommitGroupsStory(std::uint64_t seed, GroupGuard disabled, Fo
 std::unique_ptr<ReplicaNode> CommitGroupsStory::make_node(RaftNode id) {
     std::unique_ptr<ReplicaNode> node = TransactionStory::make_node(id);
     node->replication = replication();
-    node->commit_groups = starts_with_one_group_ ? 1 : groups_;
+    node->commit_groups = adds_group_later_ && count() == 6 && groups_ == 2 ? 1 : groups_;
     if (forces_snapshots_) node->kept_bytes = 256;
     static_cast<TransactionNode&>(*node).disabled_guard = disabled_;
     static_cast<TransactionNode&>(*node).loses_group_locks = focus_ != Focus::kNone || id == 3;

@@ -29,6 +29,7 @@ class CommitGroupsStory : public TransactionStory {
     void check_restore();
 
     bool shrinks_groups_ = true;  ///< the rows sometimes move to fewer than four nodes
+    bool adds_group_later_ = true;  ///< six nodes with two groups get the second one for their number
 
   private:
     bool skips_fault() override;
@@ -49,7 +50,6 @@ class CommitGroupsStory : public TransactionStory {
     const std::uint64_t calmness_;  // one in so many faults happens
     const bool moves_;
     const bool forces_snapshots_;
-    const bool starts_with_one_group_;
     bool changes_replicas_ = false, is_changing_replicas_ = false;
     bool is_archiving_ = false;
     bool uses_three_nodes_ = false;  // whether the commit groups are to leave the other nodes

@@ -35,6 +35,7 @@ LyingGroupsStory::LyingGroupsStory(std::uint64_t seed, const GroupFault& fault, 
       liar_(fault.in_system_group, scheduler_, random_) {
     set_replication(mode_);
     shrinks_groups_ = false;
+    adds_group_later_ = false;  // in byzantine mode, further nodes add no group
     network_.faults.delay_millis = 2 + random_.below(5);  // a commit has many more steps
     if (run != Run::kWithAllFaults || seed % 3 == 2) network_.faults.spike_millis = 0;
     world_.locks_parents = liar_node_ == 0;
