@@ -180,7 +180,7 @@ class ClusterServer final : public Server {
           cluster_(choice.binary, nodes_, choice.options, nullptr,
                    choice.server == "byzantine" ? "replication byzantine\n" : ""),
           entrances_(choice.kill_leader > 0 ? nodes_ - 1 : nodes_) {
-        await_balanced_leaders();
+        if (std::getenv("AEROLITH_COMMIT_GROUPS")) await_balanced_leaders();
         if (choice.kill_leader > 0)
             killer_ = std::make_unique<LeaderKiller>(
                 cluster_, nodes_,

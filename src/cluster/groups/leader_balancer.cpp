@@ -64,7 +64,9 @@ void LeaderBalancer::even_out(std::int64_t now) {
             if (is_eligible[voter]) group.successors.insert(voter);
         }
     }
-    const auto transfer = next_leadership_transfer(self, groups_.system().status().leader, groups);
+    const bool has_oracle = groups_.system().replication() != ReplicationMode::kByzantine;
+    const RaftNode oracle = has_oracle ? groups_.system().status().leader : 0;
+    const auto transfer = next_leadership_transfer(self, oracle, groups);
     const std::shared_ptr<RaftReplica> given = transfer ? groups_.find(transfer->group) : nullptr;
     if (!given) return;
     const RaftNode least = transfer->to;

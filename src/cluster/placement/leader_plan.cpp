@@ -8,6 +8,11 @@ namespace aerolith {
 
 std::optional<LeadershipTransfer> next_leadership_transfer(RaftNode self, RaftNode system_leader,
                                                            std::span<const LedGroup> groups) {
+    if (groups.size() == 1) {
+        if (groups[0].leader != self || !groups[0].successors.contains(system_leader))
+            return std::nullopt;
+        return LeadershipTransfer{groups[0].group, system_leader};
+    }
     std::map<RaftNode, std::vector<const LedGroup*>> led;
     for (const LedGroup& group : groups) led[group.leader].push_back(&group);
     const auto rank = [&](RaftNode node) {

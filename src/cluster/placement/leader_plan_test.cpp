@@ -46,5 +46,11 @@ TEST_CASE("leaderships: the system group's leader gives up a group only to a nod
     CHECK_FALSE(next_leadership_transfer(1, 1, {{{2, 1, {2, 3}}, {3, 2, {1}}, {4, 3, {1}}}}));
 }
 
+TEST_CASE("leaderships: a sole commit group follows the system group's leader") {
+    CHECK(next_leadership_transfer(2, 1, {{{2, 2, {1, 3}}}}) == LeadershipTransfer{2, 1});
+    CHECK_FALSE(next_leadership_transfer(1, 1, {{{2, 1, {2, 3}}}}));
+    CHECK_FALSE(next_leadership_transfer(2, 1, {{{2, 2, {3}}}}));
+}
+
 }  // namespace
 }  // namespace aerolith
