@@ -119,9 +119,7 @@ bool GroupRows::can_read_here(GroupId group, ReadTime time) {
     };
     const std::lock_guard lock(mutex_);
     const Progress& progress = progress_[group];
-    if (time.ticket != 0 && (progress.ticket < time.ticket || progress.last_commit > time.at))
-        return false;
-    return covers(progress.applied) || covers(progress.newest);
+    return progress.is_current_for(time) && (covers(progress.applied) || covers(progress.newest));
 }
 
 bool GroupRows::is_member(GroupId group) const {
@@ -155,22 +153,45 @@ std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowRe
     return index + rewrites;
 }
 
+ReadGroupRows GroupRows::read_index_request(ReadTime time) const {
+    ReadGroupRows request{{RowReadKind::kScan, time.at, system_.visible(), {}}, true};
+    request.read.ticket = time.ticket;
+    return request;
+}
+
 void GroupRows::catch_up(GroupId group, ReadTime time, CancelToken& cancel) {
     if (!is_member(group) || can_read_here(group, time)) return;
-    const Timestamp snapshot = time.at;
-    if (byzantine_) return (void)byzantine_->catch_up(group, snapshot, cancel);
-    ReadGroupRows request{{RowReadKind::kScan, snapshot, system_.visible(), {}}, true};
-    request.read.ticket = time.ticket;
+    if (byzantine_) return (void)byzantine_->catch_up(group, time.at, cancel);
+    const ReadGroupRows request = read_index_request(time);
     const auto answer =
         std::move(client_.call_all<ReadGroupRows>({{group, request}}, cancel).at(group));
-    if (!answer.ok() || answer->resolved.timestamp < snapshot) return;
-    if (time.ticket != 0 && !note_answer(group, request.read, *answer, cancel).ok()) return;
-    for (const Deadline deadline = Deadline::after(kGroupWaitSlice);
-         !is_applied(group, answer->resolved); system_.pause())
+    if (answer.ok()) await_read_index(group, request.read, *answer, cancel);
+}
+
+void GroupRows::await_read_index(GroupId group, const RowReadRequest& read,
+                                 const ReadGroupRows::Answer& answer, CancelToken& cancel) {
+    if (answer.resolved.timestamp < read.at) return;
+    if (read.ticket != 0 && !note_answer(group, read, answer, cancel).ok()) return;
+    // The leader has announced its commit index just before the answer, so the first wait is short.
+    const Deadline deadline = Deadline::after(kGroupWaitSlice);
+    for (std::chrono::microseconds delay(100); !is_applied(group, answer.resolved);
+         delay = std::min<std::chrono::microseconds>(2 * delay, system_.timeouts().retry)) {
         if (deadline.passed() || cancel.is_cancelled()) return;
+        Event never;
+        (void)wait(never, Deadline::after(delay), &cancel);
+    }
     const std::lock_guard lock(mutex_);
     ResolvedTimestamp& applied = progress_[group].applied;
-    if (applied.timestamp < answer->resolved.timestamp) applied = answer->resolved;
+    if (applied.timestamp < answer.resolved.timestamp) applied = answer.resolved;
+}
+
+// If the leader has already reported the snapshot as resolved, it can name the index at once.
+bool GroupRows::prefers_read_index(GroupId group, const RowReadRequest& read) {
+    constexpr std::size_t kMinReads = 32;
+    if (read.keys.size() + read.scans.size() < kMinReads || !is_member(group)) return false;
+    const std::lock_guard lock(mutex_);
+    const Progress& progress = progress_[group];
+    return progress.is_current_for({read.at, read.ticket}) && read.at <= progress.newest.timestamp;
 }
 
 Result<std::optional<RowReadResponse>> GroupRows::read_here(GroupId group,
@@ -186,19 +207,32 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::try_read_all(
     const std::map<GroupId, RowReadRequest>& requests, CancelToken& cancel) {
     std::map<GroupId, RowReadResponse> results;
     std::map<GroupId, ReadGroupRows> remote;
-    for (const auto& [group, read] : requests) {
+    const auto read_or_request = [&](GroupId group, bool may_request_index) {
+        const RowReadRequest& read = requests.at(group);
         auto rows = byzantine_ ? byzantine_->read(group, read, cancel) : read_here(group, read);
         if (rows.ok() && *rows)
             results[group] = std::move(**rows);
+        else if (!byzantine_ && may_request_index && prefers_read_index(group, read))
+            remote[group] = read_index_request({read.at, read.ticket});
         else if (!byzantine_)
             (remote[group].read = read).seen = system_.visible();
-    }
-    for (auto& [group, answer] : client_.call_all(remote, cancel)) {
-        if (!answer.ok()) continue;
-        if (Status noted = note_answer(group, remote.at(group).read, *answer, cancel);
-            !noted.ok() && is_read_restart(noted.error()))
-            return noted.take_error();
-        if (answer->rows) results[group] = std::move(*answer->rows);
+    };
+    for (const auto& [group, read] : requests) read_or_request(group, true);
+    while (!remote.empty()) {
+        const std::map<GroupId, ReadGroupRows> sent = std::exchange(remote, {});
+        for (auto& [group, answer] : client_.call_all(sent, cancel)) {
+            if (!answer.ok()) continue;
+            const ReadGroupRows& request = sent.at(group);
+            if (request.only_index) {
+                await_read_index(group, request.read, *answer, cancel);
+                read_or_request(group, false);
+                continue;
+            }
+            if (Status noted = note_answer(group, request.read, *answer, cancel);
+                !noted.ok() && is_read_restart(noted.error()))
+                return noted.take_error();
+            if (answer->rows) results[group] = std::move(*answer->rows);
+        }
     }
     return results;
 }

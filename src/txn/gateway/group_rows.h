@@ -42,7 +42,8 @@ class GroupRows {
     /// system keys, and those that have moved or do not fit into one reply.
     Status read_newest(std::vector<std::string> keys, Timestamp since,
                        const RemoteKeyVisitor& visit, CancelToken& cancel);
-    /// Sends requests of the kind kRows, all at the same time and only once.
+    /// Sends requests of the kind kRows, all at the same time and only once. For a large one, a member whose replica lags
+    /// requests a read index instead of the rows.
     /// The result omits the groups that fail or do not answer. Fails only with read_restart().
     Result<std::map<GroupId, RowReadResponse>> try_read_all(
         const std::map<GroupId, RowReadRequest>& requests, CancelToken& cancel);
@@ -77,8 +78,18 @@ class GroupRows {
         std::optional<GroupOwnership> ownership;  ///< of the local replica, as last read
         std::uint64_t rewrites =
             0;  ///< MvccStore::rewrites() before that; a snapshot can raise the horizon
+
+        /// Returns whether the snapshot is from the oracle, or the leader has confirmed that it misses no commit.
+        bool is_current_for(ReadTime time) const {
+            return time.ticket == 0 || (ticket >= time.ticket && last_commit <= time.at);
+        }
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
+    ReadGroupRows read_index_request(ReadTime time) const;
+    /// Waits briefly until the local replica has applied the answer to a read_index_request().
+    void await_read_index(GroupId group, const RowReadRequest& read,
+                          const ReadGroupRows::Answer& answer, CancelToken& cancel);
+    bool prefers_read_index(GroupId group, const RowReadRequest& read);
     /// Records what the leader's answer to `read` shows about the group. Fails if the statement must restart.
     Status note_answer(GroupId group, const RowReadRequest& read,
                        const ReadGroupRows::Answer& answer, CancelToken& cancel);

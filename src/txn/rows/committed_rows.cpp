@@ -57,10 +57,7 @@ KeySpan with_later_remote_pieces(KeySpan first, const KeySpan& span, CommitGroup
 }  // namespace
 
 Result<RowReadResponse> CommittedRows::ask(const RowReadRequest& question, CancelToken& cancel) {
-    if (!is_in_group(question.span.start)) {
-        Result<RowReadResponse> answer = execute_row_read(store_, question);
-        if (!is_in_group(question.span.start)) return answer;
-    }
+    if (!is_in_group(question.span.start)) return execute_row_read(store_, question);
     return groups()->rows().read(question, cancel);
 }
 
@@ -100,10 +97,7 @@ PrefetchedVersions CommittedRows::prefetch_latest(std::span<const std::string_vi
 
 Result<MvccStore::Version> CommittedRows::latest(std::string_view key, Timestamp since,
                                                  RowBuffer& out, CancelToken& cancel) {
-    if (!is_in_group(key)) {
-        Result<MvccStore::Version> version = store_.latest(key, out);
-        if (!is_in_group(key)) return version;
-    }
+    if (!is_in_group(key)) return store_.latest(key, out);
     const RowReadRequest question{RowReadKind::kNewest, since, {}, KeySpan::of_key(key)};
     RowReadResponse answer = TRY(ask(question, cancel));
     out.assign(answer.row);
@@ -112,10 +106,7 @@ Result<MvccStore::Version> CommittedRows::latest(std::string_view key, Timestamp
 
 Result<MvccStore::Version> CommittedRows::follow(std::string_view key, Timestamp since,
                                                  RowBuffer& out, CancelToken& cancel) {
-    if (!is_in_group(key)) {
-        Result<MvccStore::Version> version = store_.follow(key, since, out);
-        if (!is_in_group(key)) return version;
-    }
+    if (!is_in_group(key)) return store_.follow(key, since, out);
     const RowReadRequest question{RowReadKind::kFollow, since, {}, KeySpan::of_key(key)};
     const RowReadResponse answer = TRY(ask(question, cancel));
     out.assign(answer.row);

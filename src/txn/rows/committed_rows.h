@@ -33,11 +33,8 @@ class CommittedRows {
     Result<bool> get(std::string_view key, ReadTime time, RowBuffer& out, CancelToken& cancel,
                      ReadBatcher* batcher = nullptr,
                      std::span<const std::string_view> next_keys = {}) {
-        if (!is_in_group(key)) [[likely]] {
-            Result<bool> found = store_.get(key, time.at, out);
-            if (!is_in_group(key)) [[likely]]
-                return found;
-        }
+        if (!is_in_group(key)) [[likely]]
+            return store_.get(key, time.at, out);
         return get_placed({*groups(), time, cancel}, key, out, batcher, next_keys);
     }
     /// Returns the newest version of `key` and copies its row to `out`. The read goes to a node that has the row's
