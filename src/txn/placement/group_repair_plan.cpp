@@ -72,11 +72,18 @@ class RepairPlanner {
     Status list_replicas(CancelToken& cancel) {
         std::vector<RaftNode> nodes;
         std::ranges::set_difference(members_, lost_, std::back_inserter(nodes));
+        const std::string request = encode_group_fields(ListReplicas::kKind, kSystemGroup);
         std::vector<PeerNetwork::Request> requests;
-        for (const RaftNode node : nodes)
-            requests.push_back({node, encode_group_fields(ListReplicas::kKind, kSystemGroup)});
-        const auto replies = groups_.client().call_nodes(std::move(requests), cancel);
+        for (const RaftNode node : nodes) requests.push_back({node, request});
+        auto replies = groups_.client().call_nodes(std::move(requests), cancel);
+        const Deadline deadline = host_.system.next_leader_deadline();
         for (std::size_t i = 0; i < nodes.size(); ++i) {
+            // A node that is connected may be just overloaded.
+            while (!replies[i].ok() && is_connected(nodes[i]) && !deadline.passed()) {
+                TRY(cancel.check());
+                host_.system.pause();
+                replies[i] = std::move(groups_.client().call_nodes({{nodes[i], request}}, cancel)[0]);
+            }
             if (!replies[i].ok())
                 return refusal(fmt::format("Node {} does not answer, and may have newer rows.",
                                            nodes[i]))
