@@ -6,6 +6,7 @@
 #include "runtime/wait.h"
 #include "storage/timestamp.h"
 #include "txn/locks/lock_owner.h"
+#include "txn/writes/recorded_tables.h"
 
 namespace aerolith {
 
@@ -48,9 +49,9 @@ class SessionSlot {
     std::atomic<std::int64_t> transaction_start_micros_{0};  // 0: no transaction
     std::atomic<std::uint8_t> isolation_{0};
     std::atomic<std::uint64_t> write_bytes_{0};
-    // Caches whether the session's database has a replication slot.
+    // Caches the tables of the replication slots of the session's database; nullopt if it has no slot.
     Timestamp slots_read_at_;
-    bool has_slot_ = false;
+    std::optional<RecordedTables> recorded_tables_;
 };
 
 }  // namespace aerolith

@@ -277,6 +277,10 @@ class Transaction {
         if (table != recording_.table) TRY(decide_recording(table));
         return recording_.records;
     }
+    /// Returns whether a slot needs the rows of `table`, which may also be an ancestor of the written table. After DDL,
+    /// all rows are needed, because the transaction may detach a partition, write it, and attach it again.
+    /// REQUIRES: records_changes() has just returned true for the written table.
+    bool records_rows_of(Oid table) const;
     ChangeLog& change_log();
     /// Returns the records that the commit appends to the database's ledger. Fails with 25006 if read-only.
     Result<ChangeLog*> ledger_log();

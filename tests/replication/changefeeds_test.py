@@ -7,6 +7,7 @@ import re
 import subprocess
 import threading
 import urllib.request
+from concurrent.futures import ThreadPoolExecutor
 
 from servers import WORK, Cluster, Node, equal, free_port, run, run_tests, spawn, wait_until
 
@@ -172,6 +173,34 @@ def test_client_and_cursor(node):
         rows = node.sql(f"CREATE CHANGEFEED FOR TABLE c WITH (cursor = '{cursor}', until = 'now', resolved)")
         equal([row[1] for row in rows if row[1]], [dict(id=key)])
         cursor = rows[-1][2]["resolved"]
+
+
+def test_only_the_tables_of_feeds_and_views_are_recorded(_):
+    node = Node()
+    node.sql("CREATE TABLE fed (id int PRIMARY KEY) PARTITION BY HASH (id)", "CREATE TABLE viewed (id int)",
+             "CREATE TABLE other (body text)", "CREATE MATERIALIZED VIEW counted WITH (incremental) AS SELECT count(*) FROM viewed")
+    scan = "CREATE CHANGEFEED FOR TABLE {} WITH (initial_scan = 'only', resolved)".format
+    since = "CREATE CHANGEFEED FOR TABLE {} WITH (cursor = '{}', until = 'now', resolved)".format
+    cursor = node.sql(scan("fed"))[-1][2]["resolved"]
+    node.sql("CREATE TABLE leaf PARTITION OF fed FOR VALUES WITH (MODULUS 1, REMAINDER 0)", "INSERT INTO viewed VALUES (1)")
+    node.wait_for("TABLE counted", 1)
+    cursor = node.sql(since("fed", cursor))[-1][2]["resolved"]
+    node.sql("INSERT INTO other VALUES (repeat('x', 2000000))", "INSERT INTO leaf VALUES (1)")
+    retained = node.value("TABLE pg_replication_slots",  # measures the slots
+                          "SELECT max(value) FROM aerolith.node_metrics WHERE name = 'slot_retained_bytes'")
+    assert 0 < retained < 10_000, retained
+    equal([row[1] for row in node.sql(since("fed", cursor)) if row[1]], [dict(id=1)])
+    node.fails("72000", since("other", cursor))
+
+    # The slots of other tables do not spare a new feed the wait for a writer that records nothing.
+    writer = node.connect().cursor()
+    writer.execute("BEGIN; INSERT INTO other VALUES ('late')")
+    with ThreadPoolExecutor() as pool:
+        rows = pool.submit(node.sql, scan("other"))
+        wait_until(lambda: rows.done() or node.value("SELECT count(*) FROM pg_locks WHERE NOT granted"))
+        writer.execute("COMMIT")
+        equal(sum("after" in row[2] for row in rows.result()), 2)
+    node.kill()
 
 
 def test_lost_changes_stop_the_feed(node):

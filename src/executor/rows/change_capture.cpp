@@ -1,6 +1,7 @@
 #include "executor/rows/change_capture.h"
 
 #include "catalog/descriptor_codec.h"
+#include "catalog/inheritance.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/overflow/overflow_reader.h"
 #include "txn/session_slot.h"
@@ -101,6 +102,17 @@ Status log_patch(std::string_view before, std::string_view after, ChangeLog& log
 }
 
 }  // namespace
+
+Result<bool> captures_rows(const RelationDescriptor& table, ExecContext& context) {
+    Transaction& transaction = context.transaction;
+    if (!is_streamed(table) || !TRY(transaction.records_changes(table.oid))) return false;
+    if (transaction.records_rows_of(table.oid)) return true;
+    return !table.parents.empty() &&
+           std::ranges::any_of(all_ancestors(table, context.session.internal->catalog()),
+                               [&](const RelationPtr& ancestor) {
+                                   return transaction.records_rows_of(ancestor->oid);
+                               });
+}
 
 Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const IndexedRow& row,
                                                std::span<const std::int16_t> unread,

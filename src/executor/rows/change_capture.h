@@ -35,13 +35,15 @@ inline bool is_streamed(const RelationDescriptor& table) {
     return table.kind == RelationKind::kTable && !table.temporary;
 }
 
+/// Returns whether changes of the rows of `table` must be recorded. REQUIRES: it is locked for writing, or is new.
+Result<bool> captures_rows(const RelationDescriptor& table, ExecContext& context);
 /// Returns the row with the out-of-line values of the columns `unread` loaded, or nullopt if it refers to none.
 Result<std::optional<Chunk>> load_captured_row(const TableFormat& format, const IndexedRow& row,
                                                std::span<const std::int16_t> unread,
                                                Transaction& transaction);
 /// Records the change of a row; `before` is null for an insert, `after` for a delete. Returns true if it has left the
 /// result of TableFormat::encode_row() for `after` in `encoded`.
-/// REQUIRES: Transaction::records_changes() returned true, and the stored row has not been changed yet.
+/// REQUIRES: captures_rows() returned true, and the stored row has not been changed yet.
 Result<bool> capture_row(const TableFormat& format, const IndexedRow* before,
                          const IndexedRow* after, const UnreadValues& unread, ExecContext& context,
                          std::string& encoded);

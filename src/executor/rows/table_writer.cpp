@@ -415,7 +415,7 @@ Result<bool> TableWriter::capture(const IndexedRow* before, const IndexedRow* af
     if (!unread) return false;
     if (const LedgerTableId id = ledger_table_id(table))
         TRY(record_ledger_change(id, *format_, before, after, *unread, context_));
-    if (!is_streamed(table) || !TRY(context_.transaction.records_changes(table.oid))) return false;
+    if (!TRY(captures_rows(table, context_))) return false;
     return capture_row(*format_, before, after, *unread, context_, row_bytes_);
 }
 

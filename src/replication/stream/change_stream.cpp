@@ -147,7 +147,8 @@ NodeChangeStream::Acquired NodeChangeStream::copy_slot(std::string_view source,
                                                        const SlotUser& user) {
     const auto copy = [&](std::optional<SlotState>& slot, Transaction& transaction) -> Status {
         const std::optional<SlotState> original = TRY(lock_slot_row(transaction, source));
-        if (!original) return no_such_slot(source);
+        if (!original || !original->definition.tables.includes(definition.tables))
+            return no_such_slot(source);
         TRY(check_slot_database(*original, definition.database));
         TRY(check_slot_valid(*original));
         if (original->consistent == Timestamp())

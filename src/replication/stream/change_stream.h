@@ -2,6 +2,7 @@
 
 #include "replication/stream/change_reader.h"
 #include "runtime/wait.h"
+#include "txn/writes/recorded_tables.h"
 
 namespace aerolith {
 
@@ -11,11 +12,12 @@ struct SlotDefinition {
     std::string plugin;
     Oid database = kInvalidOid;
     bool temporary = false;  ///< stays acquired by its session, and is dropped when that ends
+    RecordedTables tables{};  ///< its readers can also get changes of other tables, but not all of them
 
     /// Returns whether the server itself consumes the slot. It then includes unlogged tables, and does not count
     /// towards max_replication_slots.
     bool is_internal() const { return plugin == "aerolith"; }
-    void fields(auto& archive) { archive(name, plugin, database, temporary); }
+    void fields(auto& archive) { archive(name, plugin, database, temporary, tables); }
 };
 
 /// The durable state of a slot.
@@ -78,7 +80,8 @@ class ChangeStream {
     /// REQUIRES: the caller's transaction has neither written nor locked a table for writing.
     virtual Result<std::unique_ptr<AcquiredSlot>> create_slot(const SlotDefinition& definition,
                                                               const SlotUser& user) = 0;
-    /// Like create_slot(), but starts at the confirmed position of the slot `source`, and does not wait.
+    /// Like create_slot(), but starts at the confirmed position of the slot `source`, and does not wait. Fails with
+    /// 42704 unless that slot exists, and has all tables of the new one.
     virtual Result<std::unique_ptr<AcquiredSlot>> copy_slot(std::string_view source,
                                                             const SlotDefinition& definition,
                                                             const SlotUser& user) = 0;

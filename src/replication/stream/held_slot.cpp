@@ -12,7 +12,7 @@ Status HeldSlot::await_unrecorded_writers() {
     const Oid database = state_.definition.database;
     for (const SlotState& other : TRY(read_slots(transactions.store())))
         if (other.definition.database == database && other.consistent != Timestamp() &&
-            !other.invalidated)
+            !other.invalidated && other.definition.tables.includes(state_.definition.tables))
             return {};
     SessionSlot& session = lock_->session();
     // The deadlock detector does not know that the caller's transaction waits for this one.

@@ -56,7 +56,7 @@ Result<std::unique_ptr<AcquiredSlot>> create_slot_at(Timestamp cursor,
     ChangeStream& stream = change_stream(session);
     const auto covers = [&](const SlotState& slot) {
         return slot.definition.database == definition.database && !slot.invalidated &&
-               slot.consistent.value != 0 && slot.confirmed <= end_lsn(cursor);
+               slot.definition.tables.includes(definition.tables) && slot.consistent.value != 0 && slot.confirmed <= end_lsn(cursor);
     };
     for (const SlotStatus& other : TRY(stream.slots())) {
         if (!covers(other.state)) continue;
@@ -71,13 +71,15 @@ Result<std::unique_ptr<AcquiredSlot>> create_slot_at(Timestamp cursor,
     }
     return error(SqlState::kSnapshotTooOld, "the changes after cursor {} are not available",
                  cursor.value)
-        .detail("No changefeed or replication slot of this database has retained them.")
+        .detail("No changefeed or replication slot of this database has retained them for all tables of the new feed.")
         .hint("Omit the cursor to start with an initial scan.");
 }
 
 Status start_feed(FeedRequest& request, const JobRecord& record,
                   std::span<const ResultField> fields, Backend& session, Client& client) {
-    const SlotDefinition definition = job_slot(record.number, session.database());
+    SlotDefinition definition = job_slot(record.number, session.database());
+    std::set<Oid>& tables = definition.tables.named.emplace();
+    for (const FeedTable& table : request.feed.tables) tables.insert(table.rows.table);
     const auto slot =
         TRY(request.cursor ? create_slot_at(*request.cursor, definition, session)
                            : change_stream(session).create_slot(definition, slot_user(session)));

@@ -85,6 +85,7 @@ class ViewMaintenance {
         TRY(check_job_runs(job_, session_));
         TRY(update());
         if (is_obsolete_) return {};
+        if (unrecorded_) return replace_slot(*std::exchange(unrecorded_, std::nullopt));
         if (session_.transaction().has_writes()) TRY(job_.guard(session_.transaction()));
         TRY(session_.transaction_state().commit());
         needs_rebuild_ = false;
@@ -99,11 +100,26 @@ class ViewMaintenance {
         return reader_->wait(kHeartbeat);
     }
 
+    SlotDefinition slot_definition() const {
+        return job_slot(job_.stored().record.number, session_.database());
+    }
+
+    /// The next step rebuilds the view, because the new slot begins after it.
+    Status replace_slot(RecordedTables sources) {
+        session_.transaction_state().rollback();
+        reader_.reset();
+        if (slot_) TRY(std::exchange(slot_, nullptr)->drop());
+        SlotDefinition slot = slot_definition();
+        slot.tables = std::move(sources);
+        slot_ = TRY(change_stream(session_).create_slot(slot, slot_user(session_)));
+        return {};
+    }
+
+    /// Leaves slot_ empty if the view has none yet.
     Status open_slot() {
-        const SlotDefinition slot = job_slot(job_.stored().record.number, session_.database());
-        auto found = change_stream(session_).acquire_slot(slot.name, slot_user(session_));
-        if (!found.ok() && found.error().state() == SqlState::kUndefinedObject)
-            found = change_stream(session_).create_slot(slot, slot_user(session_));
+        auto found =
+            change_stream(session_).acquire_slot(slot_definition().name, slot_user(session_));
+        if (!found.ok() && found.error().state() == SqlState::kUndefinedObject) return {};
         slot_ = TRY(std::move(found));
         if (slot_->state().consistent != Timestamp()) return {};
         return Error(SqlState::kObjectNotInPrerequisiteState,
@@ -186,7 +202,7 @@ class ViewMaintenance {
         ViewHeader header = TRY(read_view_header(*view, transaction, transaction.snapshot()));
         const Timestamp now = transaction.snapshot().timestamp;
         TRY(update_rows(view, bound, header));
-        if (!transaction.has_writes() && !next_heartbeat_.passed()) return {};
+        if (unrecorded_ || (!transaction.has_writes() && !next_heartbeat_.passed())) return {};
         next_heartbeat_ = Deadline::after(kHeartbeat);
         header.exact_at = exact_at_ = now;
         return transaction.put(header_key, encode_stored_fields(header), PutKind::kReplace);
@@ -194,6 +210,13 @@ class ViewMaintenance {
 
     Status update_rows(const RelationPtr& view, BoundStatement& bound, ViewHeader& header) {
         const IncrementalQuery query = TRY(analyze_incremental_query(bound));
+        // The partitions are named, so that they are also recorded while they are detached between two steps.
+        RecordedTables sources{std::set<Oid>()};
+        for (const auto& [oid, source] : query.sources) sources.named->insert(oid);
+        if (!slot_ || slot_->state().definition.tables.named != sources.named) {
+            unrecorded_ = std::move(sources);
+            return {};
+        }
         const std::string fingerprint =
             view_fingerprint(job_.stored().record.number, bound, query, session_.catalog());
         ViewUpdate rows(view, query, bound.tables, session_);
@@ -223,6 +246,7 @@ class ViewMaintenance {
     Backend& session_;
     std::unique_ptr<AcquiredSlot> slot_;
     std::unique_ptr<ChangeReader> reader_;  // has returned no change of the view after `exact_at_`
+    std::optional<RecordedTables> unrecorded_;  // the sources, if update() has found no slot for them
     Timestamp exact_at_;
     bool is_obsolete_ = false, needs_rebuild_ = false;
     std::optional<std::string> reported_;

@@ -3,6 +3,7 @@
 #include <vector>
 
 #include "txn/transaction.h"
+#include "txn/writes/recorded_tables.h"
 
 // Replication slots are system rows, replicated to every node and excluded from backups. On-disk format:
 //
@@ -22,8 +23,9 @@ struct SlotHold {
     /// Changes and catalog versions after this timestamp are kept. nullopt if the slot is invalidated.
     std::optional<Timestamp> after;
     std::string state;  ///< interpreted by the replication layer
+    RecordedTables tables{};
 
-    void fields(auto& archive) { archive(name, database, after, state); }
+    void fields(auto& archive) { archive(name, database, after, state, tables); }
 };
 
 /// Returns the key of a slot's row.

@@ -81,13 +81,22 @@ Result<bool> Transaction::database_has_slot() {
     const Timestamp now = groups ? groups->host().find(kSystemGroup)->visible() : visible();
     if (groups ? now != session_.slots_read_at_
                : manager_.store_.may_have_changed(kSlotIndexPrefix, session_.slots_read_at_)) {
-        const std::vector<SlotHold> holds = TRY(read_slot_holds(manager_.store_));
-        session_.has_slot_ = std::ranges::any_of(holds, [&](const SlotHold& hold) {
-            return hold.after && hold.database == session_.locks_.database;
-        });
+        std::optional<RecordedTables> tables;
+        for (const SlotHold& hold : TRY(read_slot_holds(manager_.store_))) {
+            if (!hold.after || hold.database != session_.locks_.database) continue;
+            if (!tables) tables = hold.tables;
+            tables->add(hold.tables);
+        }
+        session_.recorded_tables_ = std::move(tables);
         session_.slots_read_at_ = now;
     }
-    return session_.has_slot_;
+    return session_.recorded_tables_.has_value();
+}
+
+bool Transaction::records_rows_of(Oid table) const {
+    DEBUG_ASSERT(recording_.records);
+    const std::optional<RecordedTables>& tables = session_.recorded_tables_;
+    return !tables || tables->contains(table) || catalog_write_bytes() != 0;
 }
 
 Status Transaction::decide_recording(Oid table) {
