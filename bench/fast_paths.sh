@@ -17,10 +17,11 @@ script append <<< 'SELECT append_rows(20)'
 script cold <<< $'\\set id random(1, 300000)\nSELECT abalance FROM cold WHERE aid = :id'
 script dequeue <<< 'SELECT min(id) FROM queue'
 script search <<< $'\\set tag random(1, 1000)\nSELECT count(*) FROM tagged WHERE tags @> ARRAY[:tag::int]'
+script loop <<< $'\\set low :client_id * 10000\nSELECT touch_rows(:low, 200)'
 script routine <<< 'SELECT collatz(837799)'
 script range <<< $'\\set low :client_id * 10000 + 1\nBEGIN ISOLATION LEVEL REPEATABLE READ;\nSELECT 1;\nUPDATE pgbench_accounts SET abalance = 1 WHERE aid BETWEEN :low AND :low + 999;\nROLLBACK'
 declare -A workloads=([apply_during_sync]=update [btree_memtable]=load [commit_delay]=update [deleted_ranges]=dequeue
-    [direct_read]=hot [index_ceiling]=append [inline_commit]=update [lock_lease]=select [operator_reuse]=append [polling]=hot
+    [direct_read]=hot [index_ceiling]=append [inline_commit]=update [lock_lease]=loop [operator_reuse]=append [polling]=hot
     [read_ahead]=cold [row_cache]=select [scalar_code]=routine [short_scan_cache]=search [unchanged_index]=range)
 
 run_pgbench ours -i -s 10 -q 2> /dev/null
@@ -34,6 +35,8 @@ CREATE FUNCTION collatz(n bigint) RETURNS int LANGUAGE plpgsql AS $$ DECLARE ste
     WHILE n > 1 LOOP IF n % 2 = 0 THEN n := n / 2; ELSE n := 3 * n + 1; END IF; steps := steps + 1; END LOOP; RETURN steps; END $$;
 CREATE FUNCTION append_rows(count int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
     FOR i IN 1..count LOOP INSERT INTO log (n) VALUES (i); END LOOP; END $$;
+CREATE FUNCTION touch_rows(low int, count int) RETURNS void LANGUAGE plpgsql AS $$ BEGIN
+    FOR i IN 1..count LOOP UPDATE pgbench_accounts SET abalance = 1 WHERE aid = low + i; END LOOP; END $$;
 CREATE TABLE cold (LIKE pgbench_accounts INCLUDING ALL) WITH (autovacuum_enabled = off);
 ANALYZE;
 SQL

@@ -45,7 +45,8 @@ void create_table_elsewhere(Cluster& cluster) {
 
 /// Waits until the recovery point of node 3 includes all commits so far. REQUIRES: writers are running.
 void await_recovery_point(Cluster& cluster) {
-    constexpr int kCounterBits = 18;  // below the milliseconds of the timestamp with which the file begins
+    constexpr int kCounterBits =
+        18;  // below the milliseconds of the timestamp with which the file begins
     const auto now = std::chrono::system_clock::now().time_since_epoch();
     wait_until(
         [&] {

@@ -197,7 +197,7 @@ def test_only_the_tables_of_feeds_and_views_are_recorded(_):
     writer.execute("BEGIN; INSERT INTO other VALUES ('late')")
     with ThreadPoolExecutor() as pool:
         rows = pool.submit(node.sql, scan("other"))
-        wait_until(lambda: rows.done() or node.value("SELECT count(*) FROM pg_locks WHERE NOT granted"))
+        wait_until(lambda: rows.done() or node.value("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"))
         writer.execute("COMMIT")
         equal(sum("after" in row[2] for row in rows.result()), 2)
     node.kill()

@@ -202,8 +202,8 @@ Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
 Result<bool> TableWriter::lock_new_rows(const Chunk& rows,
                                         const std::vector<std::string_view>& keys) {
     // A commit group grants the locks of all indexes in one request, and checks the keys with it.
-    const bool is_fresh = format_->has_hidden_key() ||
-                          (!context_.transaction.is_distributed() && TRY(all_new(keys)));
+    const bool is_fresh =
+        format_->has_hidden_key() || (!context_.transaction.is_distributed() && TRY(all_new(keys)));
     if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
     const bool are_absent = prelock_new_keys(rows, keys, !is_fresh);
     return is_fresh || (are_absent && (are_ascending(keys) || are_distinct(keys)));

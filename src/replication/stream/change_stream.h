@@ -12,7 +12,8 @@ struct SlotDefinition {
     std::string plugin;
     Oid database = kInvalidOid;
     bool temporary = false;  ///< stays acquired by its session, and is dropped when that ends
-    RecordedTables tables{};  ///< its readers can also get changes of other tables, but not all of them
+    RecordedTables
+        tables{};  ///< its readers can also get changes of other tables, but not all of them
 
     /// Returns whether the server itself consumes the slot. It then includes unlogged tables, and does not count
     /// towards max_replication_slots.

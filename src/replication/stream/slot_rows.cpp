@@ -20,7 +20,11 @@ std::string encode_slot_row(const std::optional<SlotState>& slot) {
     if (!slot) return {};
     FieldWriter state, row;
     state(*slot);
-    SlotHold hold{slot->definition.name, slot->definition.database, {}, state.take(), slot->definition.tables};
+    SlotHold hold{slot->definition.name,
+                  slot->definition.database,
+                  {},
+                  state.take(),
+                  slot->definition.tables};
     if (!slot->invalidated) hold.after = timestamp_before(slot->confirmed);
     row(hold);
     return row.take();

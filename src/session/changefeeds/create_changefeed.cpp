@@ -56,7 +56,8 @@ Result<std::unique_ptr<AcquiredSlot>> create_slot_at(Timestamp cursor,
     ChangeStream& stream = change_stream(session);
     const auto covers = [&](const SlotState& slot) {
         return slot.definition.database == definition.database && !slot.invalidated &&
-               slot.definition.tables.includes(definition.tables) && slot.consistent.value != 0 && slot.confirmed <= end_lsn(cursor);
+               slot.definition.tables.includes(definition.tables) && slot.consistent.value != 0 &&
+               slot.confirmed <= end_lsn(cursor);
     };
     for (const SlotStatus& other : TRY(stream.slots())) {
         if (!covers(other.state)) continue;
@@ -71,7 +72,9 @@ Result<std::unique_ptr<AcquiredSlot>> create_slot_at(Timestamp cursor,
     }
     return error(SqlState::kSnapshotTooOld, "the changes after cursor {} are not available",
                  cursor.value)
-        .detail("No changefeed or replication slot of this database has retained them for all tables of the new feed.")
+        .detail(
+            "No changefeed or replication slot of this database has retained them for all tables "
+            "of the new feed.")
         .hint("Omit the cursor to start with an initial scan.");
 }
 

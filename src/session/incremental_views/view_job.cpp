@@ -246,7 +246,8 @@ class ViewMaintenance {
     Backend& session_;
     std::unique_ptr<AcquiredSlot> slot_;
     std::unique_ptr<ChangeReader> reader_;  // has returned no change of the view after `exact_at_`
-    std::optional<RecordedTables> unrecorded_;  // the sources, if update() has found no slot for them
+    std::optional<RecordedTables>
+        unrecorded_;  // the sources, if update() has found no slot for them
     Timestamp exact_at_;
     bool is_obsolete_ = false, needs_rebuild_ = false;
     std::optional<std::string> reported_;

@@ -11,10 +11,14 @@ GroupLocks::~GroupLocks() {
     groups_.end_transaction(id_);
 }
 
-HeldKeyLocks GroupLocks::held_in(GroupId group) const {
+HeldKeyLocks GroupLocks::held_in(GroupId group) {
+    const std::lock_guard lock(mutex_);
     const auto found = locks_.find(group);
-    return found == locks_.end() ? HeldKeyLocks()
-                                 : HeldKeyLocks{found->second.count(), found->second.token};
+    if (found == locks_.end()) return {};
+    InGroup& locks = found->second;
+    locks.lease.is_active = false;
+    locks.lease.granted = {};
+    return {locks.count(), locks.token, locks.lease.returned};
 }
 
 std::vector<GroupId> GroupLocks::locked_groups() const {
@@ -35,7 +39,8 @@ std::optional<ReportLocks::Claim> GroupLocks::report(GroupId group, LockBudget& 
     ++reports_;
     const auto found = locks_.find(group);
     if (found == locks_.end() || found->second.count() == 0) return std::nullopt;
-    const InGroup& locks = found->second;
+    InGroup& locks = found->second;
+    locks.lease.is_active = false;
     ReportLocks::Claim claim{{id_, owner_.process_id(), owner_.transaction_id(), last_request_,
                               locks.token, false, std::nullopt, locks.evicted},
                              locks.since,
@@ -86,22 +91,30 @@ bool GroupLocks::record(GroupId group, const LockKeys& request, LockKeys::Answer
     if (sent.reports != reports_) return false;
     InGroup& locks = locks_[group];
     if (locks.count() == 0) locks.since = answer.time.timestamp;
-    Held& held = locks.held.emplace_back(Held{request.locks[index], answer.versions[index]});
-    held.lock.granted = answer.time.timestamp;
+    locks.token = answer.token;
+    locks.lease = {};
+    const KeyLock& granted = request.locks[index];
+    const bool has_row = request.rows_since && index < answer.rows.size();
+    add(group, {{granted.key, granted.mode, answer.time.timestamp}, answer.versions[index]},
+        has_row ? std::move(answer.rows[index]) : std::nullopt, sent.visible);
+    return true;
+}
+
+void GroupLocks::add(GroupId group, Held granted, std::optional<PrefetchedVersions::Version> row,
+                     Timestamp visible) {
+    Held& held = locks_[group].held.emplace_back(std::move(granted));
     held.earlier = newest_lock(held.lock.key);
     if (held.earlier) by_key_.erase(held.lock.key);
     by_key_.emplace(held.lock.key, &held);
     bytes_ += memory_of(held.lock);
     order_.push_back(static_cast<std::uint16_t>(group));
-    locks.token = answer.token;
     const bool permits_updates = held.lock.mode == RowLockMode::kKeyShare;
     if (!permits_updates) rows_.on_stronger_lock(held.lock.key);
     // A commit that was not pending at the grant gets a timestamp above all that had been issued by then.
-    if (request.rows_since && index < answer.rows.size() && answer.rows[index])
-        rows_.add(held.lock.key, *std::move(answer.rows[index]),
-                  permits_updates ? std::max(sent.visible, answer.time.timestamp)
-                                  : LockedRowCache::kForever);
-    return true;
+    if (row)
+        rows_.add(
+            held.lock.key, *std::move(row),
+            permits_updates ? std::max(visible, held.lock.granted) : LockedRowCache::kForever);
 }
 
 void GroupLocks::unindex(const Held& held) {
@@ -139,6 +152,7 @@ Status GroupLocks::relock(GroupId group) {
     InGroup& own = locks_[group];
     // The leader lacks the locks, so its successor must not restore them.
     own.since = {};
+    own.lease = {};
     const std::uint64_t reports = reports_;
     lock.unlock();
     if (own.evicted.count > 0) return locks_lost_error();
@@ -174,7 +188,8 @@ Status GroupLocks::confirm() {
 
 Result<LockOutcome> GroupLocks::acquire(const KeyLock& lock, WaitPolicy policy, Timestamp since) {
     bound_memory();
-    if (holds(lock.key, lock.mode)) return LockOutcome::kAcquired;
+    if (holds(lock.key, lock.mode) || grant_leased(lock, since, false))
+        return LockOutcome::kAcquired;
     GroupId group = groups_.routes().group_of(lock.key);
     const Waiting waiting(wait_event_of(LockClass::kRow));
     LockWaitTimer::Scope timed(
@@ -205,8 +220,11 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
     bool may_be_victim = true;
     std::optional<Deadline> unowned;  // until when the key may have no owner
     for (LockKeys request = new_request(group, since);;) {
-        request.locks = {lock};
-        request.queues = queues;
+        if (request.locks.empty()) {
+            request.locks = {lock};
+            request.queues = queues;
+            request_lease(group, request);
+        }
         const std::int64_t nanos_left =
             earlier(timeout, check).nanos - current_clock().monotonic_nanos();
         request.wait_millis = static_cast<std::uint32_t>(
@@ -216,6 +234,7 @@ Result<LockOutcome> GroupLocks::await_lock(GroupId& group, const KeyLock& lock, 
         if (answer.state == State::kDone) {
             if (answer.versions.empty()) return LockOutcome::kNotAvailable;
             if (!record(group, request, answer, 0, sent)) continue;
+            accept_lease(group, request, answer, sent);
             return answer.has_waited ? LockOutcome::kWaited : LockOutcome::kAcquired;
         }
         TRY(cancel_.check());
@@ -259,6 +278,19 @@ Result<bool> GroupLocks::check_deadlock(bool may_abort) {
 std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks, Timestamp since,
                                           bool if_unchanged) {
     bound_memory();
+    const auto is_granted = [&](const KeyLock& lock) {
+        return holds(lock.key, lock.mode) || grant_leased(lock, since, if_unchanged);
+    };
+    std::size_t granted = 0;
+    while (locks.size() <= LeaseDemand::kMaxBatch && granted < locks.size() &&
+           is_granted(locks[granted]))
+        ++granted;
+    return granted + request_available(locks.subspan(granted), since, if_unchanged);
+}
+
+std::size_t GroupLocks::request_available(std::span<const KeyLock> locks, Timestamp since,
+                                          bool if_unchanged) {
+    if (locks.empty()) return 0;
     std::map<GroupId, LockKeys> requests;
     std::vector<GroupId> asked;  // for each lock; 0 if it is held
     for (const KeyLock& lock : locks) {
@@ -271,6 +303,7 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks, Timest
     for (auto& [group, request] : requests) {
         request.number = last_request_;
         if (if_unchanged) request.read_at = since;
+        request_lease(group, request);
     }
     const Sent sent = sending();
     auto answers = groups_.client().call_all(requests, cancel_);
@@ -293,8 +326,11 @@ std::size_t GroupLocks::acquire_available(std::span<const KeyLock> locks, Timest
             break;
         ++recorded[group];
     }
-    for (const auto& [group, answer] : answers)
+    for (auto& [group, answer] : answers) {
         if (recorded[group] < answer->versions.size()) surplus.insert(group);
+        if (recorded[group] > 0 && !surplus.contains(group))
+            accept_lease(group, requests[group], *answer, sent);
+    }
     if (!surplus.empty()) release_unrecorded(surplus);
     return count;
 }
@@ -312,7 +348,12 @@ void GroupLocks::release_after(std::size_t position) {
             unindex(locks.held.back());
             locks.held.pop_back();
         }
-        if (!handed_over_.contains(order_.back())) changed.insert(order_.back());
+        LeasedKeyLocks& leased = locks.lease.returned;
+        const bool is_unknown_to_leader = locks.lease.is_active && !leased.locks.empty();
+        leased.first = std::min<std::uint64_t>(leased.first, locks.count());
+        if (!leased.locks.empty()) leased.locks.pop_back();
+        if (!is_unknown_to_leader && !handed_over_.contains(order_.back()))
+            changed.insert(order_.back());
     }
     DEBUG_ASSERT(!order_.empty() || (by_key_.empty() && locked_groups().empty() && bytes_ == 0));
     if (!changed.empty()) release_unrecorded(changed);

@@ -1,12 +1,13 @@
 #pragma once
 
+#include "txn/gateway/lease_demand.h"
 #include "txn/node/commit_groups.h"
 #include "txn/rows/locked_row_cache.h"
 
 namespace aerolith {
 
 /// The row locks of one transaction in the commit groups, as its gateway knows them. Destroying it releases them.
-/// Only report() is thread-safe.
+/// Only report() and recall() are thread-safe.
 class GroupLocks {
   public:
     GroupLocks(CommitGroups& groups, LockOwner& owner, CancelToken& cancel)
@@ -33,7 +34,8 @@ class GroupLocks {
     // --- For the commit
     GlobalTransactionId id() const { return id_; }
     std::vector<GroupId> locked_groups() const;
-    HeldKeyLocks held_in(GroupId group) const;
+    /// Returns the locks for a request to the group, which ends the lease there.
+    HeldKeyLocks held_in(GroupId group);
     /// Acquires the locks again at a leader that does not have them. Fails with 40001 if that is not safe.
     Status relock(GroupId group);
     /// Fails with 40001 if a lock was lost. For a transaction without writes, on which no group votes.
@@ -46,6 +48,8 @@ class GroupLocks {
     /// Returns the locks in `group` for a new leader, or nullopt if there are none. Grants that are still under way are
     /// requested again.
     std::optional<ReportLocks::Claim> report(GroupId group, LockBudget& budget);
+    /// Answers RecallLease.
+    LeasedKeyLocks recall(GroupId group, std::uint64_t lease);
 
   private:
     struct Held {
@@ -53,11 +57,20 @@ class GroupLocks {
         Timestamp version;
         Held* earlier = nullptr;  // the previous lock on the same key
     };
+    /// The last lease in a group. It is kept until the leader has answered a later request.
+    struct Lease {
+        KeyLease granted;
+        Timestamp time;  // of the grant
+        LeasedKeyLocks returned;
+        std::size_t bytes = 0;  // memory_of() its locks
+        bool is_active = false;
+    };
     struct InGroup {
         KeyLockRanges evicted;  // the locks that precede `held`
         std::deque<Held> held;
         LockToken token;
         Timestamp since;  // see ReportLocks::Claim
+        Lease lease;
 
         std::size_t count() const { return evicted.count + held.size(); }
     };
@@ -69,6 +82,9 @@ class GroupLocks {
     /// With `since`, the request asks for the locked rows.
     LockKeys new_request(GroupId group, std::optional<Timestamp> since = std::nullopt);
     Result<LockKeys::Answer> ask(GroupId group, const LockKeys& request);
+    /// Like acquire_available(), without the leases.
+    std::size_t request_available(std::span<const KeyLock> locks, Timestamp since,
+                                  bool if_unchanged);
     /// Changes `group` if the key has moved.
     Result<LockOutcome> await_lock(GroupId& group, const KeyLock& lock, bool queues,
                                    Timestamp since);
@@ -82,6 +98,18 @@ class GroupLocks {
     /// whose successor has not been told of it.
     [[nodiscard]] bool record(GroupId group, const LockKeys& request, LockKeys::Answer& answer,
                               std::size_t index, Sent sent);
+    /// Adds a granted lock, and caches its row. `visible` is from before the grant. REQUIRES: mutex_ is held.
+    void add(GroupId group, Held granted, std::optional<PrefetchedVersions::Version> row,
+             Timestamp visible);
+
+    // --- group_locks_leases.cpp
+    /// Sets LockKeys::lease_indexes.
+    void request_lease(GroupId group, LockKeys& request);
+    /// Starts to use the lease in the answer, if there is one. REQUIRES: all locks of the answer are recorded.
+    void accept_lease(GroupId group, const LockKeys& request, LockKeys::Answer& answer, Sent sent);
+    /// Grants the lock on this node, if a lease covers it. For `if_unchanged`, see acquire_available().
+    bool grant_leased(const KeyLock& lock, Timestamp since, bool if_unchanged);
+
     /// Returns whether the client of one of the transactions is known to be still waiting.
     bool is_any_running(std::span<const GlobalTransactionId> transactions);
     /// Makes the leaders release the locks, and withdraw the requests, that this object has no record of.
@@ -98,11 +126,13 @@ class GroupLocks {
     boost::unordered_flat_map<std::string_view, Held*> by_key_;  // the newest lock on each key
     std::set<GroupId> handed_over_;
     LockedRowCache rows_;
+    std::map<GroupId, LeaseDemand> demands_;
 
     /// Held by report(), and by the transaction while it changes the fields below.
     std::mutex mutex_;
     std::map<GroupId, InGroup> locks_;
     std::vector<CommitId> attempts_;
+    std::uint64_t last_recalled_ = 0;  // no lease up to this number may be used
     std::atomic<std::uint64_t> last_request_{0}, reports_{0};
     const GlobalTransactionId id_;  // last, because its initialization publishes this object
 };

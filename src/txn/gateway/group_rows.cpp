@@ -132,6 +132,39 @@ bool GroupRows::is_member(GroupId group) const {
 std::optional<std::uint64_t> GroupRows::local_version(GroupId group, const RowReadRequest& read) {
     const std::uint64_t rewrites = store_.rewrites();
     if (!can_read_here(group, {newest_version_read(read), read.ticket})) return std::nullopt;
+    return version_if_owned(group, read, rewrites);
+}
+
+std::optional<PrefetchedVersions::Version> GroupRows::read_leased(GroupId group, RaftIndex index,
+                                                                  std::string_view key,
+                                                                  Timestamp since,
+                                                                  CancelToken& cancel) {
+    const std::uint64_t rewrites = store_.rewrites();
+    if (!await_applied(group, index, system_.timeouts().retry, cancel)) return std::nullopt;
+    const RowReadRequest read{RowReadKind::kNewest, since, {}, KeySpan::of_key(key)};
+    const std::optional<std::uint64_t> version = version_if_owned(group, read, rewrites);
+    if (!version) return std::nullopt;
+    auto newest = read_newest_version(store_, key, since);
+    if (!newest.ok() || version_if_owned(group, read, store_.rewrites()) != version)
+        return std::nullopt;
+    return std::move(*newest);
+}
+
+// The leader has announced its commit index just before it named `index`, so the first wait is short.
+bool GroupRows::await_applied(GroupId group, RaftIndex index, std::chrono::milliseconds timeout,
+                              CancelToken& cancel) const {
+    const Deadline deadline = Deadline::after(timeout);
+    for (std::chrono::microseconds delay(100); !is_applied(group, {{}, index});
+         delay = std::min<std::chrono::microseconds>(2 * delay, system_.timeouts().retry)) {
+        if (deadline.passed() || cancel.is_cancelled()) return false;
+        Event never;
+        (void)wait(never, Deadline::after(delay), &cancel);
+    }
+    return true;
+}
+
+std::optional<std::uint64_t> GroupRows::version_if_owned(GroupId group, const RowReadRequest& read,
+                                                         std::uint64_t rewrites) {
     Result<HandoverClocks> clocks = read_handover_clocks(store_);
     if (!clocks.ok() || is_overtaken(*clocks, group)) return std::nullopt;
     const RaftIndex index = (*clocks)[group].index;
@@ -172,14 +205,7 @@ void GroupRows::await_read_index(GroupId group, const RowReadRequest& read,
                                  const ReadGroupRows::Answer& answer, CancelToken& cancel) {
     if (answer.resolved.timestamp < read.at) return;
     if (read.ticket != 0 && !note_answer(group, read, answer, cancel).ok()) return;
-    // The leader has announced its commit index just before the answer, so the first wait is short.
-    const Deadline deadline = Deadline::after(kGroupWaitSlice);
-    for (std::chrono::microseconds delay(100); !is_applied(group, answer.resolved);
-         delay = std::min<std::chrono::microseconds>(2 * delay, system_.timeouts().retry)) {
-        if (deadline.passed() || cancel.is_cancelled()) return;
-        Event never;
-        (void)wait(never, Deadline::after(delay), &cancel);
-    }
+    if (!await_applied(group, answer.resolved.index, kGroupWaitSlice, cancel)) return;
     const std::lock_guard lock(mutex_);
     ResolvedTimestamp& applied = progress_[group].applied;
     if (applied.timestamp < answer.resolved.timestamp) applied = answer.resolved;

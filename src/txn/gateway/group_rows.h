@@ -60,6 +60,12 @@ class GroupRows {
     /// On a member of the group, gets a read index for the snapshot from the leader, and waits briefly until it is applied.
     void catch_up(GroupId group, ReadTime time, CancelToken& cancel);
 
+    /// Returns the newest version of a leased key from the local store, as read_newest_version() does. Returns nullopt if
+    /// the replica does not reach the KeyLease::index `index` soon, or no longer has the key.
+    std::optional<PrefetchedVersions::Version> read_leased(GroupId group, RaftIndex index,
+                                                           std::string_view key, Timestamp since,
+                                                           CancelToken& cancel);
+
     void note_resolved(GroupId group, ResolvedTimestamp resolved);
     /// Returns a recent resolved timestamp that the local replica has applied; 0 if there is none. It never decreases.
     ResolvedTimestamp applied_through(GroupId group);
@@ -85,6 +91,12 @@ class GroupRows {
         }
     };
     bool is_applied(GroupId group, const ResolvedTimestamp& resolved) const;
+    /// Returns whether the local replica has applied `index` before the timeout.
+    bool await_applied(GroupId group, RaftIndex index, std::chrono::milliseconds timeout,
+                       CancelToken& cancel) const;
+    /// Like local_version(), but ignores whether the replica has the snapshot. `rewrites` is from before that was checked.
+    std::optional<std::uint64_t> version_if_owned(GroupId group, const RowReadRequest& read,
+                                                  std::uint64_t rewrites);
     ReadGroupRows read_index_request(ReadTime time) const;
     /// Waits briefly until the local replica has applied the answer to a read_index_request().
     void await_read_index(GroupId group, const RowReadRequest& read,

@@ -22,7 +22,9 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
         GroupGuard disabled;
         std::function<void()>
             request_timestamps;  ///< schedules take_unstamped() and stamp(); must not block
-        SpillSpace* spill;       ///< nullptr keeps all locks in memory
+        std::function<void()>
+            request_recalls;  ///< schedules due_leases() and end_lease(); must not block
+        SpillSpace* spill;    ///< nullptr keeps all locks in memory
         std::uint64_t min_ingested_bytes;  ///< staged writes of this size become table files
     };
     GroupLeader(Host host, std::shared_ptr<RaftReplica> replica, RaftTerm term)
@@ -56,6 +58,11 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     // --- Large transactions (group_leader_staging.cpp)
     Result<StageWrites::Answer> serve(const StageWrites& request, CancelToken& cancel);
     Result<bool> serve(const FinishCommit& request, CancelToken& cancel);
+
+    // --- Leases (index_leases.cpp)
+    std::vector<RecallLease> due_leases();
+    /// Applies a gateway's answer, unless that lease has ended meanwhile.
+    void end_lease(const RecallLease& recalled, const LeasedKeyLocks& returned);
 
     // --- Leadership changes (lock_inheritance.cpp)
     /// Returns the last leader that may have served requests, if any. REQUIRES: recover() has succeeded.
@@ -171,6 +178,11 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     bool may_have_ended(const KeyLockTable::Holder& holder) const;
     /// Returns LockKeys::Answer::committers for a queued request.
     std::vector<GlobalTransactionId> committers_before(const KeyLockTable::Holder& waiter) const;
+    /// Leases those of the requested indexes that no other transaction uses.
+    KeyLease grant_lease(KeyLockTable::Holder& holder, const LockKeys& request);
+    /// Like IndexLeases::recall_for(), and starts the recall.
+    bool conflicts_with_lease(GlobalTransactionId id,
+                              const std::function<bool(std::uint32_t)>& needs);
     /// Grants the remaining locks of the request. Returns false if the request has to wait.
     Result<bool> try_lock(KeyLockTable::Holder& holder, const LockKeys& request);
     /// Moves the transaction's locks to disk, without the mutex, if they exceed the memory limit.

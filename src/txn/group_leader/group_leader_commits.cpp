@@ -1,4 +1,5 @@
 
+#include "cluster/shards/group_directory.h"
 #include "common/mutex_held.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/protocol/leader_errors.h"
@@ -39,6 +40,12 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
     commit->expires = std::min(request.expires, timestamp_after(request.id.began, kCommitLifetime));
     TRY(commit->index_keys());
     const Deadline patience = Deadline::after(kGroupWaitSlice / 2);
+    // Index entries are written without locks.
+    const auto has_no_recall = [&] {
+        return !conflicts_with_lease(request.id.transaction, [&](std::uint32_t index) {
+            return commit->writes_in(keys_of_index(index));
+        });
+    };
     for (Lock lock(mutex_); is_current();) {
         const GroupVote undecided{Kind::kUndecided, newest_};
         if (const auto own = pending_.find(request.id.transaction); own != pending_.end()) {
@@ -68,6 +75,9 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
             refuse(std::exchange(commit, nullptr), Kind::kMoved);
         } else if (awaits_move(*commit) || mode_change_ != ModeChange::kNone) {
             return undecided;
+        } else if (!has_no_recall()) {
+            if (deadline.passed() || !await_condition(lock, has_no_recall, cancel))
+                return undecided;
         } else if (const PendingCommitPtr other = find_conflict(*commit)) {
             const bool yields = gives_way(*commit, *other);
             if (yields && patience.passed()) {
@@ -92,6 +102,7 @@ bool GroupLeader::admit(const PendingCommitPtr& commit, const HeldKeyLocks& held
     DEBUG_ASSERT(!find_conflict(*commit));
     KeyLockTable::Holder& holder = locks_.holder(commit->id.transaction);
     DEBUG_ASSERT(!holder.is_committing || commit->id.transaction.node == PreparedHolds::kNoGateway);
+    locks_.end_lease(holder, held.leased);
     if (!holder.has(held) && guards(GroupGuard::kLockCheck)) return false;
     locks_.truncate(holder, held.count);
     DEBUG_ASSERT(holder.count() == held.count || !guards(GroupGuard::kLockCheck));

@@ -1,5 +1,6 @@
 
 #include "common/mutex_held.h"
+#include "storage/cache/index_summary.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/protocol/leader_errors.h"
 #include "txn/rows/execute_row_read.h"
@@ -19,10 +20,6 @@ static Status add_locked_rows(MvccStore& store, const LockKeys& request,
         bytes += version->row.size();
     }
     return {};
-}
-
-static bool is_live_at(const std::optional<PrefetchedVersions::Version>& newest, Timestamp at) {
-    return newest && newest->found && !newest->deleted && newest->commit <= at;
 }
 
 std::string GroupLeader::lock_record(std::string_view key) {
@@ -142,9 +139,19 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
     LockKeys::Answer answer;
     Lock lock(mutex_);
     TRY(spill_locks(lock, request));
+    const auto has_no_recall = [&] {
+        return !conflicts_with_lease(request.transaction, [&](std::uint32_t index) {
+            return std::ranges::any_of(request.locks, [&](const KeyLock& each) {
+                return index_of_key(each.key) == index;
+            });
+        });
+    };
     for (;;) {
+        if (!await_condition(lock, has_no_recall, cancel) && is_current())
+            return LockKeys::Answer{State::kWaiting};
         if (!is_current() || revoking_.contains(request.transaction)) return no_leader_error();
         KeyLockTable::Holder& holder = locks_.holder(request.transaction);
+        if (request.number > holder.request) locks_.end_lease(holder, request.held.leased);
         if (holder.is_committing || request.number < holder.request || !holder.has(request.held))
             return LockKeys::Answer{State::kLocksMissing};
         const bool is_new = std::exchange(holder.request, request.number) != request.number;
@@ -166,7 +173,10 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
             answer.token = holder.token;
             answer.has_waited = holder.has_waited;
             answer.versions.resize(holder.count() - request.held.count);
-            if (holder.count() == 0) locks_.remove(request.transaction);
+            if (holder.count() == 0)
+                locks_.remove(request.transaction);
+            else
+                answer.lease = grant_lease(holder, request);
             break;
         }
         if (is_new && !request.queues) {
@@ -189,6 +199,7 @@ Result<LockKeys::Answer> GroupLeader::serve(const LockKeys& request, CancelToken
     for (std::size_t i = 0; i < is_pending.size(); ++i)
         is_pending[i] = has_pending_write(request.locks[i].key);
     lock.unlock();
+    if (!answer.lease.keys.empty()) replica_->announce_commits();
     TRY(add_locked_rows(host_.store, request, is_pending, answer));
     if (request.read_at) {
         const auto is_live = [&](const auto& row) { return is_live_at(row, *request.read_at); };

@@ -1,3 +1,4 @@
+#include "cluster/shards/group_directory.h"
 #include "common/mutex_held.h"
 #include "txn/gateway/group_rows.h"
 #include "txn/group_leader/group_leader.h"
@@ -72,6 +73,8 @@ GroupLeader::KeysInUse GroupLeader::keys_in_use(const KeySpan& within) const {
     };
     for (const auto& [id, parts] : staged_.all())
         for (const auto& [number, part] : parts) std::ranges::for_each(part->spans, add_rows);
+    for (const auto& [id, lease] : locks_.leases().all())
+        for (const std::uint32_t index : lease.indexes) add_rows(keys_of_index(index));
     for (const auto& [id, holder] : locks_.holders()) {
         for (const auto& range : holder.spilled.ranges)
             add_rows({range.first, prefix_end(range.last)});

@@ -1,5 +1,7 @@
 #include "txn/group_leader/key_lock_table.h"
 
+#include "storage/cache/index_summary.h"
+
 namespace aerolith {
 
 KeyLockTable::Holder& KeyLockTable::holder(GlobalTransactionId id) {
@@ -32,6 +34,7 @@ std::vector<const KeyLockTable::Holder*> KeyLockTable::conflicts(const Holder& h
 
 void KeyLockTable::grant(Holder& holder, KeyLock lock) {
     rows_[lock.key].grants.emplace_back(&holder, lock.mode);
+    holder.indexes.insert(index_of_key(lock.key));
     holder.bytes += memory_of(lock);
     holder.locks.push_back(std::move(lock));
 }
@@ -54,7 +57,28 @@ void KeyLockTable::restore(Holder& holder, const KeyLockRanges& spilled,
                            std::span<const KeyLock> locks) {
     holder.spilled = holder.escalated = spilled;
     if (spilled.count > 0) with_spilled_.push_back(&holder);
+    for (const auto& range : spilled.ranges) holder.indexes.insert(index_of_key(range.first));
     for (const KeyLock& lock : locks) grant(holder, lock);
+}
+
+bool KeyLockTable::is_used_by_others(std::uint32_t index, const Holder& holder) const {
+    return std::ranges::any_of(holders_, [&](const auto& each) {
+        const Holder& other = each.second;
+        return &other != &holder && (other.indexes.contains(index) ||
+                                     (other.awaited && index_of_key(other.awaited->key) == index));
+    });
+}
+
+void KeyLockTable::end_lease(Holder& holder, const LeasedKeyLocks& returned) {
+    const auto lease = leases_.all().find(holder.id);
+    if (lease == leases_.all().end()) return;
+    if (lease->second.number == returned.lease && returned.first <= holder.count()) {
+        DEBUG_ASSERT(!holder.is_committing);
+        truncate(holder,
+                 returned.first);  // a delayed duplicate of the request can have added locks
+        for (const KeyLock& lock : returned.locks) grant(holder, lock);
+    }
+    leases_.erase(holder.id);
 }
 
 void KeyLockTable::evict(Holder& holder, std::size_t count) {
@@ -127,6 +151,7 @@ void KeyLockTable::remove(GlobalTransactionId id) {
     truncate(found->second, 0);
     DEBUG_ASSERT(found->second.count() == 0 && found->second.bytes == 0 && !found->second.awaited);
     holders_.erase(found);
+    leases_.erase(id);
 }
 
 ListKeyLocks::Answer KeyLockTable::list(bool only_waiting) const {

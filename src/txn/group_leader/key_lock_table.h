@@ -1,10 +1,12 @@
 #pragma once
 
+#include <boost/container/flat_set.hpp>
 #include <boost/container/small_vector.hpp>
 #include <boost/unordered/unordered_flat_map.hpp>
 #include <map>
 
 #include "runtime/wait.h"
+#include "txn/group_leader/index_leases.h"
 #include "txn/group_leader/spilled_key_locks.h"
 
 namespace aerolith {
@@ -25,7 +27,9 @@ class KeyLockTable {
         std::optional<std::size_t>
             spilling;  ///< while `file` is written, the next value of spilled.count
         std::vector<KeyLock> locks;
-        std::size_t bytes = 0;  ///< memory_of() the `locks`
+        std::size_t bytes = 0;                              ///< memory_of() the `locks`
+        boost::container::flat_set<std::uint32_t> indexes;  ///< in which it has had locks
+        std::uint64_t last_lease = 0;  ///< the newest LockKeys::number that has requested one
         LockToken token;
         std::optional<KeyLock> awaited;
         std::shared_ptr<Event> wakeup;  ///< set when `awaited` is granted or withdrawn
@@ -60,6 +64,12 @@ class KeyLockTable {
     /// Withdraws the holder's queued request, and releases all but its first `count` locks.
     void truncate(Holder& holder, std::size_t count);
     void remove(GlobalTransactionId id);
+    IndexLeases& leases() { return leases_; }
+    const IndexLeases& leases() const { return leases_; }
+    /// Returns whether another transaction may hold or await a lock in the index.
+    bool is_used_by_others(std::uint32_t index, const Holder& holder) const;
+    /// Ends the holder's lease, if it has one, and grants the `returned` locks if they belong to that lease.
+    void end_lease(Holder& holder, const LeasedKeyLocks& returned);
     /// Omits committing transactions and the waits for them, because their clients may have the outcome already.
     ListKeyLocks::Answer list(bool only_waiting) const;
 
@@ -78,6 +88,7 @@ class KeyLockTable {
     std::map<GlobalTransactionId, Holder> holders_;
     boost::unordered_flat_map<std::string, Row> rows_;
     std::vector<const Holder*> with_spilled_;
+    IndexLeases leases_;
     std::uint64_t arrivals_ = 0;
 };
 

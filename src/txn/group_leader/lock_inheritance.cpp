@@ -41,6 +41,7 @@ Result<InheritLocks::Answer> GroupLeader::serve(const InheritLocks& request, Can
         InheritLocks::Holder holder{id,         each.process_id, each.transaction_id, each.request,
                                     each.token, each.has_waited, each.awaited,        each.spilled};
         budget.add(holder, each.locks, each.bytes);
+        holder.lease = locks_.leases().of(id);
         if (const auto own = pending_.find(id); own != pending_.end())
             holder.commit = own->second->id;
         answer.push_back(std::move(holder));
@@ -63,12 +64,14 @@ Status GroupLeader::inherit(const InheritLocks::Answer& holders) {
         KeyLockTable::Holder& holder = locks_.holder(each.id);
         holder.process_id = each.process_id;
         holder.transaction_id = each.transaction_id;
-        holder.request = each.request;
+        holder.request = holder.last_lease = each.request;
         holder.token = each.token;
         holder.has_waited = each.has_waited;
         // A prepared commit has its locks from the log.
         if (!holder.is_committing && holder.count() == 0)
             locks_.restore(holder, each.spilled, each.locks);
+        if (each.lease.number != 0 && !holder.is_committing && !is_checked_)
+            locks_.leases().add(each.id, each.lease);
     }
     for (const InheritLocks::Holder& each : holders) {
         if (!each.awaited || each.commit) continue;

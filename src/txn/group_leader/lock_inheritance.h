@@ -1,5 +1,6 @@
 #pragma once
 
+#include "txn/group_leader/index_leases.h"
 #include "txn/group_leader/spilled_key_locks.h"
 
 namespace aerolith {
@@ -29,9 +30,10 @@ struct InheritLocks {
         KeyLockRanges spilled;
         std::vector<KeyLock> locks{};
         std::optional<CommitId> commit{};  ///< a pending commit, whose outcome may be in the log
+        IndexLeases::Lease lease{};
         void fields(auto& archive) {
             archive(id, process_id, transaction_id, request, token, has_waited, awaited, spilled,
-                    locks, commit);
+                    locks, commit, lease);
         }
     };
     using Answer = std::vector<Holder>;  ///< waiting transactions are in the order of their arrival

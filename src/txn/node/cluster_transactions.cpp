@@ -70,7 +70,8 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                                                                   *options.map,
                                                                   options.shard_writes,
                                                                   byzantine_.get(),
-                                                                  options.catalog});
+                                                                  options.catalog,
+                                                                  options.calls_before_lease});
         options.rows->groups = groups_.get();
     }
     replica.set_origins(&origins_);

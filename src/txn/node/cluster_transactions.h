@@ -34,6 +34,8 @@ struct ClusterTransactionsOptions {
     /// Temporary disk space for the row locks of large transactions; if nullptr, they stay in memory. Must outlive the
     /// ClusterTransactions.
     SpillSpace* spill = nullptr;
+    /// How many calls for the row locks of one index a transaction makes before it requests a lease (IndexLeases).
+    std::uint64_t calls_before_lease = 2;
     /// The minimum number of commit groups. Tests of the system group alone pass 0, and it then locks and commits all keys.
     std::uint32_t commit_groups = 1;
     FindReplica find_replica;

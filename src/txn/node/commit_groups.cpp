@@ -11,6 +11,7 @@
 namespace aerolith {
 
 constexpr std::chrono::milliseconds kBusyInterval{20}, kIdleInterval{500};
+constexpr std::size_t kStampService = 0, kRecallService = 1;
 
 static void note_reads(const ReadCurrentRow& request, WriteLoad& load) {
     load.note_read(request.key);
@@ -46,6 +47,10 @@ void CommitGroups::start() {
     DEBUG_ASSERT(services_.empty());
     Scheduler& scheduler = host_.runtime.scheduler;
     services_.push_back(scheduler.start_service({"groups"}, [this] { return stamp_commits(); }));
+    services_.push_back(scheduler.start_service({"groups"}, [this] {
+        recall_leases();
+        return false;
+    }));
     const auto every = [&](int millis, std::function<void()> task) {
         services_.push_back(scheduler.start_service(
             {"groups", {}, std::chrono::milliseconds(millis)}, [task = std::move(task)] {
@@ -65,6 +70,9 @@ void CommitGroups::start() {
     every(2000, [this] { (void)forget_outcomes(); });
     every(200, [this] {
         expire_former_leaders();
+        if (std::ranges::any_of(leaders(),
+                                [](const auto& each) { return !each->due_leases().empty(); }))
+            wake_service(kRecallService);
         if (const std::uint64_t wanted = flushes_wanted_;
             wanted > flushes_done_ && host_.store.engine().flush().ok())
             flushes_done_ = wanted;
@@ -86,6 +94,11 @@ void CommitGroups::start() {
 void CommitGroups::wake() {
     const std::lock_guard lock(mutex_);
     for (Service* service : woken_by_changes_) service->wake();
+}
+
+void CommitGroups::wake_service(std::size_t position) {
+    const std::lock_guard lock(mutex_);
+    if (!services_.empty()) services_[position]->wake();
 }
 
 void CommitGroups::stop() {
@@ -158,12 +171,9 @@ Status CommitGroups::follow_leadership(GroupId group) {
     const std::shared_ptr<RaftReplica> replica = host_.find(group);
     const Leadership leadership = replica ? replica->leadership() : Leadership();
     if (leadership.leader != host_.system.self()) return {};
-    const auto request_timestamps = [this] {
-        const std::lock_guard lock(mutex_);
-        if (!services_.empty()) services_.front()->wake();
-    };
     const auto next = std::make_shared<GroupLeader>(
-        GroupLeader::Host{host_.store, host_.disabled, request_timestamps, host_.spill,
+        GroupLeader::Host{host_.store, host_.disabled, [this] { wake_service(kStampService); },
+                          [this] { wake_service(kRecallService); }, host_.spill,
                           host_.commits.large_commit_bytes()},
         replica, leadership.term);
     TRY(next->recover(stopping_));
@@ -356,6 +366,7 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
             return std::move(*reply);
     }
     if (kind == GroupMessage::kInheritLocks) return hand_over_locks(group, reader.rest(), cancel);
+    if (kind == GroupMessage::kRecallLease) return return_lease(group, reader.rest());
     if (kind == GroupMessage::kReportLocks) return report_locks(group);
     if (kind >= GroupMessage::kListReplicas && kind <= GroupMessage::kCorrectOwnership)
         return serve_repair(kind, group, reader.rest(), cancel);

@@ -36,6 +36,7 @@ struct CommitGroupsHost {
     CommitManager* byzantine =
         nullptr;  ///< replaces `commits` in byzantine mode, and is otherwise nullptr
     CatalogHooks catalog{};
+    std::uint64_t calls_before_lease = 0;  ///< see ClusterTransactionsOptions
 
     CommitManager& system_commits() const { return byzantine ? *byzantine : commits; }
     /// Returns a timestamp that includes every acknowledged commit, and is visible on this node.
@@ -106,6 +107,8 @@ class CommitGroups final : public PeerHandler {
     bool poll_activity();
     /// Gets timestamps for the marked commits of all groups with one request. Returns whether there were any.
     bool stamp_commits();
+    /// Wakes an element of services_, unless they have been stopped.
+    void wake_service(std::size_t position);
     /// Returns whether to continue at once.
     bool move_shards();
     /// Answers MeasureKeys (slice_loads.cpp).
@@ -129,6 +132,11 @@ class CommitGroups final : public PeerHandler {
     Result<std::string> hand_over_locks(GroupId group, std::string_view fields,
                                         CancelToken& cancel);
     void expire_former_leaders();
+
+    // --- index_leases.cpp
+    void recall_leases();
+    /// Answers an encoded RecallLease.
+    Result<std::string> return_lease(GroupId group, std::string_view fields);
 
     // --- group_repair.cpp
     Result<std::string> serve_repair(GroupMessage kind, GroupId group, std::string_view body,
@@ -176,7 +184,8 @@ class CommitGroups final : public PeerHandler {
     std::map<RaftNode, Deadline> shutting_down_;  // when each announcement expires
     std::map<std::uint64_t, GroupLocks*> running_;
     std::uint64_t next_number_;
-    std::vector<std::unique_ptr<Service>> services_;  // the first runs stamp_commits()
+    std::vector<std::unique_ptr<Service>>
+        services_;  // the first two run stamp_commits() and recall_leases()
     std::vector<Service*> woken_by_changes_;
     std::uint64_t tracked_store_ =
         UINT64_MAX;  // MvccStore::replacements(); used by follow_leadership()

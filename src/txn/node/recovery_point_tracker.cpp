@@ -15,9 +15,11 @@ void RecoveryPointTracker::start(TransactionManager& transactions, Scheduler& sc
     if (const Timestamp saved = point().timestamp; saved != Timestamp()) {
         CommitGroups& groups = *transactions.rows().groups();
         const RecoveryPoint stored = read_stored_recovery_point(transactions.store());
-        stored_at_start_ = stored.timestamp;
         (void)transactions.hold_history(*history_, saved);
-        resume(groups, stored);
+        if (stored.timestamp < saved) {
+            stored_at_start_ = stored.timestamp;
+            resume(groups, stored);
+        }
         resume(groups, point());
     }
     service_ = scheduler.start_service({"recovery", {}, kRecoveryPointInterval}, [this] {

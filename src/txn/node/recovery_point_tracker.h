@@ -38,7 +38,7 @@ class RecoveryPointTracker {
     const RecoveryPointFile file_;
     TransactionManager* transactions_ = nullptr;
     std::unique_ptr<SessionSlot> history_;  // holds back the GC horizon
-    Timestamp stored_at_start_;  // of the point in the store; 0 if there was none
+    Timestamp stored_at_start_;  // of the point in the store; 0 unless it was behind the file
 
     std::mutex file_mutex_;  // also protects the next two members
     Timestamp last_visible_;

@@ -82,7 +82,8 @@ class RepairPlanner {
             while (!replies[i].ok() && is_connected(nodes[i]) && !deadline.passed()) {
                 TRY(cancel.check());
                 host_.system.pause();
-                replies[i] = std::move(groups_.client().call_nodes({{nodes[i], request}}, cancel)[0]);
+                replies[i] =
+                    std::move(groups_.client().call_nodes({{nodes[i], request}}, cancel)[0]);
             }
             if (!replies[i].ok())
                 return refusal(fmt::format("Node {} does not answer, and may have newer rows.",

@@ -61,6 +61,7 @@ enum class GroupGuard : std::uint8_t {
     kLoggedRevocation,
     kRestartForNewer,
     kRestartForPending,
+    kLeaseRecall,
 };
 
 }  // namespace aerolith

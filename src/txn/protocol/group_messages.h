@@ -36,6 +36,7 @@ enum class GroupMessage : std::uint8_t {
     kFinish = 15,
     kInheritLocks = 16,  ///< from a leader to its predecessor
     kReportLocks = 41,   ///< from a leader to all nodes
+    kRecallLease = 47,   ///< from a leader to a gateway
     kShuttingDown = 32,  ///< one-way, to all nodes
     kReadCurrent = 18,
     kReceipt = 40,
@@ -108,12 +109,42 @@ struct LockToken {
     void fields(auto& archive) { archive(leader, number); }
 };
 
+/// The row locks that a gateway has granted under a lease, which has ended; see IndexLeases.
+struct LeasedKeyLocks {
+    std::uint64_t lease = 0;  ///< the LockKeys::number that requested it; 0 if there was none
+    std::uint64_t first = 0;  ///< the number of the transaction's earlier locks in the group
+    std::vector<KeyLock> locks{};
+    void fields(auto& archive) { archive(lease, first, locks); }
+};
+
+/// Ends a transaction's lease in the group, also if the gateway has not received it yet.
+struct RecallLease {
+    static constexpr GroupMessage kKind = GroupMessage::kRecallLease;
+    using Answer = LeasedKeyLocks;
+    GlobalTransactionId transaction;
+    std::uint64_t lease = 0;
+    void fields(auto& archive) { archive(transaction, lease); }
+};
+
+/// Lets a gateway grant the transaction's locks on `keys`, and read their rows once it has applied the log up to `index`.
+struct KeyLease {
+    SpanSet keys;
+    RaftIndex index = 0;
+    void fields(auto& archive) { archive(keys, index); }
+};
+
 /// The locks that a transaction has in one group, according to its gateway. The leader releases any later ones.
 struct HeldKeyLocks {
     std::uint64_t count = 0;
     LockToken token;
-    void fields(auto& archive) { archive(count, token); }
+    LeasedKeyLocks leased{};  ///< included in `count`
+    void fields(auto& archive) { archive(count, token, leased); }
 };
+
+/// Returns whether the snapshot `at` sees the `newest` version of a key, and that is a live row.
+inline bool is_live_at(const std::optional<PrefetchedVersions::Version>& newest, Timestamp at) {
+    return newest && newest->found && !newest->deleted && newest->commit <= at;
+}
 
 /// Acquires row locks in order, up to the first that is unavailable.
 struct LockKeys {
@@ -131,9 +162,10 @@ struct LockKeys {
     std::optional<Timestamp> read_at{};
     /// If set, the answer has the locked rows. The value is the `since` of read_newest_version().
     std::optional<Timestamp> rows_since{};
+    std::vector<std::uint32_t> lease_indexes{};  ///< for which the gateway requests a lease
     void fields(auto& archive) {
         archive(transaction, process_id, transaction_id, number, held, locks, queues, wait_millis,
-                read_at, rows_since);
+                read_at, rows_since, lease_indexes);
     }
 
     struct Answer {
@@ -148,8 +180,9 @@ struct LockKeys {
         std::vector<std::optional<PrefetchedVersions::Version>> rows{};
         /// For kWaiting without `queues`: the committing holders, whose gateways know whether they have ended.
         std::vector<GlobalTransactionId> committers{};
+        KeyLease lease{};
         void fields(auto& archive) {
-            archive(state, has_waited, time, versions, token, rows, committers);
+            archive(state, has_waited, time, versions, token, rows, committers, lease);
         }
     };
 };

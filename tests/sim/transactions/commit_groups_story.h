@@ -29,7 +29,8 @@ class CommitGroupsStory : public TransactionStory {
     void check_restore();
 
     bool shrinks_groups_ = true;  ///< the rows sometimes move to fewer than four nodes
-    bool adds_group_later_ = true;  ///< six nodes with two groups get the second one for their number
+    bool adds_group_later_ =
+        true;  ///< six nodes with two groups get the second one for their number
 
   private:
     bool skips_fault() override;

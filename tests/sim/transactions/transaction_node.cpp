@@ -17,6 +17,7 @@ void TransactionNode::wire(Runtime& runtime) {
     (void)spill_->prepare();
     ClusterTransactionsOptions options;
     options.spill = spill_.get();
+    options.calls_before_lease = 0;  // the transactions lock only a few rows
     options.members = [this] {
         std::vector<RaftNode> nodes;
         for (const RaftMember& member : replica().status().configuration)
