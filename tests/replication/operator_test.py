@@ -48,15 +48,19 @@ class Operator:
         process = spawn(BINARY, "cluster", *arguments, "--host", WORK, "--port", node.port,
                         stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
 
+        last_line = b""
+
         def await_output():
+            nonlocal last_line
             try:
                 return process.communicate(timeout=OBEY_AFTER_SECONDS)[0]
             except subprocess.TimeoutExpired as slow:
-                if b"so start or remove node" in (slow.output or b"").strip().rpartition(b"\n")[2]:
+                last_line = (slow.output or b"").strip().rpartition(b"\n")[2]
+                if b"so start or remove node" in last_line:
                     print("  starting the nodes that", *arguments, "waits for", flush=True)
                     self.start()
 
-        output = wait_until(await_output, f"the end of {arguments}")
+        output = wait_until(await_output, lambda: f"the end of {arguments}, which last printed {last_line}")
         print(" ", *arguments, "->", output.strip().splitlines()[-1 if arguments[0] == "status" else 0], flush=True)
         return output
 
@@ -77,7 +81,9 @@ class Operator:
             pass
         if "delete its data directory" in output:
             node = self.members.pop(number)
-            equal(self.database().sql(f"SELECT * FROM aerolith.replicas WHERE node = {number} AND role = 'voter'"), [])
+            for group, in self.database().sql(f"SELECT consensus_group FROM aerolith.replicas WHERE node = {number} AND role = 'voter'"):
+                # A vacant group has no rows, and is abandoned if it is down.
+                equal(self.database().sql(f"SELECT * FROM aerolith.group_health WHERE consensus_group = {group} AND state <> 'vacant'"), [])
             node.kill()
             shutil.rmtree(node.data)
 

@@ -95,7 +95,7 @@ void ClusterMembership::run() {
         return replica->status().state == RaftState::kLeader;
     };
     if (std::ranges::none_of(groups_.all(), is_led_here)) return;
-    const Result<MemberPlan> plan = member_plan();
+    Result<MemberPlan> plan = member_plan();
     if (!plan.ok()) return;
     for (const auto& replica : groups_.all()) {
         if (replica->leadership().leader == replica->self())
@@ -103,6 +103,8 @@ void ClusterMembership::run() {
         else if (replica.get() == &replica_ && replica->status().state == RaftState::kLeader)
             promote_one(*replica, *known);
     }
+    const std::lock_guard lock(followed_mutex_);
+    followed_ = std::move(*plan);
 }
 
 /// The first attempts normally fail, because no connection is open yet or the leader is not known.

@@ -230,6 +230,8 @@ class ClusterMembership final : public PeerHandler {
     std::set<RaftNode> ended_;  // under ended_mutex_
     RaftIndex ended_at_ = 0;    // under ended_mutex_
     MemberChanges changes_;
+    mutable std::mutex followed_mutex_;
+    MemberPlan followed_;  // the last plan whose changes have been requested; under followed_mutex_
     mutable std::mutex others_mutex_;
     std::optional<Replication> others_;  // under others_mutex_
     bool is_to_change_ = false;

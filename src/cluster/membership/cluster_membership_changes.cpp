@@ -9,7 +9,7 @@ namespace aerolith {
 
 namespace {
 
-constexpr std::chrono::seconds kHandOver{5};
+constexpr std::chrono::seconds kHandOver{5}, kConfirmRelease{1};
 }  // namespace
 
 Error ClusterMembership::another_change() {
@@ -81,11 +81,32 @@ Status ClusterMembership::take_in(RaftNode node, const std::string& address, boo
 Status ClusterMembership::confirm_release(std::uint64_t group, RaftNode node) const {
     const auto replica = groups_.find(group);
     if (!replica || replica->leadership().leader != replica->self()) return not_leader_error();
-    // With an older plan, this leader could still promote the node.
-    const bool is_planned =
-        !standing(node).decommissioning || TRY(member_plan()).group_members[group].contains(node);
-    const RaftStatus status = replica->status();
-    if (is_planned || status.uncommitted_configuration != 0 || is_voter(status.configuration, node))
+    {
+        // With an older plan, this leader could still start to promote the node.
+        const std::lock_guard lock(followed_mutex_);
+        const auto members = followed_.group_members.find(group);
+        if (!followed_.leaving.contains(node) ||
+            (members != followed_.group_members.end() && members->second.contains(node)))
+            return another_change();
+    }
+    // The replica's thread answers after the changes that older plans have requested.
+    struct Answer {
+        Event given;
+        RaftStatus status;
+    };
+    const auto answer = std::make_shared<Answer>();
+    replica->request(
+        [answer](RaftCore& core) {
+            answer->status = core.status();
+            return RaftUpdate();
+        },
+        [answer](RaftOutcome) { answer->given.set(); });
+    (void)wait(answer->given, Deadline::after(kConfirmRelease * failure_timeout_scale), nullptr);
+    if (!answer->given.is_set() || answer->status.state != RaftState::kLeader)
+        return not_leader_error();
+    const RaftStatus& status = answer->status;
+    if (status.uncommitted_configuration != 0 || status.promoting == node ||
+        is_voter(status.configuration, node))
         return another_change();
     return {};
 }
@@ -105,7 +126,7 @@ Status ClusterMembership::check_released(RaftNode node) {
         ByteWriter request;
         request.put(MemberRequest::kConfirmRelease).put(group.id).put(node);
         TRY(network_.call(group.leader, PeerService::kMembers, request.take(),
-                          Deadline::after(std::chrono::seconds(1) * failure_timeout_scale)));
+                          Deadline::after(kConfirmRelease * failure_timeout_scale)));
     }
     return standing(node).decommissioning ? Status() : Status(another_change());
 }

@@ -72,6 +72,12 @@ Result<ClusterHealth> ClusterMembership::health() const {
         group.planned = spec.members.empty() ? staying : spec.planned_voters();
         // This node has not heard of a new group's first election yet.
         if (group.voters.empty()) group.voters = group.planned;
+        // A follower can learn that a node has left the cluster before it learns that the node has left the group.
+        if (status.leader != configuration_.node && health.nodes.contains(status.leader) &&
+            health.nodes.at(status.leader).is_reachable)
+            for (const RaftNode voter : std::set(group.voters))
+                if (!health.nodes.contains(voter) && TRY(was_removed(voter)))
+                    group.voters.erase(voter);
         group.eligible = nodes_for_policy(spec.policy, in_service, labels);
         if (spec.state == GroupSpec::State::kActive) group.replicas = spec.policy.replicas;
         group.is_vacant = spec.is_vacant;

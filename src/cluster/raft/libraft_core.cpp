@@ -303,6 +303,7 @@ RaftStatus LibraftCore::status() const {
     status.last_index = log_.last_index();
     status.last_term = log_.term_at(status.last_index);
     status.configuration = from_libraft(raft_.configuration);
+    status.promoting = promoting_;
     if (raft_.configuration_uncommitted_index != 0)
         status.uncommitted_configuration = log_.term_at(raft_.configuration_uncommitted_index);
     return status;

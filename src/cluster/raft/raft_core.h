@@ -46,6 +46,8 @@ struct RaftStatus {
     /// The term of the entry with `configuration` while it is not known to be committed; otherwise 0.
     RaftTerm uncommitted_configuration = 0;
     RaftTerm last_term = 0;  ///< of the entry at `last_index`
+    /// The member that this leader will make a voter as soon as it has caught up, or 0.
+    RaftNode promoting = 0;
 };
 
 enum class RaftOutcome : std::uint8_t {

@@ -63,10 +63,25 @@ void OperatorStory::work_for(std::uint64_t millis) {
             note(fmt::format("destroy {}", id));
             if (node(id).up()) node(id).crash();
         }
+        check_no_removed_voter();
         TransactionStory::grow();
         if (world_.quiet) continue;
         continue_archive();
         if (ReplicaNode& some = node(1 + random_.below(count())); some.up()) some.flush();
+    }
+}
+
+void OperatorStory::check_no_removed_voter() {
+    if (members_.size() == last_added_) return;
+    for (const RaftNode id : running()) {
+        if (!member(id).alive()) continue;
+        const Result<ClusterHealth> health = member(id).cluster_manager().membership().health();
+        if (!health.ok()) continue;
+        for (const GroupHealth& group : health->groups)
+            for (const RaftNode voter : group.voters)
+                if (group.leader == id && !group.is_vacant && !members_.contains(voter))
+                    return fail(
+                        fmt::format("the removed node {} votes in group {}", voter, group.id));
     }
 }
 
@@ -102,8 +117,7 @@ void OperatorStory::add_node() {
 }
 
 // The next actions run while the command waits.
-void OperatorStory::decommission() {
-    const RaftNode id = any_member();
+void OperatorStory::decommission(RaftNode id) {
     note(fmt::format("decommission {}", id));
     send([this, id](ClusterManager& cluster, CancelToken& cancel) {
         const Status removed =
@@ -163,12 +177,17 @@ void OperatorStory::act() {
     const RaftNode id = any_member();
     switch (random_.below(14)) {
         case 0:
-        case 1:
             return add_node();
+        case 1:
+            add_node();
+            // The groups are still promoting the node.
+            if (random_.below(2) == 0) return;
+            work_for(100 * random_.below(8));
+            return decommission(members_.contains(last_added_) ? last_added_ : id);
         case 2:
         case 3:
         case 4:
-            return decommission();
+            return decommission(id);
         case 5:
             return stop_if_allowed();
         case 6:

@@ -45,11 +45,12 @@ class OperatorStory final : public CommitGroupsStory {
 
     void act();
     void add_node();
-    void decommission();
+    void decommission(RaftNode id);
     void stop_if_allowed();
     void crash_within_tolerance();
     void start_stopped_nodes();
     void check_available();
+    void check_no_removed_voter();
     /// Returns whether all members have joined or left, and all groups are healthy.
     bool is_settled();
     void finish();
