@@ -1,5 +1,7 @@
 #include "sim/raft/raft_host.h"
 
+#include "cluster/raft/raft_configuration.h"
+
 namespace aerolith::sim {
 
 namespace {
@@ -30,7 +32,7 @@ void RaftHost::start() {
     options.snapshot_timeout = kSnapshotTimeout;
     options.max_inflight_entries = options_.max_inflight_entries;
     applied_ = {};
-    seen_commit_ = 0;
+    seen_ = {};
     snapshot_index_ = 0;
     configurations_.clear();
     if (disk_.durable().snapshot.index > 0) restore(disk_.durable().snapshot);
@@ -215,13 +217,19 @@ void RaftHost::arm(RaftMillis timer) {
 void RaftHost::watch() {
     const RaftStatus status = core_->status();
     if (status.state == RaftState::kLeader) checker_.leads(id_, status.term);
-    if (status.commit < seen_commit_)
+    if (status.commit < seen_.commit)
         checker_.violation(
-            fmt::format("node {}: commit falls from {} to {}", id_, seen_commit_, status.commit));
-    seen_commit_ = status.commit;
+            fmt::format("node {}: commit falls from {} to {}", id_, seen_.commit, status.commit));
     if (!configurations_.empty() && status.configuration != configurations_.rbegin()->second)
         checker_.violation(
             fmt::format("node {} goes by another configuration than its log's", id_));
+    // The removal of a node relies on this.
+    if (seen_.state == RaftState::kLeader && seen_.term == status.term)
+        for (const RaftNode voter : voters_of(status.configuration))
+            if (!is_voter(seen_.configuration, voter) && voter != seen_.promoting)
+                checker_.violation(
+                    fmt::format("node {} promotes {}, which its status did not show", id_, voter));
+    seen_ = status;
 }
 
 }  // namespace aerolith::sim

@@ -35,7 +35,10 @@ class RaftHost {
     void receive(RaftMessage message);
     void propose(std::vector<std::string> commands);
     void add_member(RaftNode id) { take(core_->add_member(id)); }
-    void change_role(RaftNode id, RaftRole role) { take(core_->change_role(id, role)); }
+    void change_role(RaftNode id, RaftRole role) {
+        if (role == RaftRole::kVoter) seen_.promoting = id;
+        take(core_->change_role(id, role));
+    }
     void remove_member(RaftNode id) { take(core_->remove_member(id)); }
     void transfer_leadership(RaftNode to) { take(core_->transfer_leadership(to)); }
 
@@ -78,7 +81,7 @@ class RaftHost {
     std::unique_ptr<RaftCore> core_;
     Applied applied_;
     std::map<RaftIndex, RaftConfiguration> configurations_;  // of the log and the snapshot
-    RaftIndex seen_commit_ = 0;
+    RaftStatus seen_;  // after the previous event
     RaftIndex snapshot_index_ = 0;
     bool busy_with_snapshot_ = false;
     int unsynced_hard_states_ = 0;
