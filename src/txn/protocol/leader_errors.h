@@ -8,8 +8,10 @@ namespace aerolith {
 /// they protected.
 inline Error locks_lost_error() {
     return Error(SqlState::kSerializationFailure,
-                 "could not serialize access due to a change of the cluster's leader")
-        .detail("The new leader did not learn of the transaction's locks in time.")
+                 "could not serialize access due to the loss of the transaction's locks")
+        .detail(
+            "Either this node was unreachable and the leader released them, or a new leader did "
+            "not learn of them in time.")
         .hint("The transaction might succeed if retried.");
 }
 
