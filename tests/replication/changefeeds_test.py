@@ -195,6 +195,9 @@ def test_only_the_tables_of_feeds_and_views_are_recorded(_):
     # The slots of other tables do not spare a new feed the wait for a writer that records nothing.
     writer = node.connect().cursor()
     writer.execute("BEGIN; INSERT INTO other VALUES ('late')")
+    # A view whose tables change does not wait for it.
+    node.sql("CREATE TABLE heir () INHERITS (viewed)", "INSERT INTO heir VALUES (2)")
+    node.wait_for("TABLE counted", 2)
     with ThreadPoolExecutor() as pool:
         rows = pool.submit(node.sql, scan("other"))
         wait_until(lambda: rows.done() or node.value("SELECT count(*) FROM pg_stat_activity WHERE wait_event_type = 'Lock'"))

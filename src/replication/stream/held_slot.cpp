@@ -1,5 +1,6 @@
 #include "replication/stream/held_slot.h"
 
+#include "catalog/inheritance.h"
 #include "executor/rows/change_capture.h"
 #include "replication/stream/head_scan.h"
 #include "replication/stream/slot_rows.h"
@@ -34,8 +35,14 @@ Status HeldSlot::await_unrecorded_writers() {
     TRY(outwait(kUnrecordedChangesLock));
     TRY(transactions.catch_up(session.cancel()));
     const CatalogPtr catalog = TRY(host_.catalog(database));
+    const auto is_named = [&](const RelationPtr& table) {
+        return state_.definition.tables.contains(table->oid);
+    };
+    // ATTACH PARTITION and INHERIT wait for the writers of a table that becomes a descendant later.
     for (const auto& [oid, table] : catalog->relations())
-        if (is_streamed(*table)) TRY(outwait(oid));
+        if (is_streamed(*table) &&
+            (is_named(table) || std::ranges::any_of(all_ancestors(*table, *catalog), is_named)))
+            TRY(outwait(oid));
     return {};
 }
 
