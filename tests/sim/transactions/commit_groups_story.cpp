@@ -180,7 +180,6 @@ bool are_group_guards_needed(std::uint64_t count) {
         {GroupGuard::kRecovery, "recovery", Focus::kFailovers},
         {GroupGuard::kLockCheck, "lock check", Focus::kLostLocks},
         {GroupGuard::kRelockCheck, "relock check", Focus::kLostLocks},
-        {GroupGuard::kLeaseRecall, "lease recall", Focus::kLostLocks},
         {GroupGuard::kKeptVote, "kept vote", Focus::kFailovers},
         {GroupGuard::kOwnerCheck, "owner check", Focus::kMoves},
         {GroupGuard::kDrain, "drain", Focus::kMoves},

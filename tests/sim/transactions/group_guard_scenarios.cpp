@@ -262,6 +262,30 @@ class GuardScripts {
         return trusts_catalog_;
     }
 
+    /// The first lock brings a lease, under which the gateway grants the second one.
+    bool leased_row_is_locked_twice() {
+        const auto lock = [this](Transaction& transaction, std::uint64_t row) {
+            return transaction.lock_row(cluster_.key_in(kGroupA, row), RowLockMode::kUpdate,
+                                        WaitPolicy::kSkipLocked);
+        };
+        const Cluster::Task holder =
+            cluster_.spawn(kGateway, [=, this](Transaction& transaction) -> Status {
+                TRY(transaction.begin_statement());
+                for (const std::uint64_t row : {1, 2}) TRY(lock(transaction, row));
+                for (first_ = 1; first_ == 1 && failure().empty();)
+                    Cluster::pass_simulated_time(std::chrono::milliseconds(5));
+                return {};
+            });
+        cluster_.run_until("the locks", [&] { return first_ == 1; });
+        cluster_.must(kLeaderA, [=, this](Transaction& transaction) -> Status {
+            TRY(transaction.begin_statement());
+            second_ = TRY(lock(transaction, 2)) != LockOutcome::kNotAvailable;
+            return {};
+        });
+        first_ = 0;
+        return cluster_.join(holder) && second_ == 1;
+    }
+
   private:
     using Cluster = ScriptedCluster;
     using Message = Cluster::Message;
@@ -343,6 +367,7 @@ constexpr GuardScenario kGuardScenarios[] = {
     {GroupGuard::kLoggedRefusal, "logged refusal", &GuardScripts::commit_is_partial},
     {GroupGuard::kConfirmedAbort, "confirmed abort", &GuardScripts::error_precedes_abort},
     {GroupGuard::kLoggedRevocation, "logged revocation", &GuardScripts::revoked_lock_returns},
+    {GroupGuard::kLeaseRecall, "lease recall", &GuardScripts::leased_row_is_locked_twice},
     {GroupGuard::kLeaseCheck, "lease check", &GuardScripts::deposed_leader_reads},
     {GroupGuard::kTableLockFence, "table lock fence", &GuardScripts::locked_table_changes},
     {GroupGuard::kPointReadWait, "point read wait", &GuardScripts::point_read_is_stale},
