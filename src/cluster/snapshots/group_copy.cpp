@@ -195,6 +195,7 @@ Result<bool> GroupCopy::change_witness_role() {
     if (!spec || is_deleted_) return false;
     witness_ = spec->witness;
     const RaftNode self = replica_->self();
+    is_planned_ = spec->members.empty() || spec->members.contains(self);
     if (replica_->is_suspended()) {
         if (witness_ != self || std::exchange(has_tried_witness_, true)) return false;
         TRY(erase());
@@ -208,19 +209,18 @@ Result<bool> GroupCopy::change_witness_role() {
     }
     has_tried_witness_ = false;
     // A suspended replica does not campaign, so the witness waits for a leader. A former witness stays until it is needed.
-    if (!replica_->is_witness() || replica_->leadership().leader == 0 ||
-        !(spec->members.empty() || spec->members.contains(self)))
-        return false;
+    if (!replica_->is_witness() || replica_->leadership().leader == 0 || !is_planned_) return false;
     (void)replica_->suspend_unless_past(UINT64_MAX);
     TRY(erase());
     return true;
 }
 
-// A dormant replica that receives entries is being promoted.
+// A dormant replica that applies entries is being promoted. So is a planned member, which can wait for its first entry
+// for longer than it took to copy the rows.
 void GroupCopy::watch_membership() {
     const std::int64_t now = host_.clock.monotonic_nanos();
     const RaftIndex applied = replica_->applied_index();
-    const bool has_left = idle_index_ == applied && replica_->is_dormant();
+    const bool has_left = !is_planned_ && idle_index_ == applied && replica_->is_dormant();
     if (!replica_->has_rows() || (!has_left && witness_ != replica_->self())) {
         idle_since_ = now;
         idle_index_ = applied;

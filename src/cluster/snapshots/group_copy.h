@@ -92,6 +92,7 @@ class GroupCopy {
     std::int64_t check_role_at_ = 0;
     bool has_tried_witness_ = false;  // if resuming fails, the replica needs a snapshot
     RaftNode witness_ = 0;            // the planned one
+    bool is_planned_ = false;         // whether the directory makes this node a member
     RaftIndex idle_index_ = 0;
     std::int64_t idle_since_ = 0;
     std::vector<RaftNode> successors_;  // voters that have yet to confirm their copy
