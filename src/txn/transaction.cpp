@@ -11,6 +11,7 @@
 #include "txn/commit/read_spans.h"
 #include "txn/gateway/group_locks.h"
 #include "txn/locks/lock_manager.h"
+#include "txn/node/commit_groups.h"
 #include "txn/rows/locked_row_cache.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/merged_cursor.h"
@@ -94,6 +95,10 @@ Result<Timestamp> Transaction::newest_snapshot(bool recent) {
 Status Transaction::take_snapshot(bool recent, std::optional<Timestamp> newest) {
     const bool serializable = options_.isolation == IsolationLevel::kSerializable;
     if (serializable) newest.reset();
+    if (CommitGroups* groups = manager_.rows().groups(); groups && recent && !serializable) {
+        TRY(newest_snapshot(recent));  // waits if the node knows no leader
+        newest = groups->rows().follower_snapshot(session_.cancel_);
+    }
     for (;; newest.reset()) {
         snapshot_.timestamp = newest ? *newest : TRY(newest_snapshot(recent));
         if (publish_oldest_snapshot()) break;

@@ -12,6 +12,7 @@
 #include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
 #include "txn/gateway/commit_coordinator.h"
+#include "txn/node/commit_groups.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
 #include "txn/writes/write_set.h"
@@ -39,6 +40,8 @@ Status Transaction::commit(const CommitOptions& options) {
     }
     const bool to_say = write_set_ || !dropped_indexes_.empty() || !options.notifications.empty();
     Status result = to_say ? propose_writes(options) : commit_reads();
+    if (CommitGroups* groups = manager_.rows().groups(); groups && to_say)
+        groups->rows().require_visible();
     finish();
     return result;
 }

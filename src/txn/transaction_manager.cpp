@@ -12,6 +12,7 @@
 #include "txn/commit/read_spans.h"
 #include "txn/gateway/catalog_lease.h"
 #include "txn/locks/lock_manager.h"
+#include "txn/node/commit_groups.h"
 #include "txn/writes/write_set.h"
 
 namespace aerolith {
@@ -93,6 +94,7 @@ Status TransactionManager::catch_up(CancelToken& cancel) {
     // The time of the request counts, because the reply may be delayed. No other node's clock is involved.
     const std::int64_t began = clock_.monotonic_nanos();
     TRY(commits_.snapshot(cancel));
+    if (CommitGroups* groups = rows().groups()) groups->rows().require_visible();
     std::int64_t known = caught_up_at_.load();
     while (known < began && !caught_up_at_.compare_exchange_weak(known, began)) {
     }

@@ -10,6 +10,7 @@
 #include "session/run/queries.h"
 #include "session/subscriptions/replay_state.h"
 #include "txn/commit/xid_registry.h"
+#include "txn/node/commit_groups.h"
 #include "txn/node/find_xid_source.h"
 #include "types/datetime/epoch.h"
 
@@ -165,9 +166,9 @@ Status SessionTransaction::commit_written() noexcept {
     CommitOptions options;
     options.synchronous = backend_.settings().hot().synchronous_commit;
     options.notifications = backend_.notifications().begin_commit();
-    const Waiting waiting(transaction_->has_writes() ? WaitEvent::kCommit : WaitEvent::kNone);
-    options.lends_thread = transaction_->has_writes() &&
-                           backend_.process().executor.has_one_client() &&
+    const bool has_writes = transaction_->has_writes();
+    const Waiting waiting(has_writes ? WaitEvent::kCommit : WaitEvent::kNone);
+    options.lends_thread = has_writes && backend_.process().executor.has_one_client() &&
                            is_enabled(FastPath::kInlineCommit);
     Status committed = options.lends_thread ? commit_away(*transaction_, options, backend_)
                                             : transaction_->commit(options);
@@ -175,6 +176,10 @@ Status SessionTransaction::commit_written() noexcept {
         last_log_index_ = transaction_->log_index();
     std::vector<SequenceId> forgotten = forgotten_sequences_;
     finish(committed.ok());
+    // The session's next reads then need no leader.
+    if (committed.ok() && has_writes && backend_.settings().hot().reads_from_follower)
+        if (CommitGroups* groups = backend_.storage().transactions().rows().groups())
+            (void)groups->rows().follower_snapshot(backend_.cancel_token());
     if (committed.ok()) {
         for (const SequenceId& id : forgotten) backend_.storage().sequences().discard(id).ok();
     }

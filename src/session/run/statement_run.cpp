@@ -15,6 +15,7 @@
 #include "session/run/prepare.h"
 #include "session/run/provisional_run.h"
 #include "session/system_time.h"
+#include "txn/node/commit_groups.h"
 #include "txn/node/disk_space_guard.h"
 #include "types/type_info.h"
 
@@ -155,9 +156,8 @@ Status StatementRun::hold_tables() {
 
 StatementRun::SnapshotSource StatementRun::choose_snapshot_source() {
     const PhysicalPlan& plan = *prepared_->plan;
-    if (start_ == Start::kLater || !backend_->transaction().is_distributed() ||
-        prepared_->as_of || !prepared_->routines.empty() || plan.snapshot_use.is_unknown ||
-        plan.constant_error)
+    if (start_ == Start::kLater || !backend_->transaction().is_distributed() || prepared_->as_of ||
+        !prepared_->routines.empty() || plan.snapshot_use.is_unknown || plan.constant_error)
         return SnapshotSource::kOracle;
     if (plan.snapshot_use.scans == 0) return SnapshotSource::kNone;
     point_ = as_point_statement(plan);
@@ -192,6 +192,9 @@ Result<Snapshot> StatementRun::take_snapshot() {
             backend_->settings().integer("aerolith.max_follower_staleness"));
         if (limit.count() < 0) return transaction.begin_recent_statement();
         TRY(transactions.catch_up_within(limit, backend_->cancel_token()));
+        if (CommitGroups* groups = transactions.rows().groups())
+            return transaction.begin_statement(
+                groups->rows().follower_snapshot(backend_->cancel_token()));
     }
     return transaction.begin_statement(transactions.visible());
 }

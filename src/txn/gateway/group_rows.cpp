@@ -94,6 +94,28 @@ Timestamp GroupRows::resolved() {
     return lowest;
 }
 
+void GroupRows::require_visible() {
+    const std::uint64_t visible = system_.visible().value;
+    std::uint64_t known = required_.load();
+    while (known < visible && !required_.compare_exchange_weak(known, visible)) {
+    }
+}
+
+// visible() runs ahead of the resolved timestamps, so that only the leaders could answer at it.
+Timestamp GroupRows::follower_snapshot(CancelToken& cancel) {
+    const Timestamp lowest = std::max(Timestamp{required_.load()}, find_(kSystemGroup)->visible());
+    Timestamp snapshot = system_.visible();
+    for (const GroupId group : layout_.groups()) {
+        const std::shared_ptr<RaftReplica> replica = find_(group);
+        if (!replica || !replica->has_rows() || !is_member(group) ||
+            replica->leadership().leader == 0)
+            continue;
+        if (applied_through(group).timestamp < lowest) catch_up(group, lowest, cancel);
+        snapshot = std::min(snapshot, applied_through(group).timestamp);
+    }
+    return std::max(snapshot, lowest);
+}
+
 Status GroupRows::note_answer(GroupId group, const RowReadRequest& read,
                               const ReadGroupRows::Answer& answer, CancelToken& cancel) {
     if (answer.is_outdated) return read_restart();

@@ -72,6 +72,14 @@ class GroupRows {
     /// Returns a timestamp at or below which no group has, or will have, a pending commit.
     Timestamp resolved();
 
+    // --- Follower reads
+    /// Makes later results of follower_snapshot() include all commits that are visible now.
+    void require_visible();
+    /// Returns the newest snapshot at which the local replicas can answer. It includes what require_visible() has required,
+    /// and the catalog's last change; this calls the leaders of the groups whose replicas lack those. Groups without a
+    /// leader are ignored.
+    Timestamp follower_snapshot(CancelToken& cancel);
+
   private:
     struct Progress {
         ResolvedTimestamp newest;
@@ -122,6 +130,7 @@ class GroupRows {
     LeaderClient& system_;
     MemberReads* const
         byzantine_;  // replaces the leaders in byzantine mode, and is otherwise nullptr
+    std::atomic<std::uint64_t> required_{0};  // a timestamp; see require_visible()
     std::atomic<std::uint64_t> last_ticket_{0};
     std::mutex mutex_;
     std::map<GroupId, Progress> progress_;
