@@ -90,6 +90,9 @@ for node in 2 3; do check "the data at $node" 1000 "$(await_output 1000 ask $nod
 check "write" "" "$(ask 3 'INSERT INTO t VALUES (1001)')"
 # shellcheck disable=SC2046
 refuses "a second time" "already belongs to a cluster node" $(join 2)
+# A node joins the commit group after the system group.
+readonly tolerance="SELECT min(fault_tolerance) FROM aerolith.group_health"
+check "all groups have three voters" 1 "$(await_output 1 ask 2 "$tolerance")"
 says "status" "the cluster stays available if no more than 1 of them is lost" status --host "$directory" --port $((port + 2))
 says "status" "queried node, region=eu" status --host "$directory" --port $((port + 1))
 check "labels" "region=eu region=us,zone=2 region=us,zone=3" \
