@@ -4,6 +4,7 @@ provisional-snapshots.md in docs/internals.
 They kill no node, and share the cluster of commit_groups_test.py.
 """
 import itertools
+import threading
 
 import psycopg2
 
@@ -124,6 +125,31 @@ def test_an_outdated_snapshot_restarts_the_statement(cluster):
     session.await_lease("SELECT FROM stock WHERE id = 1")
     equal(len(session.run("SELECT a.id, b.id FROM stock a, stock b, stock c WHERE a.n + b.n = c.n AND c.id < 3")), 2 * 99 * 99)
     cluster.sql("DROP TABLE stock")
+
+
+def test_a_restart_keeps_no_result_of_the_first_run(cluster):
+    cluster.sql("CREATE TABLE twin (id int PRIMARY KEY, n int)", "INSERT INTO twin VALUES (1, 0), (2, 0)")
+    session, is_done = Session(cluster), threading.Event()
+    writer = session.other.connect().cursor()
+
+    def write():
+        while not is_done.is_set():
+            writer.execute("UPDATE twin SET n = n + 1")
+
+    first, second = "(SELECT n FROM twin WHERE id < 2)", "(SELECT n FROM twin WHERE id > 1)"
+    thread = threading.Thread(target=write, daemon=True)
+    thread.start()
+    try:
+        for run in range(100):
+            for query in [f"SELECT {first} = {second}", f"SELECT n IN {first} FROM twin WHERE id > 1",
+                          f"WITH a AS MATERIALIZED {first} SELECT a.n = b.n FROM a, {second} b",
+                          f"SELECT count(*) = 1 FROM {first} a JOIN {second} b USING (n)"]:
+                # Each text has its own backoff.
+                equal((query, session.run(f"{query} LIMIT {run + 1}")), (query, [(True,)]))
+    finally:
+        is_done.set()
+        thread.join()
+    cluster.sql("DROP TABLE twin")
 
 
 def test_constraints_see_acknowledged_writes(cluster):

@@ -57,9 +57,12 @@ Result<bool> run_provisionally(PlanInstance& instance, PushTarget& target) {
     statement.queued_keys.clear();
     statement.trigger_state.reset();
     statement.rows_affected = 0;
-    context.worker.filters.clear();
-    context.worker.batcher = {};
-    if (context.worker.statistics) context.worker.statistics->clear();
+    // Nothing that the operators have computed at the old snapshot may remain, such as the results of init plans.
+    WorkerState fresh;
+    fresh.correlations.resize(context.worker.correlations.size());
+    fresh.statistics = context.worker.statistics;
+    if (fresh.statistics) fresh.statistics->clear();
+    context.worker = std::move(fresh);
     return false;
 }
 
