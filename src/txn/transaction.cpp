@@ -268,8 +268,8 @@ void Transaction::missed_segments(const SegmentRequest& request, const KeySpan& 
     if (!has_written_in(span)) manager_.rows_.missed_segments(request, span, rows);
 }
 
-Result<std::vector<KeySpan>> Transaction::divide(const KeySpan& span, std::size_t parts) {
-    return manager_.rows_.divide(span, parts, session_.cancel_);
+Result<std::vector<KeySpan>> Transaction::divide(const KeySpan& span, std::size_t parts, Timestamp at) {
+    return manager_.rows_.divide(span, parts, session_.cancel_, at);
 }
 
 void Transaction::begin_guarded_reads() {

@@ -195,8 +195,9 @@ class Transaction {
                              const KeySpan& span);
     /// Reports that `rows` rows of `span` were scanned without columnar segments, so that segments may be built for it.
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
-    /// Splits `span` into consecutive ranges, in key order, with about the same size of committed rows each.
-    Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts);
+    /// Splits `span` into consecutive ranges, in key order, with about the same size of committed rows each. For
+    /// `at`, see CommittedRows::divide().
+    Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts, Timestamp at = {});
     /// Returns the newest version of `key`, committed or written by this transaction, and copies its row to `out`. For
     /// a deletion, `out` receives the key to which the row moved, if any.
     Result<LatestVersion> latest(std::string_view key, RowBuffer& out);

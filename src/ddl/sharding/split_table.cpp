@@ -156,13 +156,14 @@ static Result<std::vector<std::string>> boundaries_for_count(const KeySpan& span
     };
     for (std::size_t total = pieces.size(); total < count; ++total)
         ++std::ranges::max_element(pieces, {}, part_size)->parts;
+    Transaction& transaction = context.transaction();
+    const Timestamp now = TRY(transaction.current_timestamp());
     std::vector<std::string> boundaries;
     for (const Piece& piece : pieces) {
         boundaries.push_back(piece.keys.start);
         if (piece.parts == 1) continue;
         // A shard that is moving lies in several groups, and can yield more spans than were requested.
-        const std::vector<KeySpan> spans =
-            TRY(context.transaction().divide(piece.keys, piece.parts));
+        const std::vector<KeySpan> spans = TRY(transaction.divide(piece.keys, piece.parts, now));
         const std::size_t parts = std::min(piece.parts, spans.size());
         for (std::size_t i = 1; i < parts; ++i)
             boundaries.push_back(spans[i * spans.size() / parts].start);

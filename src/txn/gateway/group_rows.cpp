@@ -351,7 +351,11 @@ Result<RowReadResponse> GroupRows::estimate(RowReadRequest request, CancelToken&
 }
 
 Result<RowReadResponse> GroupRows::read(const RowReadRequest& request, CancelToken& cancel) {
-    if (request.kind == RowReadKind::kDivide || request.kind == RowReadKind::kSize) {
+    // Each replica has its own estimates, so a quorum cannot confirm them.
+    if ((request.kind == RowReadKind::kDivide || request.kind == RowReadKind::kSize) &&
+        (request.at == Timestamp() || byzantine_)) {
+        if (request.at != Timestamp())
+            catch_up(routes_.group_of(request.span.start), request.at, cancel);
         Result<RowReadResponse> answer = estimate(request, cancel);
         return answer.ok() ? std::move(*answer) : RowReadResponse();
     }

@@ -30,7 +30,7 @@ class GroupRows {
 
     /// Answers a request for one key, or of the kinds kScan, kUntouched, kDivide and kSize. A scan with
     /// RowReadResponse::more continues after its last row. The estimates kDivide and kSize come from the
-    /// owner of the first key. REQUIRES: the span has no system keys.
+    /// owner of the first key, and wait for no commit if their timestamp is 0. REQUIRES: the span has no system keys.
     Result<RowReadResponse> read(const RowReadRequest& request, CancelToken& cancel);
     /// Answers kDivide or kSize. Unlike read(), fails with 57P03 if the owner does not answer at once.
     Result<RowReadResponse> estimate(RowReadRequest request, CancelToken& cancel);

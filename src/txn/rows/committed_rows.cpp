@@ -162,11 +162,11 @@ Result<bool> CommittedRows::untouched(const KeySpan& span, CancelToken& cancel) 
 }
 
 Result<std::vector<KeySpan>> CommittedRows::divide(const KeySpan& span, std::size_t parts,
-                                                   CancelToken& cancel) {
+                                                   CancelToken& cancel, Timestamp at) {
     if (all_here()) return store_.divide(span, parts);
     std::vector<DividedRange> ranges;
     for (KeySpan rest = span; rest.start < rest.end; rest.start = ranges.back().span.end) {
-        RowReadRequest question{RowReadKind::kDivide, kNewest, {}, first_piece(rest)};
+        RowReadRequest question{RowReadKind::kDivide, at, {}, first_piece(rest)};
         question.count = static_cast<std::uint32_t>(parts);
         RowReadResponse answer = parts > 1 ? TRY(ask(question, cancel)) : RowReadResponse();
         DividedRange range{question.span, answer.size, {question.span.start}};
@@ -255,7 +255,7 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     std::uint64_t bytes = 0;
     for (KeySpan rest = span; rest.start < rest.end;) {
         const KeySpan piece = first_piece(rest);
-        const RowReadRequest question{RowReadKind::kSize, kNewest, {}, piece};
+        const RowReadRequest question{RowReadKind::kSize, {}, {}, piece};
         const Result<RowReadResponse> answer = ask(question, statement_cancel_token());
         if (answer.ok()) bytes += answer->size;
         rest.start = piece.end;

@@ -75,9 +75,10 @@ class CommittedRows {
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, ReadTime time);
     void missed_segments(const SegmentRequest& request, const KeySpan& span, std::size_t rows);
     /// Like MvccStore::divide, but also splits wherever the set of nodes that store the rows changes. Sends no
-    /// message if `parts` is 1.
-    Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts,
-                                        CancelToken& cancel);
+    /// message if `parts` is 1. With `at`, it waits for the commits up to that timestamp, and fails if a group is
+    /// unavailable. Otherwise a replica that lags can answer, and unreachable rows are not divided.
+    Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts, CancelToken& cancel,
+                                        Timestamp at = {});
     /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.
     std::uint64_t approximate_bytes(const KeySpan& span);
     /// Returns nullptr on a standalone node.
