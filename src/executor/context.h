@@ -20,6 +20,8 @@
 
 namespace aerolith {
 
+struct Expr;
+
 /// Supplies the rows of a COPY FROM stream, in the column order of the plan's source.
 class RowSource {
   public:
@@ -84,6 +86,7 @@ struct ParallelScope {
     PartitionSource* partitions = nullptr;  // set if `source` is a partitioned join
     /// The sources of the right sides of colocated joins. They read the same hash slots as `source`.
     std::vector<const PhysicalNode*> colocated;
+    std::map<const Expr*, Value> constants;  ///< see planner/physical/runtime_constants.h
 
     bool is_divided(const PhysicalNode& node) const {
         return source == &node || std::ranges::count(colocated, &node) > 0;

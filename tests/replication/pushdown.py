@@ -17,13 +17,17 @@ SCHEMA = [
     """CREATE FUNCTION total(low int) RETURNS bigint LANGUAGE plpgsql AS 'DECLARE unused record; n bigint;
        BEGIN SELECT sum(id) INTO n FROM sale WHERE price > low; RETURN n; END'""",
     "CREATE ROLE cashier; GRANT ALL ON sale, shop TO cashier; ALTER TABLE sale ENABLE ROW LEVEL SECURITY",
-    "CREATE POLICY own ON sale USING (shop <> 2)",
+    """CREATE FUNCTION closed_shop() RETURNS int STABLE LANGUAGE plpgsql
+       AS 'BEGIN RETURN coalesce(current_setting(''app.closed'', true), ''5'')::int; END'""",
+    """CREATE POLICY own ON sale USING (shop <> length(current_user) - 5 AND shop <> closed_shop()
+       AND shop::text IS DISTINCT FROM current_setting('app.closed', true))""",
     "ANALYZE",
 ]
 STATEMENTS = [
     "SELECT count(*), sum(price), max(length(note)) FROM sale",
     "SELECT name, avg(price) FROM sale JOIN shop ON shop.id = shop GROUP BY 1",
     "SELECT id, md5(note) FROM sale WHERE price = 999",
+    "SELECT count(*) FROM sale WHERE price > (SELECT 100 * max(id) FROM shop)",
     "SELECT id FROM sale ORDER BY price * shop DESC, id LIMIT 5",
     "SELECT id FROM sale WHERE price = 999 AND shop = 4 ORDER BY id LIMIT 2",
     "UPDATE sale SET price = -price WHERE price = 999 RETURNING id, md5(note)",
@@ -73,6 +77,20 @@ def test_only_needed_rows_raise_errors(cluster, member, outsider):
     query = "SELECT id FROM sale WHERE price * id = 100 OR price * id = 15999 * 999 AND (note || '&&')::tsquery IS NULL"
     equal(sales.sql(query + " LIMIT 1"), [(10,)])
     sales.fails("42601", query)
+
+
+def test_a_cached_plan_follows_its_runtime_constants(cluster, member, outsider):
+    cursor = outsider.database("sales").connect().cursor()
+    cursor.execute("PREPARE shops AS SELECT array_agg(shop) FROM (SELECT shop FROM sale GROUP BY 1 ORDER BY 1) s")
+    for closed in 0, 6:
+        session = f"SET LOCAL ROLE cashier; SET LOCAL app.closed = {closed}"
+        equal(in_transaction(cursor, session, "EXECUTE shops")[-1], [(sorted(set(range(7)) - {2, closed}),)])
+        plan = str(in_transaction(cursor, session, "EXPLAIN ANALYZE EXECUTE shops")[-1])
+        assert re.search(r"Node \d: parts=[1-9]", plan), plan
+    sales = outsider.database("sales")
+    query = "SELECT count(*) FROM sale WHERE CASE WHEN price < {} THEN shop = current_setting('app.unset')::int END"
+    equal(sales.value(query.format(0)), 0)
+    sales.fails("42704", query.format(1))
 
 
 def test_a_cached_plan_follows_the_format_settings(cluster, member, outsider):

@@ -42,7 +42,7 @@ EncodedFragment encode_fragment(FragmentParts parts, ExecContext& context) {
     request.database = session.locks().database;
     request.process_id = session.process_id();
     std::set<std::uint32_t> used;
-    request.plan = encode_plan(fragment, &used);
+    request.plan = encode_plan(fragment, parts.constants, &used);
     // The other variables of a routine can be large, or have types that only its session knows.
     std::vector<Value> parameters(used.empty() ? 0 : *used.rbegin() + 1, Value::int4(0));
     for (const std::uint32_t index : used) parameters[index] = context.parameter(index);

@@ -7,6 +7,7 @@
 #include "executor/distributed/messages.h"
 #include "executor/operators/operator.h"
 #include "executor/spill/row_spool.h"
+#include "planner/physical/runtime_constants.h"
 #include "runtime/fiber_mutex.h"
 #include "storage/encoding/key_value.h"
 #include "txn/node/cluster_node.h"
@@ -25,6 +26,7 @@ std::uint64_t new_fragment_number();
 struct FragmentParts {
     std::uint64_t number = 0;
     const PhysicalNode& plan;
+    const RuntimeConstants& constants;
     std::string view;                  ///< see OpenFragment
     std::uint64_t bound = 0;           ///< see OpenFragment::row_bound
     std::vector<std::string> shipped;  ///< build-side rows of each hash join

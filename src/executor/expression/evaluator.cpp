@@ -222,6 +222,9 @@ EvaluatorPtr make_node(const Expr& expr, ExecContext& context) {
 
 EvaluatorPtr make_evaluator(const Expr& expr, ExecContext& context) {
     using enum ExprKind;
+    if (const ParallelScope* scope = context.worker.scope;
+        scope && scope->constants.contains(&expr))
+        return make_constant_node(*make_constant(scope->constants.at(&expr)));
     // The other expensive nodes detect constant arguments themselves.
     constexpr ExprKind kRowByRow[] = {kInOut,  kTypmod, kCase,  kCoalesce, kMinMax,
                                       kNullIf, kRow,    kField, kSubscript};

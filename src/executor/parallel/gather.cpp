@@ -5,12 +5,6 @@
 namespace aerolith {
 namespace {
 
-/// Returns whether the error is a conflict or a cancellation, which no row has caused.
-bool ends_statement(const Error& error) {
-    const std::string_view code = sqlstate_code(error.state());
-    return code.starts_with("40") || code.starts_with("57");
-}
-
 class GatherOperator final : public Operator {
   public:
     GatherOperator(const PhysicalGather& node, ExecContext& context)

@@ -3,6 +3,7 @@
 #include "common/metered.h"
 #include "executor/distributed/fragment_service.h"
 #include "executor/distributed/rows_codec.h"
+#include "executor/expression/evaluator.h"
 #include "executor/joins/hash_join.h"
 #include "executor/parallel/fragment_reads.h"
 #include "executor/parallel/morsels.h"
@@ -42,6 +43,11 @@ std::string shipped_rows(const RowStore& rows) {
 }
 
 }  // namespace
+
+bool ends_statement(const Error& error) {
+    const std::string_view code = sqlstate_code(error.state());
+    return code.starts_with("40") || code.starts_with("57");
+}
 
 ParallelPipeline::ParallelPipeline(const ParallelSpec& divided, ExecContext& context)
     : divided_(divided), context_(context) {
@@ -145,7 +151,21 @@ Status ParallelPipeline::divide_scans(std::size_t wanted) {
     return {};
 }
 
+// A serial run raises the error of a constant only if a row needs it, and sees the settings that each row changes.
+Result<bool> ParallelPipeline::evaluate_constants() {
+    for (const Expr* expr : find_runtime_constants(divided_.fragment)) {
+        if (context_.statement.in_turn) return false;
+        Result<Value> value = evaluate_scalar(*expr, context_);
+        if (!value.ok() && ends_statement(value.error())) return value.take_error();
+        if (!value.ok()) return false;
+        value->set_type(expr->type);
+        scope_.constants.emplace(expr, std::move(*value));
+    }
+    return true;
+}
+
 Result<bool> ParallelPipeline::build_joins() {
+    if (!TRY(evaluate_constants())) return false;
     for (const PhysicalHashJoin* join : broadcast_) {
         builds_.push_back(TRY(build_hash_join(*join, context_)));
         if (builds_.back()->resident() < Partitions::kCount) return false;
@@ -171,8 +191,9 @@ Status ParallelPipeline::create_remote_fragments(const std::vector<RaftNode>& no
     for (const std::unique_ptr<HashJoinBuild>& build : builds_)
         shipped.push_back(shipped_rows(build->table().rows()));
     order_ = encode_fragment(
-        {divided_.number, divided_.fragment, std::move(*view), divided_.bound, std::move(shipped),
-         sides_ ? sides_->places() : std::vector<ExchangeSide>(), divided_.filtering},
+        {divided_.number, divided_.fragment, scope_.constants, std::move(*view), divided_.bound,
+         std::move(shipped), sides_ ? sides_->places() : std::vector<ExchangeSide>(),
+         divided_.filtering},
         context_);
     constexpr std::size_t kMaxRepeatedBytes = 64u << 10;
     const bool is_short = is_pushed_down_ && !context_.session.trace &&

@@ -27,6 +27,9 @@ struct ParallelSpec {
 
 class PartitionedSides;
 
+/// Returns whether the error is a conflict or a cancellation, which no row has caused.
+bool ends_statement(const Error& error);
+
 /// Runs a subtree of a plan in parallel, on the pool's threads and on other nodes, while the statement's fiber waits. A
 /// work unit (`part`) is a key range of a scan, or a partition of a join whose inputs were partitioned beforehand in
 /// the same way. The hash tables of other joins in the subtree are built first by the statement's fiber, shared by the
@@ -95,7 +98,10 @@ class ParallelPipeline {
     Result<bool> push_down();
     /// Splits the scan into about `wanted` key ranges, which end wherever the nodes that store the rows change.
     Status divide_scans(std::size_t wanted);
-    /// Builds the hash tables and partitions the sides of a join. Returns false if a table does not fit in memory.
+    /// Fills ParallelScope::constants. Returns false if the plan must run serially.
+    Result<bool> evaluate_constants();
+    /// Evaluates the runtime constants, builds the hash tables and partitions the sides of a join. Returns false if the
+    /// plan must run serially, as when a table does not fit in memory.
     Result<bool> build_joins();
     /// Creates none if the other nodes cannot run the plan for this transaction.
     Status create_remote_fragments(const std::vector<RaftNode>& nodes);

@@ -19,6 +19,7 @@ class PlanWriter : public BasicFieldWriter<PlanWriter> {
     }
 
     std::set<std::uint32_t> parameters;  ///< the indexes of those that the written expressions use
+    const RuntimeConstants* constants = nullptr;  ///< written as their values
 
   private:
     friend BasicFieldWriter;

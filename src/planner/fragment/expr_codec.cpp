@@ -93,6 +93,8 @@ const SerializableKind* serializable_kind(ExprKind kind) {
 }
 
 void PlanWriter::write(const ExprPtr& expr) {
+    if (constants && constants->contains(expr.get()))
+        return write(make_constant(constants->at(expr.get())));
     if (expr->kind == ExprKind::kParameter) parameters.insert(expr->get<ParameterRef>().index);
     (*this)(expr->kind, expr->type, expr->location, expr->children);
     serialize_payload(*this, *expr);

@@ -5,7 +5,7 @@
 #include <string>
 #include <string_view>
 
-#include "planner/physical/plan.h"
+#include "planner/physical/runtime_constants.h"
 
 namespace aerolith {
 
@@ -26,8 +26,9 @@ std::uint64_t relation_digest(const RelationDescriptor& relation);
 /// are sent as rows.
 bool can_encode_plan(const PhysicalNode& root);
 /// Serializes a plan fragment for execution on another node. Stores the indexes of the parameters that it uses in
-/// `parameters`, if given. REQUIRES: can_encode_plan(root).
-std::string encode_plan(const PhysicalNode& root, std::set<std::uint32_t>* parameters = nullptr);
+/// `parameters`, if given. REQUIRES: can_encode_plan(root), and `constants` has all of its runtime constants.
+std::string encode_plan(const PhysicalNode& root, const RuntimeConstants& constants = {},
+                        std::set<std::uint32_t>* parameters = nullptr);
 /// Deserializes and validates a fragment. Safe on arbitrary input: a returned plan can be executed. Fails with 08P01
 /// for malformed bytes, 0A000 for another format version, or the error of `relations`.
 Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& relations);

@@ -290,8 +290,10 @@ ShippedSize shipped_size(const PhysicalNode& root) {
     return {size.rows + more.rows, size.bytes + more.bytes};
 }
 
-std::string encode_plan(const PhysicalNode& root, std::set<std::uint32_t>* parameters) {
+std::string encode_plan(const PhysicalNode& root, const RuntimeConstants& constants,
+                        std::set<std::uint32_t>* parameters) {
     PlanWriter writer;
+    writer.constants = &constants;
     writer(kPlanVersion);
     writer.write_node(root);
     if (parameters) *parameters = std::move(writer.parameters);
@@ -307,7 +309,8 @@ Result<PhysicalPtr> decode_plan(std::string_view bytes, const FindRelation& rela
                      "plan from another node has an unsupported format version");
     PhysicalPtr root;
     reader(root);
-    if (!reader.failed() && !can_encode_plan(*root)) reader.fail();
+    if (!reader.failed() && (!can_encode_plan(*root) || !find_runtime_constants(*root).empty()))
+        reader.fail();
     TRY(reader.finish());
     return root;
 }
@@ -328,6 +331,11 @@ bool can_encode_all(const std::vector<ExprPtr>& exprs) {
     return std::ranges::all_of(exprs, [](const ExprPtr& expr) { return can_encode_plan(*expr); });
 }
 
+bool can_encode_conditions(const std::vector<ExprPtr>& conditions) {
+    return all_but_runtime_constants(
+        conditions, [](const Expr& node) { return serializable_kind(node.kind) != nullptr; });
+}
+
 /// No expression may get the reference to a large value, which a scan returns in an unread slot.
 bool can_encode_scan(const PhysicalScan& scan) {
     bool reads_reference = std::ranges::any_of(
@@ -337,7 +345,7 @@ bool can_encode_scan(const PhysicalScan& scan) {
             reads_reference |=
                 node.kind == ExprKind::kSlot && std::ranges::count(scan.unread, node.column()) > 0;
         });
-    return !scan.search && !reads_reference && can_encode_all(scan.filter);
+    return !scan.search && !reads_reference && can_encode_conditions(scan.filter);
 }
 
 bool returns_references(const PhysicalPtr& node) {
@@ -360,7 +368,7 @@ bool can_encode_plan(const PhysicalNode& node) {
                    can_encode_plan(node.child());
         }
         case PlanKind::kFilter:
-            return can_encode_all(static_cast<const PhysicalFilter&>(node).conditions) &&
+            return can_encode_conditions(static_cast<const PhysicalFilter&>(node).conditions) &&
                    can_encode_plan(node.child());
         case PlanKind::kAggregate: {
             const auto& aggregate = static_cast<const PhysicalAggregate&>(node);

@@ -17,7 +17,7 @@ SlotNames PhysicalFilter::describe(Explainer& explainer, ExplainedNode& out) con
 }
 
 const PhysicalNode* PhysicalFilter::pipeline_source() const {
-    return all_parallel_safe(conditions) ? child().pipeline_source() : nullptr;
+    return can_filter_in_parallel(conditions) ? child().pipeline_source() : nullptr;
 }
 
 std::optional<ScanSlot> PhysicalFilter::filterable_source(std::uint32_t slot) const {

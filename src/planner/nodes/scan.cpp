@@ -93,8 +93,8 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
 
 const PhysicalNode* PhysicalScan::pipeline_source() const {
     const bool can_divide = !(search && search->ranked) && !unique_lookup && !reverse &&
-                            !range.skips_first && !distance && is_uncorrelated(gate) &&
-                            is_uncorrelated(range.shape) && all_parallel_safe(filter) &&
+                            !range.skips_first && !distance && can_filter_in_parallel({&gate, 1}) &&
+                            is_uncorrelated(range.shape) && can_filter_in_parallel(filter) &&
                             std::ranges::all_of(range.equal, is_uncorrelated) &&
                             is_uncorrelated(range.low) && is_uncorrelated(range.high) &&
                             std::ranges::all_of(range.low_rest, is_uncorrelated) &&

@@ -2,6 +2,7 @@
 
 #include "catalog/routine.h"
 #include "planner/logical/operator_order.h"
+#include "planner/physical/runtime_constants.h"
 #include "types/full_text/languages.h"
 #include "types/type_info.h"
 #include "types/xml/xml.h"
@@ -82,6 +83,10 @@ bool is_parallel_safe(const Expr& expr) {
     bool all = true;
     walk(expr, [&](const Expr& node) { all = all && node_runs_anywhere(node); });
     return all;
+}
+
+bool can_filter_in_parallel(std::span<const ExprPtr> conditions) {
+    return all_but_runtime_constants(conditions, node_runs_anywhere);
 }
 
 bool prints_without_catalog(const std::vector<ExprPtr>& exprs) {
