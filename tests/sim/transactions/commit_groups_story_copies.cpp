@@ -1,4 +1,5 @@
 // Moves commit groups between nodes, and checks the nodes' copies of them.
+#include "cluster/commands/set_group_placement.h"
 #include "cluster/groups/start_member_change.h"
 #include "cluster/shards/group_ownership.h"
 #include "cluster/state/state_names.h"
@@ -27,7 +28,19 @@ static void add_stored_records(StoredEntries& entries, MvccStore& store, GroupId
     for (const KeySpan& span : names) add_stored_entries(entries, store, Family::kState, span);
 }
 
+/// Logs the members of all groups, because a planned member keeps its rows.
+static void plan_members(MvccStore& store, RaftReplica& system, const std::set<RaftNode>& members) {
+    const GroupDirectory before = GroupDirectory::read(store).value();
+    GroupDirectory after = before;
+    for (GroupSpec& group : after.groups) group.members = members;
+    if (after != before)
+        system.propose(encode_entry(SetGroupPlacement{after, {}, {}}), {}, [](const Status&) {});
+}
+
 void CommitGroupsStory::grow(ReplicaNode& node, RaftReplica& replica) {
+    const std::set<RaftNode> three{1, 2, 3};
+    if (shrinks_groups_ && !changes_replicas_ && replica.group() == kSystemGroup)
+        plan_members(node.store(), replica, uses_three_nodes_ ? three : std::set<RaftNode>());
     if (!uses_three_nodes_ || replica.group() == kSystemGroup)
         return TransactionStory::grow(node, replica);
     MemberPlan plan;
@@ -35,7 +48,7 @@ void CommitGroupsStory::grow(ReplicaNode& node, RaftReplica& replica) {
     plan.able = plan.nodes;
     const auto always = [](RaftNode) { return true; };
     if (const auto change =
-            next_change(replica.status().configuration, node.id(), plan, {1, 2, 3}, always))
+            next_change(replica.status().configuration, node.id(), plan, three, always))
         start_member_change(replica, *change, std::make_shared<std::atomic<bool>>());
 }
 
