@@ -424,7 +424,8 @@ struct RelationDescriptor : ObjectHead {
     /// True if the transaction's snapshot predates the end of the table's online rewrite, and so would miss rows (see
     /// `was_copied`). Not persisted.
     bool too_new = false;
-    std::uint16_t replicas = 0;  ///< replication factor; 0 means a replica on every node
+    static constexpr std::uint16_t kAllReplicas = UINT16_MAX;
+    std::uint16_t replicas = 0;  ///< the replication factor, kAllReplicas, or 0 for the default
     /// Labels that the nodes holding the rows must have, such as "region=eu". Empty allows any node.
     std::string placement;
     StoredTree query;  ///< the defining query of a view or materialized view

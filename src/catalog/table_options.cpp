@@ -18,7 +18,10 @@ std::vector<std::string> table_options(const RelationDescriptor& table, const Ca
         options.push_back(fmt::format("colocated_with={}.{}",
                                       quoted_name(catalog.schema(other->schema)->name),
                                       quoted_name(other->name)));
-    if (table.replicas > 0) options.push_back(fmt::format("replicas={}", table.replicas));
+    if (table.replicas == RelationDescriptor::kAllReplicas)
+        options.emplace_back("replicas=all");
+    else if (table.replicas > 0)
+        options.push_back(fmt::format("replicas={}", table.replicas));
     if (!table.placement.empty()) options.push_back("placement=" + table.placement);
     return options;
 }

@@ -87,6 +87,11 @@ Result<std::optional<Timestamp>> Transaction::point_snapshot(std::string_view ke
 
     CommitGroups& groups = *manager_.rows_.groups();
     const GroupId group = groups.routes().group_of(key);
+    if (groups.rows().has_all_commits(group)) {
+        RowReadRequest read{RowReadKind::kRow, visible(), {}, KeySpan::of_key(key)};
+        read.ticket = groups.rows().next_ticket();
+        if (groups.rows().local_version(group, read)) return std::optional(read.at);
+    }
     auto answers = TRY(groups.client().ask_all<ReadCurrentRow>(
         {{group, {std::string(key), visible()}}}, session_.cancel_));
     ReadCurrentRow::Answer& answer = answers.at(group);

@@ -93,6 +93,44 @@ def test_rows_follow_the_options_and_the_labels(cluster):
     equal(retry(cluster, ROWS), rows)
 
 
+def test_a_reference_table_is_read_locally_and_never_stale(cluster):
+    retry(cluster, "CREATE TABLE IF NOT EXISTS rate (id int PRIMARY KEY, n int UNIQUE) WITH (replicas = 'all')")
+    cluster.fails("22023", "ALTER TABLE rate SET (placement = 'region=eu')")
+    equal(cluster.value("SELECT reloptions FROM pg_class WHERE relname = 'rate'"), ["replicas=all"])
+    retry(cluster, "INSERT INTO rate VALUES (1, 0) ON CONFLICT DO NOTHING")
+    wait_for_nodes(cluster, "rate", 1, 2, 3, 4)
+    leader = cluster.leader()
+    writer = leader.connect().cursor()
+    readers = [node.connect().cursor() for node in cluster.nodes if node is not leader]
+    queries = ["SELECT n FROM rate WHERE id = 1", "SELECT max(n) FROM rate", "SELECT n FROM rate WHERE id IN (1, 2)"]
+
+    def is_local(reader, query):
+        reader.execute(f"EXPLAIN ANALYZE {query}")
+        return "Round Trips" not in str(reader.fetchall())
+
+    def check(n, *statements):
+        for statement in statements:
+            writer.execute(statement)
+        for reader in readers:
+            reader.execute(queries[n % 3])
+            equal(reader.fetchall(), [(n,)])
+
+    for n in range(1, 13):
+        for reader in readers:
+            wait_until(lambda: is_local(reader, queries[n % 3]), "a local read")
+        update = f"UPDATE rate SET n = {n}"
+        check(n, *([update], [f"BEGIN; {update}; PREPARE TRANSACTION 'rate'", "COMMIT PREPARED 'rate'"])[n % 2])
+    for replicas, nodes in ("3", 3), ("'all'", 4):
+        writer.execute(f"ALTER TABLE rate SET (replicas = {replicas})")
+
+        def has_moved():
+            nonlocal n
+            check(n := n + 1, f"UPDATE rate SET n = {n}")
+            return cluster.sql("SELECT state FROM aerolith.row_places WHERE relation = 'rate'::regclass") == [("complete",)] * nodes
+
+        wait_until(has_moved, "the move")
+
+
 def test_a_sixth_node_adds_a_group_and_its_removal_drains_it(cluster):
     groups = "SELECT DISTINCT consensus_group FROM aerolith.shards WHERE relation = 'item'::regclass"
     retry(cluster, "CREATE TABLE IF NOT EXISTS item (id int PRIMARY KEY, n int) WITH (sharding = hash, shards = 4)")
@@ -102,6 +140,7 @@ def test_a_sixth_node_adds_a_group_and_its_removal_drains_it(cluster):
     cluster.wait_for(f"""SELECT count(DISTINCT consensus_group), count(*), count(DISTINCT node) FROM aerolith.replicas
         WHERE role = 'voter' AND consensus_group IN ({groups})""", [(2, 6, 6)])
     retry(cluster.nodes[5], "UPDATE item SET n = 2")
+    wait_for_nodes(cluster, "rate", 1, 2, 3, 4, 5, 6)
 
     def is_removed():
         with contextlib.suppress(psycopg2.Error):
@@ -110,6 +149,7 @@ def test_a_sixth_node_adds_a_group_and_its_removal_drains_it(cluster):
 
     wait_until(is_removed, "the removal of node 6")
     cluster.wait_for(groups, [(2,)])
+    wait_for_nodes(cluster, "rate", 1, 2, 3, 4, 5)
     equal(retry(cluster, "SELECT count(*), sum(n) FROM item"), [(100, 200)])
 
 

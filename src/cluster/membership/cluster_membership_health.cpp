@@ -79,7 +79,8 @@ Result<ClusterHealth> ClusterMembership::health() const {
                 if (!health.nodes.contains(voter) && TRY(was_removed(voter)))
                     group.voters.erase(voter);
         group.eligible = nodes_for_policy(spec.policy, in_service, labels);
-        if (spec.state == GroupSpec::State::kActive) group.replicas = spec.policy.replicas;
+        if (spec.state == GroupSpec::State::kActive && !spec.policy.is_reference())
+            group.replicas = spec.policy.replicas;
         group.is_vacant = spec.is_vacant;
         observe_voters(group, spec.witness, health, progress);
         if (group.is_down()) group.leader = 0;  // an announcement may still name one

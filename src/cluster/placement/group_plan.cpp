@@ -9,8 +9,7 @@ namespace {
 
 class GroupPlanner {
   public:
-    GroupPlanner(GroupDirectory& directory, const PlacementMembers& nodes,
-                 ReplicationMode mode)
+    GroupPlanner(GroupDirectory& directory, const PlacementMembers& nodes, ReplicationMode mode)
         : directory_(directory),
           groups_(directory.groups),
           nodes_(nodes),
@@ -109,6 +108,8 @@ class GroupPlanner {
         GroupSpec *suitable = nullptr, *last_resort = nullptr;
         for (GroupSpec& group : groups_) {
             if (group.is_down || group.has_ended() || group.state == State::kActive) continue;
+            // A gateway with an outdated directory must still know whether its writes end leases.
+            if (group.policy.is_reference() != policy.is_reference()) continue;
             if (group.state == State::kDraining && group.policy == policy) return &group;
             if (group.state != State::kIdle && !group.is_vacant) continue;
             last_resort = &group;
@@ -143,6 +144,7 @@ class GroupPlanner {
 
     // In byzantine mode, a smaller group adds no throughput, and can tolerate fewer faults than the whole cluster.
     bool uses_all_nodes(const ReplicaPolicy& policy) const {
+        if (policy.is_reference()) return true;
         return policy == ReplicaPolicy() && (nodes_.all.size() < 2 * kDefaultCopies ||
                                              (is_byzantine_ && directory_.min_groups <= 1));
     }
@@ -159,7 +161,7 @@ class GroupPlanner {
     }
 
     std::size_t copies(const ReplicaPolicy& policy) const {
-        if (policy.replicas > 0) return policy.replicas;
+        if (policy.replicas > 0 && !policy.is_reference()) return policy.replicas;
         if (policy.labels.empty() && !uses_all_nodes(policy)) return default_copies_;
         return std::max<std::size_t>(matching(policy).size(), 1);
     }

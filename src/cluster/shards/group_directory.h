@@ -10,8 +10,12 @@ namespace aerolith {
 
 /// The table options `replicas` and `placement`. Each commit group stores the rows of one policy.
 struct ReplicaPolicy {
+    static constexpr std::uint32_t kAll = UINT16_MAX;  ///< `replicas = 'all'`, only without labels
+
     std::uint32_t replicas = 0;  ///< 0: all nodes with `labels`, or the default if there are none
     std::string labels{};        ///< in the text form of node_labels.h
+    /// Returns whether every node stores the rows and reads them under its lease; see ReferenceGroups.
+    bool is_reference() const { return replicas == kAll; }
     auto operator<=>(const ReplicaPolicy&) const = default;
     void fields(auto& archive) { archive(replicas, labels); }
 };

@@ -18,8 +18,10 @@ namespace {
 
 constexpr std::string_view kReplicasName = "replicas", kPlacementName = "placement";
 constexpr std::uint16_t kMaxReplicas = 64;
+static_assert(RelationDescriptor::kAllReplicas == ReplicaPolicy::kAll);
 
 Result<std::uint16_t> replica_count(const std::string& text) {
+    if (text == "all") return RelationDescriptor::kAllReplicas;
     std::int64_t value = 0;
     const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
     if (problem != std::errc{} || end != text.data() + text.size())
@@ -61,6 +63,10 @@ void warn_of_few_copies(const RelationDescriptor& table, std::size_t copies,
 Status check_nodes(const RelationDescriptor& table, StatementContext& context) {
     warn_of_few_copies(table, table.replicas, context);
     if (table.placement.empty()) return {};
+    if (table.replicas == RelationDescriptor::kAllReplicas)
+        return Error(SqlState::kInvalidParameterValue,
+                     "cannot combine replicas = 'all' with a placement")
+            .hint("Without the option \"replicas\", all nodes of the placement store the table.");
     const NodeLabels wanted = TRY(parse_labels(table.placement));
     const std::size_t needed = std::max<std::size_t>(table.replicas, 1);
     std::size_t found = 0;

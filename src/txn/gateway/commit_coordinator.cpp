@@ -77,6 +77,9 @@ class CommitCoordinator {
             if (request.share->ends_prepared) request.share->prepared_id = request_.ends_prepared;
             if (request_.prepares) request.share->prepared_id = request_.prepares->key();
         }
+        for (const auto& [group, request] : open_)
+            if (!request.share->writes.empty() || !request.share->parts.empty())
+                TRY(groups_.references().before_change(group, owner_, cancel_));
         locks_.add_attempt(id_);
         if (host_.byzantine) return attempt_checked();
         if (has_system_share_) return commit_with_system_group();

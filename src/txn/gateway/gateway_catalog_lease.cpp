@@ -11,12 +11,18 @@ Result<SnapshotBatcher::Answer> GatewayLocks::snapshot_confirming(TableLeaseId l
                                                   Deadline::after(CatalogLease::kDuration)};
     const SnapshotBatcher::Answer answer = TRY(snapshots_.take(cancel));
     if (lease.number != 0 && answer.table_lease == lease)
-        groups()->catalog_lease().confirm(confirmation);
+        groups()->catalog_lease().confirm(confirmation, answer.timestamp);
     return answer;
 }
 
 Result<SnapshotBatcher::Answer> GatewayLocks::renew_catalog_lease(CancelToken& cancel) {
     return snapshot_confirming(table_lease_.covering({}).value_or(TableLeaseId()), cancel);
+}
+
+std::optional<Timestamp> GatewayLocks::catalog_lease_start() {
+    const std::optional<TableLeaseId> lease = table_lease_.covering({});
+    if (!lease) return std::nullopt;
+    return groups()->catalog_lease().valid_since(*lease, origins_.drops());
 }
 
 // If the leader has revoked the lease, the session's LockEpoch precedes that, and its commit fails.
@@ -29,7 +35,8 @@ Result<bool> GatewayLocks::lock_under_catalog_lease(LockOwner& owner,
     for (const auto& [tag, mode] : tables)
         if (!session.covers(tag, mode)) missing.emplace_back(tag, mode);
     const std::optional<TableLeaseId> lease = TRY(usable_table_lease(session, leader, missing));
-    if (!lease || !groups()->catalog_lease().is_valid(*lease, session.drops_before)) return false;
+    if (!lease || !groups()->catalog_lease().valid_since(*lease, session.drops_before))
+        return false;
     for (const LockName& table : missing)
         if (!session.covers(table.tag(), table.mode))
             session.record_leased_table(table, lease->number);

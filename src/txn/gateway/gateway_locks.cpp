@@ -242,7 +242,8 @@ Result<std::optional<Timestamp>> GatewayLocks::acquire_all(LockOwner& owner,
         } else {
             TRY(client_.reach(granted, cancel));
             confirmation.lease = lease;
-            if (lease.number != 0) groups()->catalog_lease().confirm(confirmation);
+            if (lease.number != 0)
+                groups()->catalog_lease().confirm(confirmation, granted.timestamp);
         }
         if (lease.number != 0) table_lease_.add(lease, names);
     }

@@ -75,6 +75,8 @@ class GatewayLocks final : public LockManager {
 
     /// Takes a snapshot, and extends the CatalogLease if this node has a table lease.
     Result<SnapshotBatcher::Answer> renew_catalog_lease(CancelToken& cancel);
+    /// Returns CatalogLease::valid_since() for the current table lease. REQUIRES: groups() is not null.
+    std::optional<Timestamp> catalog_lease_start();
     /// Implements Transaction::lock_relations_locally(). REQUIRES: groups() is not null.
     Result<bool> lock_under_catalog_lease(LockOwner& owner, std::span<const Wanted> tables);
 

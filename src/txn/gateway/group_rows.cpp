@@ -139,9 +139,15 @@ bool GroupRows::can_read_here(GroupId group, ReadTime time) {
     const auto covers = [&](const ResolvedTimestamp& resolved) {
         return time.at <= resolved.timestamp && is_applied(group, resolved);
     };
+    if (has_all_commits(group)) return true;
     const std::lock_guard lock(mutex_);
     const Progress& progress = progress_[group];
     return progress.is_current_for(time) && (covers(progress.applied) || covers(progress.newest));
+}
+
+bool GroupRows::has_all_commits(GroupId group) {
+    const std::optional<Timestamp> since = groups_.references().unchanged_since(group);
+    return since && *since <= applied_through(group).timestamp;
 }
 
 bool GroupRows::is_member(GroupId group) const {

@@ -54,6 +54,8 @@ class GroupRows {
     /// Returns whether the local replica has applied all commits of the group up to the snapshot. For a provisional
     /// one, the leader must also have reported, since the statement began, that there is no later commit.
     bool can_read_here(GroupId group, ReadTime time);
+    /// Returns whether the group is a reference group that has no commit which the local replica lacks.
+    bool has_all_commits(GroupId group);
     /// Returns nullopt unless the local store can answer `read`, whose keys are routed to `group`. An answer is valid if
     /// this returns the same number before and after reading it.
     std::optional<std::uint64_t> local_version(GroupId group, const RowReadRequest& read);

@@ -126,6 +126,11 @@ Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
     AdoptKeys& request = requests[state.recipient];
     request = TRY(leader_->export_outgoing());
     CommitGroups& groups = *host_.locks.groups();
+    // A replica that lags must not read the keys under its lease once the recipient changes them.
+    {
+        SystemLockOwner owner(host_.locks);
+        TRY(groups.references().before_change(leader_->group(), owner, cancel));
+    }
     if (host_.byzantine) TRY(make_handover_verifiable(groups, request, cancel));
     const std::size_t versions = request.rows.versions.size();
     TRY(stage_large_handover(request, state.recipient, client_, cancel));

@@ -5,6 +5,7 @@
 #include "txn/gateway/catalog_lease.h"
 #include "txn/gateway/gateway_commits.h"
 #include "txn/gateway/group_rows.h"
+#include "txn/gateway/reference_groups.h"
 #include "txn/group_leader/group_leader.h"
 #include "txn/group_leader/oracle_poller.h"
 #include "txn/group_leader/shard_mover.h"
@@ -64,6 +65,7 @@ class CommitGroups final : public PeerHandler {
     GroupRoutes& routes() { return routes_; }
     MemberQuorum& quorum() { return quorum_; }
     CatalogLease& catalog_lease() { return catalog_lease_; }
+    ReferenceGroups& references() { return references_; }
     /// Counts the statements of this node that began without a snapshot from the oracle.
     std::atomic<std::uint64_t>& point_statements() { return point_statements_; }
     /// Counts those of them that had to run again; see Transaction::with_provisional_reads().
@@ -155,6 +157,7 @@ class CommitGroups final : public PeerHandler {
     MemberReads member_reads_{*this};
     GroupRows rows_;
     CatalogLease catalog_lease_;
+    ReferenceGroups references_{host_};
     std::atomic<std::uint64_t> point_statements_{0}, read_restarts_{0};
     std::atomic<std::int64_t> all_resolved_at_{0};  // wall microseconds
     // Used by publish_resolved()

@@ -162,8 +162,9 @@ Result<std::vector<SliceReplicas>> list_slice_replicas(CommitGroups& groups) {
         for (const GroupRoutes::Piece& piece : pieces)
             for (const RaftNode node : copies[piece.group]) ++pieces_of[node];
         NodeLabels labels = TRY(parse_labels(policy.labels));
-        ranges.push_back(
-            {slice.keys, policy.replicas, {}, std::move(labels), slice.rule != IndexRule()});
+        const auto replicas =
+            policy.is_reference() ? static_cast<std::uint32_t>(wanted.size()) : policy.replicas;
+        ranges.push_back({slice.keys, replicas, {}, std::move(labels), slice.rule != IndexRule()});
         for (const auto& [node, count] : pieces_of) {
             const char* state = count < pieces.size() ? "backfilling" : "complete";
             ranges.back().holders.push_back({node, wanted.contains(node) ? state : "leaving"});

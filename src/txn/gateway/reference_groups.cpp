@@ -1,0 +1,34 @@
+#include "txn/gateway/reference_groups.h"
+
+#include "cluster/shards/group_directory.h"
+#include "common/scoped_value.h"
+#include "txn/node/commit_groups.h"
+
+namespace aerolith {
+
+std::optional<bool> ReferenceGroups::is_reference(GroupId group) {
+    const std::lock_guard lock(mutex_);
+    if (const auto found = known_.find(group); found != known_.end()) return found->second;
+    const Result<GroupDirectory> directory = GroupDirectory::read(host_.store);
+    const GroupSpec* spec = directory.ok() ? directory->find(group) : nullptr;
+    if (!spec) return std::nullopt;
+    return known_[group] = spec->policy.is_reference();
+}
+
+std::optional<Timestamp> ReferenceGroups::unchanged_since(GroupId group) {
+    if (host_.byzantine || is_reference(group) != true) return std::nullopt;
+    return host_.locks.catalog_lease_start();
+}
+
+Status ReferenceGroups::before_change(GroupId group, LockOwner& owner, CancelToken& cancel) {
+    if (host_.byzantine || is_reference(group) == false) return {};
+    // The request waits for nodes, never for a transaction.
+    const ScopedValue timeout(owner.lock_timeout);
+    owner.lock_timeout = {};
+    TRY(host_.locks.acquire(owner, {LockClass::kRelation, 0, kCatalogLock},
+                            static_cast<std::uint8_t>(RelationLockMode::kShare), WaitPolicy::kBlock,
+                            cancel));
+    return {};
+}
+
+}  // namespace aerolith
