@@ -161,10 +161,10 @@ bool CommitPipeline::recording() {
     return false;
 }
 
-/// Drops the recorded commits that no transaction needs. Future snapshots are at or above visible().
+/// Drops the recorded commits that no transaction needs. Future snapshots are at or above serializable_snapshot().
 void CommitPipeline::discard_old() {
     DEBUG_ASSERT(is_held(mutex_));
-    Timestamp needed = replica_.visible();
+    Timestamp needed = serializable_snapshot();
     if (!serializable_.empty()) needed = std::min(needed, *serializable_.begin());
     recent_.discard_up_to(needed);
 }
@@ -192,7 +192,7 @@ Result<Timestamp> CommitPipeline::begin_serializable() {
         if (!recording()) {
             record_until_ = clock_.monotonic_nanos() + kLingerNanos;
             recorded_from_ = last_commit_;
-        } else if (const Timestamp snapshot = visible(); snapshot >= recorded_from_) {
+        } else if (const Timestamp snapshot = serializable_snapshot(); snapshot >= recorded_from_) {
             serializable_.insert(snapshot);
             return snapshot;
         }
@@ -210,7 +210,7 @@ Result<Timestamp> CommitPipeline::begin_serializable() {
     }
     std::lock_guard lock(mutex_);
     serializable_.erase(serializable_.find(last));
-    Timestamp snapshot = visible();
+    Timestamp snapshot = serializable_snapshot();
     serializable_.insert(snapshot);
     return snapshot;
 }

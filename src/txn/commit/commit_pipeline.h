@@ -88,6 +88,11 @@ class CommitPipeline final : public CommitManager {
                                                       ReadSpans& reads,
                                                       CancelToken& cancel) override;
 
+    /// Orders a serializable commit that only commit groups log, and returns its timestamp. Fails with 40001 if it fits no
+    /// serial order. Otherwise it counts as committed, which at worst aborts other transactions needlessly. Reads
+    /// `snapshot`, `read_spans` and `written` of the request.
+    Result<Timestamp> certify(const LockOwner& owner, const CommitRequest& request);
+
     /// Reports the timestamp of each commit to `xids`. REQUIRES: no transaction has started yet.
     void report_commits_to(XidRegistry& xids) { xids_ = &xids; }
 
@@ -115,6 +120,8 @@ class CommitPipeline final : public CommitManager {
     /// offset of the entry's WriteTransaction. REQUIRES: mutex_ is held.
     Result<RecentCommits::Ended> footprint_of(const CommitRequest& request,
                                               std::size_t inner) const;
+    /// Returns the snapshot for a serializable transaction that begins now. REQUIRES: mutex_ is held.
+    Timestamp serializable_snapshot() const { return std::max(visible(), last_certified_); }
     bool recording();
     void discard_old();
 
@@ -145,6 +152,7 @@ class CommitPipeline final : public CommitManager {
     std::size_t large_commit_bytes_ = SIZE_MAX;
     std::atomic<std::uint64_t> commits_{0};
     RunningTransactions running_;
+    Timestamp last_certified_;
     XidRegistry* xids_ = nullptr;
     // For issue_timestamps()
     Timestamp last_commit_, decided_through_;

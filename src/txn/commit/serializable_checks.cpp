@@ -57,7 +57,7 @@ class CommitPipeline::Tracked final : public SsiTransaction {
     Status commit_reads() override {
         reads_.settle();
         const std::lock_guard lock(pipeline_.mutex_);
-        const Timestamp now = pipeline_.last_commit_;
+        const Timestamp now = std::max(pipeline_.last_commit_, pipeline_.last_certified_);
         pipeline_.running_.remove(owner_);
         decide_safety();
         if (!is_safe()) {
@@ -108,7 +108,8 @@ Result<Timestamp> CommitPipeline::begin_deferrable(LockOwner& owner, CancelToken
         if (waited.ok() && !recent_.has_pivot_for(snapshot)) {
             // A writer can lose its lock to ROLLBACK TO SAVEPOINT. It must then abort instead of becoming a pivot.
             if (running_.has_older_than(snapshot))
-                recent_.add({last_commit_, nullptr, RecentCommits::all_keys(), snapshot});
+                recent_.add({std::max(last_commit_, last_certified_), nullptr,
+                             RecentCommits::all_keys(), snapshot});
             return snapshot;
         }
         const Timestamp last = oracle_.last();
@@ -118,6 +119,18 @@ Result<Timestamp> CommitPipeline::begin_deferrable(LockOwner& owner, CancelToken
         // The pivot may not be applied yet. Wait for the log, so that the next snapshot includes it.
         TRY(PendingProposal(replica_, encode_entry(TimestampAdvance{last})).await_or_fail(cancel));
     }
+}
+
+Result<Timestamp> CommitPipeline::certify(const LockOwner& owner, const CommitRequest& request) {
+    const std::lock_guard lock(mutex_);
+    if (oracle_.last().value == UINT64_MAX) return no_serial_order();  // see issue_timestamps()
+    const std::optional<Timestamp> overwritten_at =
+        TRY(check_serializable(owner, request, *request.written));
+    const Timestamp commit = last_certified_ = oracle_.next();
+    recent_.add(
+        {commit, request.written, request.read_spans->settled_copy(), commit, overwritten_at});
+    discard_old();
+    return commit;
 }
 
 Result<std::optional<Timestamp>> CommitPipeline::check_dependencies(

@@ -2,10 +2,12 @@
 
 #include "cluster/commands/notify.h"
 #include "txn/byzantine/checked_attempt.h"
+#include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
 #include "txn/gateway/write_splitter.h"
 #include "txn/group_leader/lost_participants.h"
 #include "txn/prepared/prepared_transaction.h"
+#include "txn/protocol/ssi_messages.h"
 
 namespace aerolith {
 
@@ -83,6 +85,7 @@ class CommitCoordinator {
         locks_.add_attempt(id_);
         if (host_.byzantine) return attempt_checked();
         if (has_system_share_) return commit_with_system_group();
+        open_.rbegin()->second.certification = certification_;
         TRY(collect_votes());
         DEBUG_ASSERT(accepted_.size() == participants.size());
         if (participants.size() > 1 || !writes_.parts().empty()) resolve(time_);
@@ -144,9 +147,9 @@ class CommitCoordinator {
             host_.disabled != GroupGuard::kReportedWrites)
             TRY(collect_written_keys());
         TRY(writes_.extract(request_));
-        has_system_share_ = host_.byzantine || is_tracked_by_system_group() ||
-                            request_.large_writes ||
+        has_system_share_ = host_.byzantine || has_transaction_id() || request_.large_writes ||
                             request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
+        if (request_.read_spans && !has_system_share_) encode_certification();
         add_writes();
         add_locks();
         return {};
@@ -185,11 +188,24 @@ class CommitCoordinator {
         }
     }
 
-    /// The system group's leader orders the commits of serializable transactions, and of those with a transaction ID.
-    bool is_tracked_by_system_group() const {
+    /// The system group logs the commits of such transactions, for pg_xact_status().
+    bool has_transaction_id() const {
         const GatewaySession& session = GatewayLocks::session_of(owner_);
         const std::lock_guard lock(session.mutex);
-        return request_.read_spans || session.xids.own != 0;
+        return session.xids.own != 0;
+    }
+
+    // A large certification would delay the commits that share its request to the oracle, so the system group votes.
+    void encode_certification() {
+        constexpr std::size_t kMaxBytes = 64u << 10;
+        const GatewaySession& session = GatewayLocks::session_of(owner_);
+        Certification certification{host_.system.self(), session.id, session.ssi_begun_by};
+        for (const KeySpan& span : request_.read_spans->spans())
+            certification.reads.push_back({span.start, span.end});
+        if (request_.written) certification.writes = request_.written->spans();
+        std::string encoded = encode_group_fields(certification);
+        has_system_share_ = encoded.size() > kMaxBytes;
+        if (!has_system_share_) certification_ = std::move(encoded);
     }
 
     /// Sets CommitRequest::written, because SSI needs the keys of all groups. REQUIRES: the request is not yet split.
@@ -292,16 +308,35 @@ class CommitCoordinator {
         return {};
     }
 
-    /// Requests the open votes once. Fails if the transaction is aborted.
-    Status exchange_votes() {
+    /// Returns whether the last participant must not be asked yet. A certification yields the commit timestamp only if
+    /// all other groups have their timestamps.
+    bool withholds_last_vote() const {
+        const RequestGroupVote& last = open_.rbegin()->second;
+        return open_.size() > 1 && !last.certification.empty() && last.share && !last.withdraws;
+    }
+
+    std::map<GroupId, Result<GroupVote>> request_votes() {
         CancelToken never;
-        refused_.reset();
+        decltype(open_)::node_type withheld;
+        if (withholds_last_vote()) {
+            withheld = open_.extract(std::prev(open_.end()));
+            undecided_.insert(withheld.key());
+        }
         // The groups that this node leads work while the remote calls block.
         for (const auto& [group, request] : open_)
             if (const auto own = open_.size() > 1 ? groups_.leader(group) : nullptr)
                 (void)own->vote(request, Deadline{0}, never);
+        auto votes = groups_.client().call_all(open_, never);
+        open_.insert(std::move(withheld));
+        return votes;
+    }
+
+    /// Requests the open votes once. Fails if the transaction is aborted.
+    Status exchange_votes() {
+        refused_.reset();
+        const bool has_withheld = withholds_last_vote();
         std::optional<GroupVote> refusal;
-        for (const auto& [group, vote] : groups_.client().call_all(open_, never)) {
+        for (const auto& [group, vote] : request_votes()) {
             if (!vote.ok()) continue;
             if (vote->kind == GroupVote::Kind::kUndecided) {
                 undecided_.insert(group);
@@ -320,7 +355,7 @@ class CommitCoordinator {
             else if (!refusal || refusal->kind == GroupVote::Kind::kMoved)
                 refusal = *vote;
         }
-        if (!refusal) return {};
+        if (!refusal) return has_withheld && open_.size() == 1 ? exchange_votes() : Status();
         // The group may have forgotten that it once accepted.
         if (refusal->time.timestamp >= timestamp_after(id_.began, kCommitLifetime))
             return outcome_unknown();
@@ -328,6 +363,7 @@ class CommitCoordinator {
         has_moved_ = refusal->kind == GroupVote::Kind::kMoved && !failure_;
         resolve(std::nullopt);
         if (failure_) return std::move(*failure_);
+        if (refusal->kind == GroupVote::Kind::kNotSerializable) return no_serial_order();
         return Error(SqlState::kSerializationFailure,
                      "could not serialize access because a commit group gave up waiting for the "
                      "commit")
@@ -380,6 +416,7 @@ class CommitCoordinator {
     SpanSet reads_;  // which the commit groups check in byzantine mode
     bool awaits_large_commit_ = false;
     bool has_system_share_ = false;
+    std::string certification_;                 // for RequestGroupVote
     std::map<GroupId, RequestGroupVote> open_;  // the groups that have not voted
     std::map<GroupId, RequestGroupVote> voted_;
     std::set<GroupId> undecided_;      // the groups that have answered without a vote

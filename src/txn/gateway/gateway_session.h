@@ -55,6 +55,7 @@ struct GatewaySession {
     bool has_begun = false;
     /// The BeginSsiAnswer::snapshot of the last serializable transaction.
     std::optional<Timestamp> system_snapshot;
+    std::uint64_t ssi_begun_by = 0;  ///< the last BeginSsiRequest::number
     bool end_unconfirmed = false;  ///< The leader has not yet confirmed the end of the transaction.
     /// True if a request was sent for this session, so that the leader may have state for it.
     bool introduced = false;

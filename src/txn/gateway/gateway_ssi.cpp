@@ -22,7 +22,7 @@ class RemoteSsiTransaction final : public SsiTransaction {
           cancel_(cancel),
           is_safe_(begun.answer.is_safe) {}
 
-    Timestamp snapshot() const override { return begun_.answer.read_at; }
+    Timestamp snapshot() const override { return begun_.answer.read_at.timestamp; }
     bool is_safe() const override { return is_safe_; }
 
     Result<bool> check(std::shared_ptr<const WrittenKeys> writes, SsiEffort effort) override {
@@ -130,10 +130,10 @@ Result<std::unique_ptr<SsiTransaction>> GatewayCommits::begin_ssi(LockOwner& own
                 session.record(writer.tag(), writer.mode, number);
             session.has_begun = true;
             session.system_snapshot = answer.snapshot;
+            session.ssi_begun_by = number;
             return {};
         }));
-    if (begun.answer.read_at > begun.answer.snapshot)
-        TRY(client_.reach({begun.answer.read_at, begun.answer.snapshot}, cancel));
+    TRY(client_.reach(begun.answer.read_at, cancel));
     return std::unique_ptr<SsiTransaction>(
         std::make_unique<RemoteSsiTransaction>(client_, begun, reads, cancel));
 }

@@ -101,6 +101,8 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
     /// Logs the commit at `time`. Withdraws it instead if it has expired, or if no element of `epochs` covers its table
     /// locks. REQUIRES: the timestamps of the logged commits ascend.
     void stamp(const PendingCommitPtr& commit, OracleTime time, std::span<const LockEpoch> epochs);
+    /// Replaces stamp() for a commit whose certification has failed.
+    void refuse_uncertified(const PendingCommitPtr& commit);
     /// Returns the resolved timestamp, given that the oracle has issued `now`. Fails without the leader lease.
     Result<ResolvedTimestamp> advance(OracleTime now);
     /// Returns the transactions that have staged writes, or have had locks or a pending commit for some time.

@@ -37,6 +37,7 @@ Result<GroupVote> GroupLeader::vote(const RequestGroupVote& request, Deadline de
     commit->share = request.share.value_or(CommitShare());
     commit->epoch = request.epoch;
     commit->reads = request.reads;
+    commit->certification = request.certification;
     commit->expires = std::min(request.expires, timestamp_after(request.id.began, kCommitLifetime));
     TRY(commit->index_keys());
     const Deadline patience = Deadline::after(kGroupWaitSlice / 2);
@@ -145,6 +146,13 @@ void GroupLeader::stamp(const PendingCommitPtr& commit, OracleTime time,
         return commit->wake();
     }
     log_acceptance(commit, time);
+}
+
+void GroupLeader::refuse_uncertified(const PendingCommitPtr& commit) {
+    const Lock lock(mutex_);
+    DEBUG_ASSERT(commit->phase == PendingCommit::Phase::kMarked);
+    conclude(commit,
+             {GroupVote::Kind::kNotSerializable, {std::max(issued_, newest_.timestamp), {}}}, {});
 }
 
 void GroupLeader::log_acceptance(const PendingCommitPtr& commit, OracleTime time) {

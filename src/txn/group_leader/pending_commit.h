@@ -25,7 +25,8 @@ struct PendingCommit {
     SpanSet reads;   ///< see CheckedShare
     LockEpoch epoch;
     Timestamp expires;
-    Deadline in_doubt_at{0};  ///< in phase kPrepared, when the outcome stops being imminent
+    std::string certification;  ///< see RequestGroupVote
+    Deadline in_doubt_at{0};    ///< in phase kPrepared, when the outcome stops being imminent
     std::vector<std::shared_ptr<Event>>
         waiters;  ///< woken when an entry is applied or the commit is withdrawn
 

@@ -265,22 +265,36 @@ bool CommitGroups::stamp_commits() {
     if (batch.empty()) return false;
     for (const auto& [each, commit] : batch)
         for (const std::string_view key : commit->keys) load_.note(key);
+    // The certified commits get the lower timestamps.
+    std::ranges::stable_partition(
+        batch, [](const auto& each) { return !each.second->certification.empty(); });
+    IssueTimestampsRequest request{{}, static_cast<std::uint32_t>(batch.size())};
+    for (const auto& [each, commit] : batch)
+        if (!commit->certification.empty())
+            request.certifications.push_back(std::move(commit->certification));
     const auto ask = [&]() -> Result<IssueTimestampsAnswer> {
         const Reply reply = TRY(host_.system.ask(stopping_, [&](const Leadership& oracle) {
-            return encode_request(IssueTimestampsRequest{host_.system.head(oracle),
-                                                         static_cast<std::uint32_t>(batch.size())});
+            request.head = host_.system.head(oracle);
+            return encode_request(request);
         }));
-        return reply.as<IssueTimestampsAnswer>();
+        auto answer = TRY(reply.as<IssueTimestampsAnswer>());
+        if (answer.certified.size() != request.certifications.size()) return FieldReader::corrupt();
+        return answer;
     };
     Result<IssueTimestampsAnswer> answer = ask();
     if (host_.disabled == GroupGuard::kFreshTimestamp) add_marked();
-    for (const auto& [each, commit] : batch) {
+    for (std::size_t i = 0; i < batch.size(); ++i) {
+        const auto& [each, commit] = batch[i];
         if (!answer.ok()) {
             each->stamp(commit, {}, {});
-            continue;
+        } else if (i >= answer->certified.size()) {
+            each->stamp(commit, answer->first, answer->epochs);
+            ++answer->first.timestamp.value;
+        } else if (answer->certified[i] != Timestamp()) {
+            each->stamp(commit, {answer->certified[i], answer->first.system}, answer->epochs);
+        } else {
+            each->refuse_uncertified(commit);
         }
-        each->stamp(commit, answer->first, answer->epochs);
-        ++answer->first.timestamp.value;
     }
     return true;
 }

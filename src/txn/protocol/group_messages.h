@@ -246,13 +246,20 @@ struct CommitShare {
 /// a participant does not own its share, that it lets a large commit go first, or that the attempt was withdrawn. The
 /// transaction then keeps its locks and staged writes for another attempt.
 struct GroupVote {
-    enum class Kind : std::uint8_t { kUndecided, kLocksMissing, kAccepted, kRefused, kMoved };
+    enum class Kind : std::uint8_t {
+        kUndecided,
+        kLocksMissing,
+        kAccepted,
+        kRefused,
+        kMoved,
+        kNotSerializable
+    };
     Kind kind = Kind::kUndecided;
     /// For kAccepted, a lower bound of the commit timestamp. Otherwise the newest time that the leader knows.
     OracleTime time;
     bool awaits_large_commit =
         false;  ///< for kMoved: attempts may fail for long although the group is available
-    bool is_refusal() const { return kind == Kind::kRefused || kind == Kind::kMoved; }
+    bool is_refusal() const { return kind >= Kind::kRefused; }
     void fields(auto& archive) { archive(kind, time, awaits_large_commit); }
 };
 
@@ -267,7 +274,10 @@ struct RequestGroupVote {
     Timestamp expires;  ///< the highest timestamp that this request may get
     /// If set, a group that has not voted yet votes kMoved, so that a slow commit is repeated and does not fail.
     bool withdraws = false;
-    void fields(auto& archive) { archive(id, share, held, epoch, expires, withdraws); }
+    std::string certification{};  ///< an encoded Certification, or empty
+    void fields(auto& archive) {
+        archive(id, share, held, epoch, expires, withdraws, certification);
+    }
 
     SpanSet reads{};  ///< see CheckedShare; only a PrepareShare transmits them
 };

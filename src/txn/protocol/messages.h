@@ -57,7 +57,7 @@ enum class LeaderRequest : std::uint8_t {
 };
 
 /// The protocol version, sent as the first byte of every request to the leader.
-inline constexpr std::uint8_t kLeaderVersion = 12;
+inline constexpr std::uint8_t kLeaderVersion = 13;
 
 /// Identifies a table lease; see TableLeases. Later leases compare greater.
 struct TableLeaseId {
@@ -325,12 +325,15 @@ struct IssueTimestampsRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kIssueTimestamps;
     RequestHead head;
     std::uint32_t count = 1;
-    void fields(auto& archive) { archive(head, count); }
+    std::vector<std::string> certifications{};  ///< encoded Certifications
+    void fields(auto& archive) { archive(head, count, certifications); }
 };
 struct IssueTimestampsAnswer {
     OracleTime first;
     std::vector<LockEpoch> epochs;  ///< of the nodes that may have locks
-    void fields(auto& archive) { archive(first, epochs); }
+    /// The commit timestamp for each certification, or 0 if its transaction must abort. They are below `first`.
+    std::vector<Timestamp> certified{};
+    void fields(auto& archive) { archive(first, epochs, certified); }
 };
 
 /// Requests the newest timestamp that the oracle has issued. Unlike a new one, it usually needs no log entry.

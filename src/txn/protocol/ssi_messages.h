@@ -20,8 +20,19 @@ struct BeginSsiAnswer {
     bool is_safe = false;
     /// The timestamp at which the transaction reads. With commit groups it can exceed `snapshot`, but only commits at
     /// lower isolation levels are between them.
-    Timestamp read_at;
+    OracleTime read_at;
     void fields(auto& archive) { archive(snapshot, is_safe, read_at); }
+};
+
+/// Asks the leader for the final check of a serializable transaction, and for its commit timestamp. The gateway sends it
+/// to the participant that votes last, which passes it on in an IssueTimestampsRequest. It succeeds at most once.
+struct Certification {
+    RaftNode gateway = 0;
+    std::uint64_t session = 0;
+    std::uint64_t begun_by = 0;  ///< BeginSsiRequest::number
+    std::vector<ReadSpan> reads{};
+    std::vector<WrittenKeys::Span> writes{};
+    void fields(auto& archive) { archive(gateway, session, begun_by, reads, writes); }
 };
 
 enum class SsiStep : std::uint8_t { kQuickCheck, kCompleteCheck, kCommitReads, kWithdraw };

@@ -53,6 +53,7 @@ struct LeaderSession {
         std::uint64_t begun_by = 0;  ///< the request number
         ReadSpans reads;             ///< as far as the session's node has reported them
         std::unique_ptr<SsiTransaction> transaction;
+        bool is_certified = false;  ///< whatever the outcome was
     };
     std::unique_ptr<Ssi> ssi;  ///< null unless SSI tracks the serializable transaction
     std::unique_ptr<PartStager::Staged> staged;  ///< writes of a large transaction received so far

@@ -126,6 +126,9 @@ class LeaderTerm {
     std::string take(RaftNode from, const BeginSerializableRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const BeginSsiRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SsiStepRequest& request, CancelToken& cancel);
+    /// Serves an encoded Certification. Returns the commit timestamp, or 0 if the transaction must abort. The timestamp
+    /// may be used only after a later call of issue_timestamps() has succeeded.
+    Timestamp certify(std::string_view encoded);
     std::string take(RaftNode from, const TakeValuesRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SetSequenceRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SequenceStateRequest& request, CancelToken& cancel);

@@ -18,9 +18,11 @@ Result<OracleTime> LeaderTerm::issue_timestamps(std::uint32_t count, CancelToken
 
 // The epochs are read last. A lock that is lost later goes to a transaction whose snapshot includes these timestamps.
 std::string LeaderTerm::take(RaftNode, const IssueTimestampsRequest& request, CancelToken& cancel) {
+    std::vector<Timestamp> certified;
+    for (const std::string& each : request.certifications) certified.push_back(certify(each));
     const Result<OracleTime> first = issue_timestamps(std::max(request.count, 1u), cancel);
     if (!first.ok()) return failure(first.error());
-    IssueTimestampsAnswer answer{*first, {}};
+    IssueTimestampsAnswer answer{*first, {}, std::move(certified)};
     const std::lock_guard lock(mutex_);
     for (const auto& [node, registered] : registered_)
         if (!being_dropped_.contains(node))

@@ -1,4 +1,5 @@
 // The leader's handlers for serializable snapshot isolation. gateway_ssi.cpp sends the requests.
+#include "txn/protocol/group_messages.h"
 #include "txn/system_leader/leader_term.h"
 #include "txn/system_leader/leader_term_reply.h"
 
@@ -8,7 +9,7 @@ std::string LeaderTerm::take(RaftNode from, const BeginSsiRequest& request, Canc
     if (request.mode > SsiMode::kDeferrable) return failure(FieldReader::corrupt());
     return for_session(from, request.session, [&](LeaderSession& session) {
         sessions_.end_serializable(session);
-        // This comes first, so that the tracked snapshot includes all of this group's commits up to `issued`.
+        // This comes first, so that the tracked snapshot includes all serializable commits up to `issued`.
         const Result<OracleTime> issued =
             uses_commit_groups() ? issue_timestamps(1, cancel) : Result<OracleTime>(OracleTime());
         if (!issued.ok()) return failure(issued.error());
@@ -22,13 +23,38 @@ std::string LeaderTerm::take(RaftNode from, const BeginSsiRequest& request, Canc
         ssi->begun_by = session.transaction_number = request.number;
         ssi->transaction = std::move(*begun);
         const Timestamp snapshot = ssi->transaction->snapshot();
-        const BeginSsiAnswer answer{snapshot, ssi->transaction->is_safe(),
-                                    std::max(snapshot, issued->timestamp)};
+        BeginSsiAnswer answer{snapshot, ssi->transaction->is_safe(), *issued};
         session.serializable = answer.snapshot;
         session.ssi = std::move(ssi);
         if (request.mode == SsiMode::kDeferrable) sessions_.end_serializable(session);
-        return latest(cancel) ? done(answer) : stale();
+        // A commit that was certified meanwhile can follow one of this group that is not yet applied.
+        const bool is_undecided = snapshot > std::max(issued->timestamp, commits_.visible());
+        if (is_undecided && !issue_timestamps(1, cancel).ok()) return stale();
+        const std::optional<Timestamp> system = latest(cancel);
+        if (!system) return stale();
+        answer.read_at.raise({snapshot, *system});
+        return done(answer);
     });
+}
+
+Timestamp LeaderTerm::certify(std::string_view encoded) {
+    const Result<Certification> request = decode_group_fields<Certification>(encoded);
+    const LeaderSessionPtr session =
+        request.ok() ? sessions_.find(request->gateway, request->session) : nullptr;
+    if (!session) return {};
+    const std::lock_guard busy(session->busy);
+    LeaderSession::Ssi* ssi = session->ssi.get();
+    if (!ssi || ssi->begun_by != request->begun_by || std::exchange(ssi->is_certified, true))
+        return {};
+    ReadSpans reads;
+    for (const ReadSpan& span : request->reads) reads.add(span.start, span.end);
+    reads.settle();
+    CommitRequest commit;
+    commit.snapshot = ssi->transaction->snapshot();
+    commit.read_spans = &reads;
+    commit.written = std::make_shared<WrittenKeys>(request->writes);
+    const Result<Timestamp> certified = commits_.certify(session->owner, commit);
+    return certified.ok() ? *certified : Timestamp();
 }
 
 /// Returns SsiStepAnswer::is_overwritten.
