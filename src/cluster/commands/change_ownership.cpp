@@ -80,7 +80,7 @@ Status ChangeOwnership::apply(ApplyContext& context) const {
     context.committed(next.adopted_at);
     context.put_state(state_names::group_record(group, GroupOwnership::kRecord),
                       encode_ownership_fields(next));
-    context.put_state(state_names::group_record(group, HandoverClock::kRecord),
+    batch.put_cached_state(state_names::group_record(group, HandoverClock::kRecord),
                       encode_ownership_fields(HandoverClock{next.clock.counts, context.index()}));
     return {};
 }

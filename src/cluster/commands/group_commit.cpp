@@ -20,7 +20,7 @@ Result<GroupCommit> GroupCommit::decode(ByteReader& reader) {
 
 // A later owner has adopted the rows with the effects of these writes.
 static Result<SpanSet> find_skipped_keys(MvccStore& store, std::uint64_t group) {
-    if (!is_overtaken(TRY(read_handover_clocks(store)), group)) return SpanSet();
+    if (!is_overtaken(*TRY(cached_handover_clocks(store)), group)) return SpanSet();
     return keys_of_later_owners(store, group, TRY(GroupOwnership::read(store, group)));
 }
 

@@ -27,7 +27,7 @@ static Status erase_inherited_decisions(ApplyContext& context) {
 Status SetGroupPlacement::apply(ApplyContext& context) const {
     if (directory) {
         TRY(erase_inherited_decisions(context));
-        context.put_state(state_names::kCommitGroups, directory->encode());
+        context.batch().put_cached_state(state_names::kCommitGroups, directory->encode());
     }
     for (const auto& [index, rule] : rules) {
         if (rule == IndexRule()) {

@@ -2,6 +2,7 @@
 
 #include "cluster/state/state_names.h"
 #include "common/bytes.h"
+#include "storage/cache/state_cache.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
@@ -21,6 +22,10 @@ Result<GroupDirectory> GroupDirectory::read(MvccStore& store) {
     TRY(reader.get<std::uint32_t>());
     TRY(decode_directory_record(reader.rest(), directory));
     return directory;
+}
+
+Result<std::shared_ptr<const GroupDirectory>> GroupDirectory::cached(MvccStore& store) {
+    return store.state_cache().get<GroupDirectory>([&] { return read(store); });
 }
 
 std::string GroupDirectory::encode() const {

@@ -72,6 +72,8 @@ struct GroupDirectory {
 
     /// Returns the applied directory, which is empty if the cluster has no commit groups.
     static Result<GroupDirectory> read(MvccStore& store);
+    /// Like read(), from the store's StateCache.
+    static Result<std::shared_ptr<const GroupDirectory>> cached(MvccStore& store);
     std::string encode() const;
 
     /// Returns nullptr if `group` is not a commit group.

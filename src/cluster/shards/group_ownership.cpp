@@ -1,6 +1,7 @@
 #include "cluster/shards/group_ownership.h"
 
 #include "cluster/commands/group_commit.h"
+#include "storage/cache/state_cache.h"
 #include "storage/encoding/fields.h"
 
 namespace aerolith {
@@ -63,6 +64,10 @@ Result<HandoverClocks> read_handover_clocks(MvccStore& store) {
         TRY(decode_ownership_record(record, clocks[group]));
     }
     return clocks;
+}
+
+Result<std::shared_ptr<const HandoverClocks>> cached_handover_clocks(MvccStore& store) {
+    return store.state_cache().get<HandoverClocks>([&] { return read_handover_clocks(store); });
 }
 
 bool is_overtaken(const HandoverClocks& clocks, std::uint64_t group) {

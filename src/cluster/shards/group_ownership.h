@@ -55,6 +55,8 @@ struct GroupOwnership {
 /// The clocks of a node's replicas, by group.
 using HandoverClocks = std::map<std::uint64_t, HandoverClock>;
 Result<HandoverClocks> read_handover_clocks(MvccStore& store);
+/// Like read_handover_clocks(), from the store's StateCache.
+Result<std::shared_ptr<const HandoverClocks>> cached_handover_clocks(MvccStore& store);
 /// Returns whether another replica knows of a handover by `group` that the group's own replica has not applied. The
 /// store may then lack rows that the replica owns, or have newer ones.
 bool is_overtaken(const HandoverClocks& clocks, std::uint64_t group);

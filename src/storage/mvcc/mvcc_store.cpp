@@ -5,6 +5,7 @@
 #include "common/assert.h"
 #include "common/fast_paths.h"
 #include "storage/cache/row_cache.h"
+#include "storage/cache/state_cache.h"
 #include "storage/encoding/key_reuse.h"
 #include "storage/mvcc/change_keys.h"
 #include "storage/mvcc/change_tracker.h"
@@ -57,7 +58,8 @@ MvccStore::MvccStore(std::unique_ptr<OrderedStore> engine, std::function<void()>
       newest_writes_(std::make_unique<NewestWrites>()),
       garbage_(std::make_unique<GarbageCollector>(
           *engine_, [this](std::uint32_t index) { return horizon_.target_of(index); })),
-      watched_(watch_store(*engine_,
+      states_(std::make_unique<StateCache>()),
+      watched_(watch_store(*engine_, *states_,
                            [this](const KeySpan& span) {
                                ++rewrites_;
                                newest_writes_->invalidate();
@@ -339,7 +341,10 @@ void ApplyBatch::erase_span(const KeySpan& span) {
 Status ApplyBatch::commit() {
     DEBUG_ASSERT(has_prefix_free_keys(changes_));
     put_gathered();
+    std::optional<StateCache::Change> change;
+    if (std::exchange(changes_cached_state_, false)) change.emplace(*store_.states_);
     TRY(store_.engine_->write(*batch_));
+    change.reset();
     store_.segments_->note(changes_);
     store_.feed_->note(changes_);
     store_.deleted_->written(changes_);

@@ -54,6 +54,7 @@ class MvccStore;
 class NewestWrites;
 class RowCache;
 class SegmentStore;
+class StateCache;
 class WriteFeed;
 struct StagedCommit;
 
@@ -74,6 +75,11 @@ class ApplyBatch {
     Status write(WriteEffect effect, std::string_view key, std::string_view row, Timestamp commit);
     void put_state(std::string_view name, std::string_view value) {
         batch_->put(Family::kState, name, value);
+    }
+    /// Like put_state(), for an entry from which the StateCache can have an object.
+    void put_cached_state(std::string_view name, std::string_view value) {
+        put_state(name, value);
+        changes_cached_state_ = true;
     }
     /// Like put_state(), and also records the change in the ChangeTracker for the commit archive.
     void put_watched_state(std::string_view name, std::string_view value, Timestamp after);
@@ -130,6 +136,7 @@ class ApplyBatch {
     std::string old_value_;
     std::string history_key_;
     Timestamp garbage_expiry_{UINT64_MAX};  // timestamp of this batch's oldest garbage
+    bool changes_cached_state_ = false;
 };
 
 /// Stores row versions by commit timestamp. A read at a timestamp is repeatable if all commits at or below it have been
@@ -228,6 +235,7 @@ class MvccStore {
     SegmentStore& segments() { return *segments_; }
     ChangeTracker& watch() { return *watch_; }
     WriteFeed& feed() { return *feed_; }
+    StateCache& state_cache() { return *states_; }
     RowCache& row_cache() { return *rows_; }
     std::size_t row_cache_bytes() const;
 
@@ -254,6 +262,7 @@ class MvccStore {
     std::unique_ptr<DeletedRanges> deleted_;
     std::unique_ptr<NewestWrites> newest_writes_;
     std::unique_ptr<GarbageCollector> garbage_;
+    std::unique_ptr<StateCache> states_;
     std::unique_ptr<OrderedStore> watched_;
     std::unique_ptr<ChangeTracker> watch_;
     std::unique_ptr<WriteFeed> feed_;

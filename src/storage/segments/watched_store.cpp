@@ -2,6 +2,8 @@
 
 #include <optional>
 
+#include "storage/cache/state_cache.h"
+
 namespace aerolith {
 namespace {
 
@@ -51,8 +53,8 @@ struct WatchedBatch final : StoreBatch {
 
 class WatchedLoad final : public StoreLoad {
   public:
-    WatchedLoad(std::unique_ptr<StoreLoad> load, const InvalidateRows& invalidate_rows)
-        : load_(std::move(load)), invalidate_rows_(invalidate_rows) {}
+    WatchedLoad(std::unique_ptr<StoreLoad> load, StateCache& states, const InvalidateRows& invalidate_rows)
+        : load_(std::move(load)), states_(states), invalidate_rows_(invalidate_rows) {}
     Status put(Family family, std::string_view key, std::string_view value,
                std::string_view more) override {
         if (family == Family::kRows) {
@@ -62,6 +64,7 @@ class WatchedLoad final : public StoreLoad {
         return load_->put(family, key, value, more);
     }
     Status finish() override {
+        const StateCache::Change change(states_);
         Status status = load_->finish();
         if (last_row_) written_.add(Family::kRows, *last_row_);
         written_.notify(invalidate_rows_);
@@ -70,6 +73,7 @@ class WatchedLoad final : public StoreLoad {
 
   private:
     std::unique_ptr<StoreLoad> load_;
+    StateCache& states_;
     const InvalidateRows& invalidate_rows_;
     WrittenSpan written_;
     std::optional<std::string> last_row_;
@@ -77,20 +81,21 @@ class WatchedLoad final : public StoreLoad {
 
 class WatchedStore final : public OrderedStore {
   public:
-    WatchedStore(OrderedStore& store, InvalidateRows invalidate_rows)
-        : store_(store), invalidate_rows_(std::move(invalidate_rows)) {}
+    WatchedStore(OrderedStore& store, StateCache& states, InvalidateRows invalidate_rows)
+        : store_(store), states_(states), invalidate_rows_(std::move(invalidate_rows)) {}
 
     std::unique_ptr<StoreBatch> new_batch() override {
         return std::make_unique<WatchedBatch>(store_.new_batch());
     }
     Status write(StoreBatch& batch) override {
         auto& watched = static_cast<WatchedBatch&>(batch);
+        const StateCache::Change change(states_);
         Status status = store_.write(*watched.batch);
         watched.written.notify(invalidate_rows_);
         return status;
     }
     std::unique_ptr<StoreLoad> new_load() override {
-        return std::make_unique<WatchedLoad>(store_.new_load(), invalidate_rows_);
+        return std::make_unique<WatchedLoad>(store_.new_load(), states_, invalidate_rows_);
     }
 
     /// ApplyBatch::ingest() does this, and invalidates exactly the spans that were written.
@@ -131,13 +136,14 @@ class WatchedStore final : public OrderedStore {
 
   private:
     OrderedStore& store_;
+    StateCache& states_;
     const InvalidateRows invalidate_rows_;
 };
 
 }  // namespace
 
-std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, InvalidateRows invalidate_rows) {
-    return std::make_unique<WatchedStore>(store, std::move(invalidate_rows));
+std::unique_ptr<OrderedStore> watch_store(OrderedStore& store, StateCache& states, InvalidateRows invalidate_rows) {
+    return std::make_unique<WatchedStore>(store, states, std::move(invalidate_rows));
 }
 
 }  // namespace aerolith

@@ -193,9 +193,9 @@ bool GroupRows::await_applied(GroupId group, RaftIndex index, std::chrono::milli
 
 std::optional<std::uint64_t> GroupRows::version_if_owned(GroupId group, const RowReadRequest& read,
                                                          std::uint64_t rewrites) {
-    Result<HandoverClocks> clocks = read_handover_clocks(store_);
-    if (!clocks.ok() || is_overtaken(*clocks, group)) return std::nullopt;
-    const RaftIndex index = (*clocks)[group].index;
+    const auto clocks = cached_handover_clocks(store_);
+    if (!clocks.ok() || is_overtaken(**clocks, group)) return std::nullopt;
+    const RaftIndex index = (*clocks)->contains(group) ? (*clocks)->at(group).index : 0;
     const std::lock_guard lock(mutex_);
     // The store's caches follow an entry's write, and precede the applied index.
     if (!is_applied(group, {{}, index})) return std::nullopt;

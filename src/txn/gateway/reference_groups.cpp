@@ -7,12 +7,9 @@
 namespace aerolith {
 
 std::optional<bool> ReferenceGroups::is_reference(GroupId group) {
-    const std::lock_guard lock(mutex_);
-    if (const auto found = known_.find(group); found != known_.end()) return found->second;
-    const Result<GroupDirectory> directory = GroupDirectory::read(host_.store);
-    const GroupSpec* spec = directory.ok() ? directory->find(group) : nullptr;
-    if (!spec) return std::nullopt;
-    return known_[group] = spec->policy.is_reference();
+    const auto directory = GroupDirectory::cached(host_.store);
+    const GroupSpec* spec = directory.ok() ? (*directory)->find(group) : nullptr;
+    return spec ? std::optional(spec->policy.is_reference()) : std::nullopt;
 }
 
 std::optional<Timestamp> ReferenceGroups::unchanged_since(GroupId group) {

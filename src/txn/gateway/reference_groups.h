@@ -1,7 +1,6 @@
 #pragma once
 
-#include <map>
-#include <mutex>
+#include <optional>
 
 #include "txn/protocol/group_layout.h"
 
@@ -30,8 +29,6 @@ class ReferenceGroups {
     std::optional<bool> is_reference(GroupId group);
 
     const CommitGroupsHost& host_;
-    std::mutex mutex_;
-    std::map<GroupId, bool> known_;  // a group never changes its kind
 };
 
 }  // namespace aerolith

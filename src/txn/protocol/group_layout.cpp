@@ -6,9 +6,9 @@
 namespace aerolith {
 
 std::vector<GroupId> GroupLayout::groups() const {
-    const Result<GroupDirectory> directory =
-        store ? GroupDirectory::read(*store) : GroupDirectory();
-    if (!directory.ok()) stop_node(directory.error());
+    const auto read = store ? GroupDirectory::cached(*store) : std::make_shared<const GroupDirectory>();
+    if (!read.ok()) stop_node(read.error());
+    const GroupDirectory* directory = read->get();
     std::vector<GroupId> all;
     for (GroupId group = kFirstCommitGroup;
          group < kFirstCommitGroup + count || directory->find(group); ++group)

@@ -7,7 +7,7 @@ namespace aerolith {
 
 RowLocator::RowLocator(CommittedRows& rows) : groups_(rows.groups()) {
     if (!groups_) return;
-    Result<GroupDirectory> directory = GroupDirectory::read(groups_->host().store);
+    auto directory = GroupDirectory::cached(groups_->host().store);
     if (directory.ok()) directory_ = std::move(*directory);
 }
 
@@ -15,7 +15,7 @@ RowLocator::Range RowLocator::first_range(const KeySpan& span) const {
     if (!groups_) return {span};
     GroupRoutes::Piece piece = groups_->routes().first_piece(span);
     Range range{std::move(piece.span), groups_->rows().is_member(piece.group)};
-    if (const GroupSpec* spec = directory_.find(piece.group)) range.nodes = spec->members;
+    if (const GroupSpec* spec = directory_ ? directory_->find(piece.group) : nullptr) range.nodes = spec->members;
     if (const auto replica = groups_->host().find(piece.group))
         range.leader = replica->leadership().leader;
     return range;

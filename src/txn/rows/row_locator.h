@@ -27,7 +27,7 @@ class RowLocator {
 
   private:
     CommitGroups* const groups_;
-    GroupDirectory directory_;
+    std::shared_ptr<const GroupDirectory> directory_;
 };
 
 /// Estimates the fraction of the rows in `span` that this node does not store. Performs no I/O.
