@@ -71,7 +71,8 @@ void IoExecutor::run(Runner& runner) {
     SpinPolicy spin(poll_);
     while (!io_.stopped() && !runner.seat.is_taken()) {
         runner.turn.store(++turn, std::memory_order_relaxed);
-        if (io_.poll_one() > 0) {
+        // Without polling, a separate check for work would cost a system call in each turn.
+        if (spin.is_allowed() && io_.poll_one() > 0) {
             spin.note_work();
         } else if (!spin.spin()) {
             io_.run_one();

@@ -24,13 +24,18 @@ void SpinPolicy::note_wakeup() {
     next_period_ = last_work_ - before < long_period ? long_period : period_;
 }
 
+bool SpinPolicy::is_allowed() {
+    return period_ != 0 && is_enabled(FastPath::kPolling) &&
+           !pause_.holds(system_clock().monotonic_nanos());
+}
+
 bool SpinPolicy::spin() {
     return yield_before(last_work_ + next_period_);
 }
 
 bool SpinPolicy::spin_until(const std::function<bool()>& is_ready) {
+    if (!is_allowed()) return false;
     const std::int64_t now = system_clock().monotonic_nanos();
-    if (period_ == 0 || pause_.holds(now) || !is_enabled(FastPath::kPolling)) return false;
     while (!is_ready())
         if (!yield_before(now + kDirectRead * period_)) return false;
     return true;

@@ -19,6 +19,8 @@ class SpinPolicy {
     /// The loop must call this when it has finished work for which it was woken. If longer polling would have avoided
     /// the sleep, the next polling period is longer.
     void note_wakeup();
+    /// Returns false if spin() cannot currently return true.
+    bool is_allowed();
     /// Yields the core and returns true if the loop should poll again. Returns false if it should sleep.
     bool spin();
     /// Polls `is_ready` for up to two polling periods and returns whether it became true. Returns false if polling is

@@ -99,7 +99,8 @@ Result<std::shared_ptr<TlsContext>> TlsContext::load_mutual(const std::string& a
     std::shared_ptr<TlsContext> loaded = TRY(create(certificate_file, key_file));
     SSL_CTX_set_min_proto_version(loaded->context_, TLS1_3_VERSION);
     SSL_CTX_set_num_tickets(loaded->context_, 0);
-    // Safe because node connections always read until no data is left
+    // Node connections are few and busy, and read until has_buffered_input() is false.
+    SSL_CTX_clear_mode(loaded->context_, SSL_MODE_RELEASE_BUFFERS);
     SSL_CTX_set_read_ahead(loaded->context_, 1);
     TRY(verify_peers(loaded->context_, authority_file,
                      SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT));
@@ -121,26 +122,35 @@ TlsSession::~TlsSession() {
     SSL_free(ssl_);
 }
 
+/// Cheaper than ERR_clear_error() alone, which visits every slot of the thread's error queue.
+static void clear_tls_errors() {
+    if (ERR_peek_error() != 0) ERR_clear_error();
+}
+
 IoResult TlsSession::outcome(int returned) {
     if (returned > 0) return {IoStatus::kDone, static_cast<std::size_t>(returned)};
     int reason = SSL_get_error(ssl_, returned);
-    if (const char* text = ERR_reason_error_string(ERR_peek_error())) failure_ = text;
-    ERR_clear_error();
     if (reason == SSL_ERROR_WANT_READ) return {IoStatus::kWantRead};
     if (reason == SSL_ERROR_WANT_WRITE) return {IoStatus::kWantWrite};
+    if (const char* text = ERR_reason_error_string(ERR_peek_error())) failure_ = text;
+    ERR_clear_error();
     return {IoStatus::kClosed};
 }
 
 IoResult TlsSession::read(std::span<char> into) {
-    ERR_clear_error();
+    clear_tls_errors();
     return outcome(
         SSL_read(ssl_, into.data(), static_cast<int>(std::min(into.size(), std::size_t{1} << 20))));
 }
 
 IoResult TlsSession::write(std::string_view bytes) {
-    ERR_clear_error();
+    clear_tls_errors();
     return outcome(SSL_write(ssl_, bytes.data(),
                              static_cast<int>(std::min(bytes.size(), std::size_t{1} << 20))));
+}
+
+bool TlsSession::has_buffered_input() const {
+    return SSL_has_pending(ssl_) == 1;
 }
 
 void TlsSession::shut_down() {

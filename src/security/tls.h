@@ -74,6 +74,8 @@ class TlsSession {
     TlsSession& operator=(const TlsSession&) = delete;
 
     IoResult read(std::span<char> into);
+    /// Returns whether bytes have been taken from the socket that read() has not returned yet.
+    bool has_buffered_input() const;
     /// Writes some of `bytes`. After kWantWrite, the caller must retry with the same bytes, optionally followed by
     /// more.
     IoResult write(std::string_view bytes);

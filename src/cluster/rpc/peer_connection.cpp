@@ -10,6 +10,8 @@ namespace {
 
 /// Number of reads before yielding to the thread's other connections.
 constexpr int kReadsPerTurn = 64;
+/// A longer read is likely to be followed by more input.
+constexpr std::size_t kShortReadBytes = 4096;
 /// Sent bytes that may remain at the front of the output buffer before it is compacted.
 constexpr std::size_t kSentBytesKept = 1024 * 1024;
 /// Writing a longer frame directly would delay the sending thread too much.
@@ -42,6 +44,7 @@ void PeerConnection::read_some() {
         std::unique_lock lock(mutex_);
         const IoResult result = tls_.read(scratch_);
         const std::string why = result.status == IoStatus::kClosed ? tls_.failure() : "";
+        const bool has_more = tls_.has_buffered_input();
         lock.unlock();
         if (!secured_ && tls_.handshake_done()) {
             secured_ = true;
@@ -55,7 +58,9 @@ void PeerConnection::read_some() {
                 Status taken = take_input({scratch_.data(), result.bytes});
                 if (!taken.ok()) return fail(taken.error().message());
                 if (owner_) owner_->heard(result.bytes);
-                break;
+                // Another read would usually find nothing. If the socket does have more, the wait ends at once.
+                if (has_more || result.bytes > kShortReadBytes) break;
+                [[fallthrough]];
             }
             case IoStatus::kWantRead:
                 await(Socket::wait_read);
