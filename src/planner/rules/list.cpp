@@ -42,6 +42,12 @@ void apply_to_subqueries(LogicalOp& op, RuleContext& context, Rewritten& rewritt
             std::shared_ptr<LogicalOp>& done = is_shared ? rewritten[call.columns] : own;
             if (!done) {
                 LogicalPtr plan = call.plan->clone();
+                // EXISTS reads no column, so an index may cover the scan.
+                if (call.kind == SubqueryKind::kExists) {
+                    auto nothing = std::make_unique<LogicalProject>();
+                    nothing->children.push_back(std::move(plan));
+                    plan = std::move(nothing);
+                }
                 apply_rules(plan, context);
                 done = std::move(plan);
             }
