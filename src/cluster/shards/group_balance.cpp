@@ -143,7 +143,7 @@ std::optional<std::size_t> GroupBalance::slice_to_split() const {
 
 // More groups make more commits span groups, so they need enough rows, in enough pieces to be divided evenly.
 bool GroupBalance::needs_group_per_node(std::size_t nodes) const {
-    constexpr std::uint64_t kUnitsPerNode = 8, kHysteresis = 4;
+    constexpr std::uint64_t kUnitsPerNode = 16, kHysteresis = 4;
     std::uint64_t units = 0, bytes = 0;
     for (const ShardAssignment::Unit& unit : assignment_.units()) {
         if (assignment_.first_of(unit).rule.policy != ReplicaPolicy()) continue;
