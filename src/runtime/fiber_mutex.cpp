@@ -18,19 +18,23 @@ void FiberMutex::lock() {
 }
 
 Status FiberMutex::lock(CancelToken& cancel) {
+    return try_lock_until(Deadline::never(), &cancel) ? Status() : cancel.error();
+}
+
+bool FiberMutex::try_lock_until(Deadline deadline, CancelToken* cancel) {
     Event handed_over;
     {
         std::lock_guard guard(mutex_);
-        if (!std::exchange(locked_, true)) return {};
+        if (!std::exchange(locked_, true)) return true;
         waiting_.push_back(&handed_over);
     }
-    if (wait(handed_over, Deadline::never(), &cancel) == WaitResult::kReady) return {};
+    if (wait(handed_over, deadline, cancel) == WaitResult::kReady) return true;
     std::unique_lock guard(mutex_);
     const bool was_waiting = std::erase(waiting_, &handed_over) > 0;
     guard.unlock();
-    if (was_waiting) return cancel.error();
+    if (was_waiting) return false;
     wait_uninterrupted(handed_over);  // unlock() has already chosen this waiter
-    return {};
+    return true;
 }
 
 bool FiberMutex::try_lock() {

@@ -16,6 +16,8 @@ class FiberMutex {
     Status lock(CancelToken& cancel);
     /// Acquires the lock without waiting. Returns false if it is already held.
     bool try_lock();
+    /// Returns false, without the lock, if the deadline passes or `cancel` is cancelled while the caller waits.
+    bool try_lock_until(Deadline deadline, CancelToken* cancel = nullptr);
     void unlock();
     /// Returns whether any fiber or thread holds the lock. Intended for assertions.
     bool is_locked() const;

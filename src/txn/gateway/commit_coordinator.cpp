@@ -69,6 +69,9 @@ class CommitCoordinator {
 
     Status attempt() {
         DEBUG_ASSERT(voted_.empty() && accepted_.empty() && !failure_);
+        // Recovery assumes that a lost group has accepted. Only the first group can never be lost.
+        if (!certification_.empty() && open_.size() > 1 && !open_.contains(kFirstCommitGroup))
+            has_system_share_ = true;
         std::vector<GroupId> participants;
         if (has_system_share_) participants.push_back(kSystemGroup);
         for (const auto& [group, request] : open_) participants.push_back(group);
@@ -85,7 +88,7 @@ class CommitCoordinator {
         locks_.add_attempt(id_);
         if (host_.byzantine) return attempt_checked();
         if (has_system_share_) return commit_with_system_group();
-        open_.rbegin()->second.certification = certification_;
+        open_.begin()->second.certification = certification_;
         TRY(collect_votes());
         DEBUG_ASSERT(accepted_.size() == participants.size());
         if (participants.size() > 1 || !writes_.parts().empty()) resolve(time_);
@@ -308,10 +311,10 @@ class CommitCoordinator {
         return {};
     }
 
-    /// Returns whether the last participant must not be asked yet. A certification yields the commit timestamp only if
+    /// Returns whether the certifying group must not be asked yet. A certification yields the commit timestamp only if
     /// all other groups have their timestamps.
     bool withholds_last_vote() const {
-        const RequestGroupVote& last = open_.rbegin()->second;
+        const RequestGroupVote& last = open_.begin()->second;
         return open_.size() > 1 && !last.certification.empty() && last.share && !last.withdraws;
     }
 
@@ -319,7 +322,7 @@ class CommitCoordinator {
         CancelToken never;
         decltype(open_)::node_type withheld;
         if (withholds_last_vote()) {
-            withheld = open_.extract(std::prev(open_.end()));
+            withheld = open_.extract(open_.begin());
             undecided_.insert(withheld.key());
         }
         // The groups that this node leads work while the remote calls block.

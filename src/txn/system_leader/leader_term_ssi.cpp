@@ -41,8 +41,9 @@ Timestamp LeaderTerm::certify(std::string_view encoded) {
     const Result<Certification> request = decode_group_fields<Certification>(encoded);
     const LeaderSessionPtr session =
         request.ok() ? sessions_.find(request->gateway, request->session) : nullptr;
-    if (!session) return {};
-    const std::lock_guard busy(session->busy);
+    // A late request can find its session in a lock wait, and other commits wait for the same reply.
+    if (!session || !session->busy.try_lock_until(Deadline::after(4 * kGroupWaitSlice))) return {};
+    const std::lock_guard busy(session->busy, std::adopt_lock);
     LeaderSession::Ssi* ssi = session->ssi.get();
     if (!ssi || ssi->begun_by != request->begun_by || std::exchange(ssi->is_certified, true))
         return {};
