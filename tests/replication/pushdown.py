@@ -91,6 +91,8 @@ def test_a_cached_plan_follows_its_runtime_constants(cluster, member, outsider):
     query = "SELECT count(*) FROM sale WHERE CASE WHEN price < {} THEN shop = current_setting('app.unset')::int END"
     equal(sales.value(query.format(0)), 0)
     sales.fails("42704", query.format(1))
+    sales.sql("CREATE SEQUENCE unused", "UPDATE sale SET note = '' WHERE CASE WHEN price < 0 THEN id = (SELECT nextval('unused')) END")
+    equal(sales.value("SELECT nextval('unused')"), 1)
 
 
 def test_a_cached_plan_follows_the_format_settings(cluster, member, outsider):

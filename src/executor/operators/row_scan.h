@@ -7,6 +7,7 @@
 #include "executor/rows/entry_columns.h"
 #include "executor/rows/entry_rows.h"
 #include "executor/rows/table_format.h"
+#include "planner/physical/parallel_safety.h"
 
 namespace aerolith {
 
@@ -213,7 +214,10 @@ class RowScan final : public BatchSource {
 
     /// Returns the positions of the batch's index entries that pass the scan's entry filter, or null if all do.
     Result<SelectionPtr> passing_entries() {
-        if (scan_.entry_filter.empty() || may_have_reused_keys(*scan_.table, context_))
+        // The entry filter is a copy, whose runtime constants are not replaced.
+        const ParallelScope* scope = context_.worker.scope;
+        if (scan_.entry_filter.empty() || may_have_reused_keys(*scan_.table, context_) ||
+            (scope && !scope->constants.empty() && !all_parallel_safe(scan_.entry_filter)))
             return SelectionPtr();
         if (!entry_columns_) entry_columns_.emplace(format_, *scan_.index, scan_.output);
         if (!entry_filter_) entry_filter_.emplace(scan_.entry_filter, context_);

@@ -192,6 +192,7 @@ TEST_CASE("Only what an expression needs elsewhere travels, and nesting has an e
     scan->filter.push_back(std::move(deep));
     CHECK(!decode_plan(encode_plan(*scan), only(table)).ok());
     scan->filter.back() = make_expr(ExprKind::kSubquery, {type_oid::kBool}, {});
+    scan->filter.back()->payload = std::make_shared<const PhysicalSubquery>();
     CHECK(!can_encode_plan(*scan));
 }
 

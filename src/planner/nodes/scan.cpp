@@ -92,6 +92,8 @@ SlotNames PhysicalScan::describe(Explainer& explainer, ExplainedNode& out) const
 }
 
 const PhysicalNode* PhysicalScan::pipeline_source() const {
+    // A search has its own copies of the conditions, whose runtime constants are not replaced.
+    if (search && !all_parallel_safe(filter)) return nullptr;
     const bool can_divide = !(search && search->ranked) && !unique_lookup && !reverse &&
                             !range.skips_first && !distance && can_filter_in_parallel({&gate, 1}) &&
                             is_uncorrelated(range.shape) && can_filter_in_parallel(filter) &&

@@ -126,6 +126,7 @@ ExprPtr PhysicalBuilder::resolve_subquery(const Expr& expr, const Slots& slots) 
     if (!physical) {
         physical = build_subquery(call, slots);
         if (is_init_plan) physical->result_parameter = new_parameter();
+        physical->is_repeatable = is_init_plan && is_repeatable(*call.plan);
     }
     auto resolved = std::make_unique<Expr>(ExprKind::kSubquery, expr.type, expr.location);
     resolved->payload = std::shared_ptr<const PhysicalSubquery>(physical);

@@ -51,6 +51,7 @@ struct PhysicalSubquery {
     /// For an init plan, which is a constant subquery with one result: the correlation parameter
     /// that keeps the result for the rest of the statement. 0 for other subqueries.
     std::uint32_t result_parameter = 0;
+    bool is_repeatable = false;  ///< for an init plan: running it has no effect
     /// For ANY / ALL: the comparison, over the outer row's `outer_width` slots followed by the subquery's.
     ExprPtr comparison;
     std::uint32_t outer_width = 0;

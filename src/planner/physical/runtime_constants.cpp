@@ -21,7 +21,7 @@ bool has_one_value(const Expr& expr) {
         case kParameter:
             return expr.get<ParameterRef>().index < kFirstCorrelation;
         case kSubquery:
-            return expr.get<std::shared_ptr<const PhysicalSubquery>>()->result_parameter != 0;
+            return expr.get<std::shared_ptr<const PhysicalSubquery>>()->is_repeatable;
         default:
             return std::ranges::all_of(expr.children, [](const ExprPtr& child) {
                 return !child || has_one_value(*child);
