@@ -6,13 +6,16 @@ namespace aerolith {
 
 std::uint64_t TableSizes::bytes(IndexId index) {
     std::int64_t now = clock_.monotonic_nanos();
+    Timestamp written_at;
     {
         std::lock_guard lock(mutex_);
         auto found = sizes_.find(index);
         if (found != sizes_.end() && now - found->second.asked < kFreshNanos)
             return found->second.bytes;
+        written_at = written_at_;
     }
-    std::uint64_t bytes = storage_.approximate_bytes(KeySpan::of_prefix(index_prefix(index)));
+    const std::uint64_t bytes = storage_.transactions().rows().approximate_bytes(
+        KeySpan::of_prefix(index_prefix(index)), written_at);
     std::lock_guard lock(mutex_);
     sizes_[index] = {bytes, now};
     return bytes;
@@ -23,6 +26,7 @@ void TableSizes::rows_written(std::int64_t rows) {
     if (rows < kRowsThatMatter) return;
     std::lock_guard lock(mutex_);
     sizes_.clear();
+    written_at_ = storage_.transactions().visible();
 }
 
 }  // namespace aerolith

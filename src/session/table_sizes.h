@@ -31,6 +31,8 @@ class TableSizes {
     Clock& clock_;
     std::mutex mutex_;
     std::unordered_map<IndexId, Size> sizes_;
+    Timestamp
+        written_at_;  // of the last large write, which the local replicas may not have applied yet
 };
 
 }  // namespace aerolith

@@ -6,6 +6,7 @@
 #include "txn/node/commit_groups.h"
 #include "txn/placement/group_health.h"
 #include "txn/rows/execute_row_read.h"
+#include "txn/rows/row_locator.h"
 
 namespace aerolith {
 
@@ -247,7 +248,7 @@ bool CommittedRows::is_on_all_nodes(const KeySpan& span) const {
     return all_here() || span.end <= GroupLayout::kFirstKey;
 }
 
-std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
+std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span, Timestamp at) {
     auto here = [this](const KeySpan& span) {
         return store_.engine().approximate_bytes(Family::kRows, span.start, span.end);
     };
@@ -255,6 +256,7 @@ std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span) {
     std::uint64_t bytes = 0;
     for (KeySpan rest = span; rest.start < rest.end;) {
         const KeySpan piece = first_piece(rest);
+        if (at != Timestamp()) std::ignore = LocalRead(*this, piece, at, statement_cancel_token());
         const RowReadRequest question{RowReadKind::kSize, {}, {}, piece};
         const Result<RowReadResponse> answer = ask(question, statement_cancel_token());
         if (answer.ok()) bytes += answer->size;

@@ -80,7 +80,8 @@ class CommittedRows {
     Result<std::vector<KeySpan>> divide(const KeySpan& span, std::size_t parts, CancelToken& cancel,
                                         Timestamp at = {});
     /// Returns the estimated size of the rows in `span`, wherever they are stored. Unreachable rows count as 0.
-    std::uint64_t approximate_bytes(const KeySpan& span);
+    /// Waits briefly for local replicas that lack the commits up to `at`, if that is given.
+    std::uint64_t approximate_bytes(const KeySpan& span, Timestamp at = {});
     /// Returns nullptr on a standalone node.
     CommitGroups* groups() const { return sources_ ? sources_->groups : nullptr; }
     /// Returns whether a commit group owns the key.
