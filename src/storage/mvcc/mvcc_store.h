@@ -89,6 +89,7 @@ class ApplyBatch {
     void reclaim_erased_states() { garbage_expiry_ = {}; }
     void erase_states(std::string_view prefix) {
         batch_->erase_range(Family::kState, prefix, prefix_end(prefix));
+        changes_cached_state_ = true;
     }
     /// Reads a metadata entry (Family::kState) from the store, ignoring the writes in this batch. Returns false if it
     /// does not exist.
