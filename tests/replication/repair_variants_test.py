@@ -92,6 +92,24 @@ def test_two_groups_while_the_leader_restarts():
     cluster.kill()
 
 
+def test_half_of_the_nodes_of_a_reference_table():
+    cluster, voters = start(6)
+    cluster.sql("CREATE TABLE rate WITH (replicas = 'all') AS SELECT generate_series(1, 10) AS id")
+    cluster.wait_for("""SELECT cardinality(voters) FROM aerolith.group_health JOIN aerolith.relation_groups
+        USING (consensus_group) WHERE relation = 'rate'::regclass""", 6)
+    for node in cluster.nodes:
+        node.wait_for("SET read_from = local; SELECT count(*) FROM rate", 10)
+    cluster.wait_for("SELECT cardinality(voters) FROM aerolith.group_health WHERE consensus_group = 1", 5)
+    system = set(cluster.value("SELECT voters FROM aerolith.group_health WHERE consensus_group = 1"))
+    # The system group keeps its quorum, and each other group a replica.
+    lost = [*set(range(1, 7)) - system, *(max(system & set(voters[group])) for group in (2, 3))]
+    lose(cluster, lost)
+    run(*command(cluster.leader(), lost))
+    cluster.wait_for(HEALTHY)
+    equal(cluster.leader().value("INSERT INTO rate VALUES (11)", "SELECT count(*) FROM rate"), 11)
+    cluster.kill()
+
+
 def test_only_the_member_of_a_group_with_a_witness_survives():
     cluster = Cluster(5, timeout_scale=3)
     cluster.sql("CREATE TABLE t (id int PRIMARY KEY) WITH (replicas = 2)", "INSERT INTO t SELECT generate_series(1, 10)")

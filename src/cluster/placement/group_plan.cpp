@@ -98,7 +98,8 @@ class GroupPlanner {
 
     /// Returns whether all groups of the policy are down, although the running nodes could store a new table.
     bool needs_live_group(const ReplicaPolicy& policy) const {
-        return policy != ReplicaPolicy() && count_live(eligible(policy)) >= copies(policy) &&
+        return policy != ReplicaPolicy() && !policy.is_reference() &&
+               count_live(eligible(policy)) >= copies(policy) &&
                std::ranges::all_of(directory_.pool(policy),
                                    [&](std::uint64_t id) { return directory_.is_down(id); });
     }

@@ -16,7 +16,7 @@ inline Result<bool> has_small_placed_group(MvccStore& store) {
     const GroupDirectory directory = TRY(GroupDirectory::read(store));
     return std::ranges::any_of(directory.groups, [](const GroupSpec& group) {
         return group.state == GroupSpec::State::kActive && group.policy != ReplicaPolicy() &&
-               !tolerates_byzantine_node(group.members.size());
+               !group.policy.is_reference() && !tolerates_byzantine_node(group.members.size());
     });
 }
 

@@ -59,8 +59,10 @@ void observe_groups(GroupDirectory& directory, const CommitGroupsHost& host,
     for (GroupId group = kFirstCommitGroup; directory.find(group); ++group) {
         GroupSpec& spec = directory.groups[group - kFirstCommitGroup];
         const auto replica = host.find(group);
-        // A group on all nodes is available whenever the system group is.
-        if (!replica || spec.has_ended() || (spec.members.empty() && spec.voters.empty())) continue;
+        // In a small cluster, a group on all nodes is available whenever the system group is.
+        const bool is_like_system =
+            spec.members.empty() && spec.voters.empty() && !spec.policy.is_reference();
+        if (!replica || spec.has_ended() || is_like_system) continue;
         const RaftStatus status = replica->status();
         const std::set<RaftNode> seen = voters_of(status.configuration);
         // Without a leader, a former member knows only the configuration at which it left.

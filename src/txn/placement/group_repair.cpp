@@ -125,7 +125,7 @@ static ListReplicas::Answer describe_replicas(CommitGroups& groups) {
                               (voters.contains(self) || status.last_index > 1);
         lines.push_back({group, self, status.term, status.last_term, status.last_index, has_rows,
                          voters.contains(self) && 2 * connected > std::ssize(voters),
-                         groups.rows().applied_through(group).timestamp});
+                         groups.rows().applied_through(group).timestamp, status.leader == self});
     }
     return lines;
 }

@@ -24,8 +24,9 @@ struct ListReplicas {
         bool has_rows = false;
         bool can_elect = false;  ///< the node is a voter, and connected to a majority of the voters
         Timestamp resolved;      ///< see GroupRows::applied_through()
+        bool leads = false;
         void fields(auto& archive) {
-            archive(group, node, term, last_term, last_index, has_rows, can_elect, resolved);
+            archive(group, node, term, last_term, last_index, has_rows, can_elect, resolved, leads);
         }
     };
     using Answer = std::vector<Line>;

@@ -17,9 +17,8 @@ class RepairPlanner {
     Result<SetGroupRepairs> plan(CancelToken& cancel) {
         TRY(classify_nodes());
         if (entry_.removed.empty()) return entry_;
-        TRY(list_replicas(cancel));
-        GroupDirectory& directory = placement_.directory;
-        observe_groups(directory, host_, members_);
+        TRY(observe_stable_groups(cancel));
+        const GroupDirectory& directory = placement_.directory;
         for (GroupId group = kFirstCommitGroup; directory.find(group); ++group) {
             if (directory.has_ended(group)) continue;
             TRY(check_outdated_member(group));
@@ -66,6 +65,26 @@ class RepairPlanner {
             entry_.removed.insert(node);
         }
         return {};
+    }
+
+    // A leader with half of the voters could regain its quorum by removing a lost one, and then compete with the survivor.
+    Status observe_stable_groups(CancelToken& cancel) {
+        for (const Deadline deadline = host_.system.next_leader_deadline();; host_.system.pause()) {
+            replicas_.clear();
+            TRY(list_replicas(cancel));
+            observe_groups(placement_.directory, host_, members_);
+            const auto led = std::ranges::find_if(replicas_, [&](const auto& each) {
+                return placement_.directory.is_down(each.first) &&
+                       std::ranges::any_of(each.second, [](const ListReplicas::Line& line) {
+                           return line.leads && !line.can_elect;
+                       });
+            });
+            if (led == replicas_.end()) return {};
+            TRY(cancel.check());
+            if (deadline.passed())
+                return refusal(fmt::format("Commit group {} still has a leader.", led->first))
+                    .hint("Check `aerolith cluster status`, and repeat the command.");
+        }
     }
 
     // A node that returned later could have committed entries that contradict the repaired log.
