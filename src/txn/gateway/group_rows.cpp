@@ -221,7 +221,11 @@ ReadGroupRows GroupRows::read_index_request(ReadTime time) const {
 }
 
 void GroupRows::catch_up(GroupId group, ReadTime time, CancelToken& cancel) {
-    if (!is_member(group) || can_read_here(group, time)) return;
+    if (!can_read_here(group, time)) apply_read_index(group, time, cancel);
+}
+
+void GroupRows::apply_read_index(GroupId group, ReadTime time, CancelToken& cancel) {
+    if (!is_member(group)) return;
     if (byzantine_) return (void)byzantine_->catch_up(group, time.at, cancel);
     const ReadGroupRows request = read_index_request(time);
     const auto answer =

@@ -60,6 +60,8 @@ class GroupRows {
     /// this returns the same number before and after reading it.
     std::optional<std::uint64_t> local_version(GroupId group, const RowReadRequest& read);
     /// On a member of the group, gets a read index for the snapshot from the leader, and waits briefly until it is applied.
+    void apply_read_index(GroupId group, ReadTime time, CancelToken& cancel);
+    /// Calls apply_read_index() unless can_read_here() holds.
     void catch_up(GroupId group, ReadTime time, CancelToken& cancel);
 
     /// Returns the newest version of a leased key from the local store, as read_newest_version() does. Returns nullopt if

@@ -117,7 +117,8 @@ Timestamp RecoveryPointTracker::local_snapshot(CancelToken& cancel) {
     Timestamp snapshot = visible;
     for (const auto& [group, index] : saved.groups) {
         // While the leaders answer, a session sees its own commits.
-        if (snapshot == visible) groups->rows().catch_up(group, visible, cancel);
+        if (snapshot == visible && groups->rows().applied_through(group).timestamp < visible)
+            groups->rows().apply_read_index(group, visible, cancel);
         snapshot = std::min(snapshot, groups->rows().applied_through(group).timestamp);
         if (const Result<GroupOwnership> keys = GroupOwnership::read(host.store, group); keys.ok())
             groups->routes().learn(keys->owned, group);
