@@ -1,5 +1,7 @@
 #include "catalog/descriptors.h"
 
+#include <algorithm>
+
 #include "catalog/incremental_view.h"
 #include "common/assert.h"
 
@@ -9,6 +11,19 @@ std::span<const std::int16_t> RelationDescriptor::hashed_columns() const {
     const std::span<const std::int16_t> key(key_columns);
     const std::size_t count = sharding.hash_columns;
     return count > 0 && count < key.size() ? key.first(count) : key;
+}
+
+bool RelationDescriptor::is_colocated(const IndexDescriptor& index) const {
+    const std::size_t count = sharding.hash_columns;
+    if (count == 0 || !sharding.is_hashed() || count >= key_columns.size() ||
+        count >= index.columns.size() || index.primary || index.method != "btree")
+        return false;
+    const auto is_plain = [](const IndexColumn& column, std::int16_t number) {
+        return column.number == number && !column.descending &&
+               column.form == IndexColumn::Form::kPlain;
+    };
+    return std::ranges::equal(std::span(index.columns).first(count), hashed_columns(), is_plain) &&
+           std::ranges::count(index.columns, IndexColumn::Form::kOpaque, &IndexColumn::form) == 0;
 }
 
 std::vector<IndexId> RelationDescriptor::storages() const {

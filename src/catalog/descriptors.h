@@ -483,6 +483,9 @@ struct RelationDescriptor : ObjectHead {
     const IndexDescriptor* primary_key() const;
     /// Returns the leading key columns that determine a row's hash slot. REQUIRES: the table is hash-sharded.
     std::span<const std::int16_t> hashed_columns() const;
+    /// Returns whether the keys of `index` begin with the hash slot of their row, so that each entry can be stored with
+    /// its row. True for a B-tree whose key continues after the table's hashed key prefix, in ascending order.
+    bool is_colocated(const IndexDescriptor& index) const;
     const ConstraintDescriptor* find_constraint(std::string_view name) const;
     /// Returns the constraint that `index` enforces, or null if there is none.
     const ConstraintDescriptor* constraint_of(const IndexDescriptor& index) const;

@@ -31,6 +31,7 @@ constexpr const char* kSchema = R"(
     CREATE TABLE invoice (t int, id int, v int, PRIMARY KEY (t, id))
         WITH (sharding = hash, hash_columns = 1, colocated_with = tenant);
     CREATE TABLE line (LIKE invoice INCLUDING INDEXES) WITH (sharding = hash, colocated_with = invoice);
+    CREATE INDEX ON line (t, v);
     RESET aerolith.default_replicas;
     CREATE TABLE wide (t bigint PRIMARY KEY, id int, v int) WITH (sharding = hash);
     CREATE TABLE pair (LIKE invoice INCLUDING INDEXES) WITH (sharding = hash);

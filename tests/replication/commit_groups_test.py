@@ -41,6 +41,12 @@ def test_colocated_tables_and_indexes_share_groups(cluster):
     node.sql("CREATE INDEX line_id ON line (id)", "INSERT INTO line SELECT n % 10, n FROM generate_series(1, 100) n")
     wait_until(lambda: groups_of(node, "line_id") == groups_of(node, "line")[:1], "the index")
     equal(cluster.value("SELECT count(*) FROM line"), 100)
+    node.sql("CREATE UNIQUE INDEX line_last ON line (tenant, id DESC)")
+    for change, shards in ("SPLIT INTO 3", 3), ("SPLIT INTO 6", 6), ("MERGE INTO 2", 2):
+        node.sql(f"ALTER TABLE invoice {change}")
+        wait_until(lambda: groups_of(node, "line_last") == groups_of(node, "line"), f"the index after {change}")
+        equal(len(groups_of(node, "line_last")), shards)
+        equal(node.sql("SET enable_seqscan = off", "SELECT max(id) FROM line WHERE tenant = 3"), [(93,)])
 
 
 def test_a_move_keeps_history_and_locks(cluster):

@@ -120,6 +120,15 @@ def test_a_reference_table_is_read_locally_and_never_stale(cluster):
             wait_until(lambda: is_local(reader, queries[n % 3]), "a local read")
         update = f"UPDATE rate SET n = {n}"
         check(n, *([update], [f"BEGIN; {update}; PREPARE TRANSACTION 'rate'", "COMMIT PREPARED 'rate'"])[n % 2])
+    writer.execute("""SET aerolith.default_placement = 'region=none'; CREATE TABLE unit () WITH (replicas = 'all');
+                      RESET aerolith.default_placement; DROP TABLE unit; CREATE TABLE visit ()""")
+    for count in range(1, 6):
+        wait_until(lambda: is_local(readers[0], queries[0]), "a local read")
+        for statement in "INSERT INTO visit DEFAULT VALUES", "SET read_from = local", "SELECT count(*) FROM visit":
+            readers[0].execute(statement)
+        equal(readers[0].fetchall(), [(count,)])
+        readers[0].execute("RESET read_from")
+    writer.execute("DROP TABLE visit")
     for replicas, nodes in ("3", 3), ("'all'", 4):
         writer.execute(f"ALTER TABLE rate SET (replicas = {replicas})")
 

@@ -182,8 +182,16 @@ std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& k
         if (const std::size_t at = slice_from(key);
             at < slices.size() && slices[at].keys.start == key) {
             keys.clear();
-            for (const std::size_t i : assignment_.unit_of(at))
-                keys.push_back(slices[i].keys.start);
+            const std::string_view suffix = std::string_view(key).substr(sizeof(std::uint32_t));
+            for (const std::size_t i : assignment_.unit_of(at)) {
+                const std::string_view other =
+                    std::string_view(slices[i].keys.start).substr(sizeof(std::uint32_t));
+                if (other == suffix) keys.push_back(slices[i].keys.start);
+                // A boundary of the rows within a slot would at once divide their colocated index again.
+                else if (slices[at].rule.colocated_with != 0 && slices[i].rule.is_table &&
+                         other.starts_with(suffix.substr(0, sizeof(std::uint16_t))))
+                    return {};
+            }
         }
     }
     for (const std::string& each : keys) {

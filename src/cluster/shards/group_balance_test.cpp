@@ -170,5 +170,24 @@ TEST_CASE_FIXTURE(BalancedTables, "commit groups: colocated shards spread and me
     CHECK(mergeable(key(3, "m")).empty());
 }
 
+TEST_CASE_FIXTURE(BalancedTables, "commit groups: a colocated index is divided like its table") {
+    rule(4).colocated_with = kFirstUserIndexId + 1;
+    change(ShardStart::Group::kNew, key(1, "mm"));
+    change(ShardStart::Group::kSame, key(1, "ssrow"));
+    for (const char* slot : {"aa", "mm", "ssa", "zz"}) CHECK(groups(slot)[3] == groups(slot)[0]);
+    CHECK(groups("aa")[3] != groups("mm")[3]);
+
+    const auto mergeable = [&](const std::string& at) {
+        return decide(&GroupBalance::mergeable_boundaries, at);
+    };
+    const std::string cut = key(4, "ss") + '\0';
+    CHECK(shards[shard_at(shards, cut)].start == cut);
+    CHECK(mergeable(cut).empty());
+    REQUIRE(mergeable(key(1, "ssrow")) == std::vector{key(1, "ssrow")});
+    shards = merged_in_groups(shards, key(1, "ssrow"));
+    assign();
+    CHECK(mergeable(cut) == std::vector{cut});
+}
+
 }  // namespace
 }  // namespace aerolith

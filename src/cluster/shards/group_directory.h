@@ -99,8 +99,10 @@ struct IndexRule {
     std::uint64_t family = 0;
     bool is_table = false;
     bool is_tentative = false;  ///< the creation of the index is not known to have committed
+    std::uint32_t colocated_with =
+        0;  ///< for an index that is divided like its table: the table's index id
     bool operator==(const IndexRule&) const = default;
-    void fields(auto& archive) { archive(policy, family, is_table, is_tentative); }
+    void fields(auto& archive) { archive(policy, family, is_table, is_tentative, colocated_with); }
 };
 /// Rules by index id.
 using IndexRules = std::map<std::uint32_t, IndexRule>;

@@ -9,6 +9,9 @@
 
 namespace aerolith {
 
+constexpr std::size_t kIndexIdBytes = sizeof(std::uint32_t),
+                      kSlotEnd = kIndexIdBytes + sizeof(std::uint16_t);
+
 static std::uint32_t leading_index_id(std::string key) {
     key.resize(sizeof(std::uint32_t));
     return load_big<std::uint32_t>(key.data());
@@ -35,10 +38,14 @@ void ShardAssignment::add_slices(std::size_t shard, const std::set<std::uint32_t
          index != indexes.end() && rest.start < rest.end; ++index) {
         const KeySpan keys = keys_of_index(*index);
         add_until(keys.start, {});
-        if (placement_.dropped.contains(*index))
+        if (placement_.dropped.contains(*index)) {
             rest.start = keys.end;
-        else
-            add_until(keys.end, placement_.rules.at(*index));
+            continue;
+        }
+        const IndexRule& rule = placement_.rules.at(*index);
+        if (rule.colocated_with != 0 && rest.start < rest.end)
+            for (const std::string& cut : colocated_cuts(rest, rule)) add_until(cut, rule);
+        add_until(keys.end, rule);
     }
     for (const HistoryRule& history : directory().histories) {
         add_until(history.prefix, {});
@@ -47,11 +54,44 @@ void ShardAssignment::add_slices(std::size_t shard, const std::set<std::uint32_t
     add_until(rest.end, {});
 }
 
+std::vector<std::string> ShardAssignment::colocated_cuts(const KeySpan& keys,
+                                                         const IndexRule& rule) const {
+    const std::vector<Shard>& shards = placement_.shards;
+    const KeySpan table = keys_of_index(rule.colocated_with);
+    const std::string prefix = keys.start.substr(0, kIndexIdBytes);
+    std::vector<std::string> cuts;
+    for (std::size_t i = shard_at(shards, table.start + keys.start.substr(kIndexIdBytes)) + 1;
+         i < shards.size() && shards[i].start < table.end; ++i) {
+        // A longer cut could lie between an entry and its history.
+        std::string cut = prefix + shards[i].start.substr(kIndexIdBytes);
+        if (cut.size() > kSlotEnd) cut.replace(kSlotEnd, std::string::npos, 1, '\0');
+        if (cut >= keys.end) break;
+        cuts.push_back(std::move(cut));
+    }
+    return cuts;
+}
+
+const ShardAssignment::Slice* ShardAssignment::find_rows_of(const Slice& entries) const {
+    if (entries.rule.colocated_with == 0) return nullptr;
+    const KeySpan table = keys_of_index(entries.rule.colocated_with);
+    std::string slot = table.start + entries.keys.start.substr(kIndexIdBytes);
+    slot.resize(kSlotEnd);
+    const auto after = std::ranges::partition_point(
+        slices_, [end = prefix_end(slot)](const Slice& slice) { return slice.keys.start < end; });
+    if (after == slices_.begin()) return nullptr;
+    const Slice& rows = *std::prev(after);
+    return table.contains(rows.keys.start) && rows.rule.is_table &&
+                   rows.rule.policy == entries.rule.policy
+               ? &rows
+               : nullptr;
+}
+
 void ShardAssignment::find_units() {
     using Suffixes = std::unordered_map<std::string_view, std::size_t>;
     std::map<std::pair<std::uint64_t, ReplicaPolicy>, Suffixes> positions;
     units_.reserve(slices_.size());
     for (std::size_t i = 0; i < slices_.size(); ++i) {
+        if (find_rows_of(slices_[i])) continue;
         const IndexRule& rule = slices_[i].rule;
         const std::string_view start = slices_[i].keys.start;
         std::size_t position = units_.size();
@@ -64,6 +104,9 @@ void ShardAssignment::find_units() {
         units_[position].push_back(i);
         slices_[i].unit = position;
     }
+    for (std::size_t i = 0; i < slices_.size(); ++i)
+        if (const Slice* rows = find_rows_of(slices_[i]))
+            units_[slices_[i].unit = rows->unit].push_back(i);
     for (Unit& unit : units_)
         std::ranges::sort(unit, {},
                           [&](std::size_t i) { return std::pair(!slices_[i].rule.is_table, i); });
@@ -195,7 +238,11 @@ std::vector<Shard> ShardAssignment::shards() const {
         after.push_back(before[i]);
         if (slice != slices_.end() && slice->shard == i) after.back().group = slice->group;
         for (; slice != slices_.end() && slice->shard == i; ++slice) {
-            if (slice->group == after.back().group) continue;
+            // The boundaries of a colocated index are merged together with those of its table, so they must exist.
+            const bool is_cut = slice->rule.colocated_with != 0 &&
+                                slice->keys.start.size() > kIndexIdBytes &&
+                                slice->keys.start != after.back().start;
+            if (slice->group == after.back().group && !is_cut) continue;
             after.back().end = slice->keys.start;
             after.push_back({{++last_id}, slice->group, slice->keys.start, before[i].end, true});
         }

@@ -24,7 +24,7 @@ class ShardAssignment {
         std::size_t unit = 0;  ///< the position in units()
     };
     /// The positions of slices that share a group: the corresponding slices of colocated tables, followed, for the
-    /// first of those, by the first slices of their indexes. All have the same policy.
+    /// first of those, by the first slices of their indexes, and by the corresponding slices of colocated indexes. All have the same policy.
     using Unit = std::vector<std::size_t>;
 
     /// REQUIRES: `placement` outlives this object.
@@ -48,6 +48,10 @@ class ShardAssignment {
 
   private:
     void add_slices(std::size_t shard, const std::set<std::uint32_t>& indexes);
+    /// Returns the keys within `keys` at which a colocated index is cut, because shards of its table begin in their slots.
+    std::vector<std::string> colocated_cuts(const KeySpan& keys, const IndexRule& rule) const;
+    /// Returns the slice with the rows of a colocated index's slice, or nullptr if there is none with the same policy.
+    const Slice* find_rows_of(const Slice& entries) const;
     void find_units();
     bool is_accepted(const Slice& slice) const;
     class Census;

@@ -6,6 +6,7 @@
 #include "catalog/index_methods.h"
 #include "ddl/maintenance/column_sample.h"
 #include "executor/rows/entry_columns.h"
+#include "executor/rows/table_format.h"
 
 namespace aerolith {
 namespace {
@@ -58,10 +59,10 @@ Result<Value> next_key_value(KeyReader& key, const IndexColumn& column) {
     return numeric_of_key(TRY(key.numeric()));
 }
 
-Result<std::vector<SampledValue>> sample_entry(std::string_view entry,
+Result<std::vector<SampledValue>> sample_entry(std::string_view entry, bool is_colocated,
                                                std::span<const IndexColumn> columns) {
     KeyReader key(entry);
-    TRY(key.index_id());
+    TRY(skip_index_key_start(key, is_colocated));
     std::vector<SampledValue> values;
     for (const IndexColumn& column : columns)
         values.push_back(
@@ -71,7 +72,8 @@ Result<std::vector<SampledValue>> sample_entry(std::string_view entry,
 
 }  // namespace
 
-Result<ExpressionStatistics> sample_index(const IndexDescriptor& index,
+Result<ExpressionStatistics> sample_index(const RelationDescriptor& table,
+                                          const IndexDescriptor& index,
                                           const IndexSampling& sampling, const Snapshot& snapshot,
                                           Transaction& transaction) {
     constexpr std::size_t kEntriesPerPause = 8192;
@@ -93,7 +95,7 @@ Result<ExpressionStatistics> sample_index(const IndexDescriptor& index,
             const std::uint64_t place = seen < sampling.entries ? seen : random() % (seen + 1);
             if (place >= sampling.entries) continue;
             if (place == reservoir.size()) reservoir.emplace_back();
-            reservoir[place] = TRY(sample_entry(batch.key(i), columns));
+            reservoir[place] = TRY(sample_entry(batch.key(i), table.is_colocated(index), columns));
         }
     } while (!batch.empty());
     for (std::uint32_t position = 0; seen > 0 && position < columns.size(); ++position) {

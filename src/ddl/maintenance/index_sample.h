@@ -18,7 +18,8 @@ struct IndexSampling {
 /// Computes the statistics of an index's key expressions from a uniform sample of its entries. Evaluates no expression,
 /// so it needs no session and no privileges. Returns no statistics for a partial or invalid index, nor for the key
 /// columns from the first one that cannot be decoded.
-Result<ExpressionStatistics> sample_index(const IndexDescriptor& index,
+Result<ExpressionStatistics> sample_index(const RelationDescriptor& table,
+                                          const IndexDescriptor& index,
                                           const IndexSampling& sampling, const Snapshot& snapshot,
                                           Transaction& transaction);
 

@@ -256,7 +256,7 @@ Status RowSample::read(const RelationPtr& member, const Snapshot& snapshot,
         .target = static_cast<std::size_t>(number_setting(eval_, "default_statistics_target")),
         .pause = [this] { return throttle_(), eval_.check_interrupts(); }};
     for (const IndexDescriptor& index : table_->indexes)
-        expressions_.merge(TRY(sample_index(index, sampling, snapshot, transaction)));
+        expressions_.merge(TRY(sample_index(*table_, index, sampling, snapshot, transaction)));
     return {};
 }
 

@@ -23,6 +23,25 @@ std::uint64_t hashes_in(const KeySpan& span) {
 
 }  // namespace
 
+using BoundaryChanges = std::vector<std::pair<ShardStart::Group, std::string>>;
+
+/// Removes the boundaries of the colocated indexes of `table` that correspond to those of its rows in `ended`.
+static void add_colocated_merges(const RelationDescriptor& table,
+                                 const std::vector<std::string>& ended,
+                                 const std::vector<Shard>& shards, BoundaryChanges& changes) {
+    for (const IndexDescriptor& index : table.indexes) {
+        if (!table.is_colocated(index)) continue;
+        // The keys that follow the index must stay in their group.
+        const std::string behind = index_prefix(index.storage + 1);
+        if (shards[shard_at(shards, behind)].start != behind)
+            changes.emplace_back(ShardStart::Group::kSame, behind);
+        for (const std::string& key : ended)
+            if (key.starts_with(index_prefix(table.storage)))
+                changes.emplace_back(ShardStart::Group::kNone,
+                                     index_prefix(index.storage) + key.substr(sizeof(IndexId)));
+    }
+}
+
 Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
     if (context_.in_transaction_block())
         return Error(SqlState::kActiveSqlTransaction,
@@ -50,9 +69,13 @@ Status TableAlteration::merge_into(const ast::AlterTableCommand& command) {
                         fmt::format("table \"{}\" has {} shards", table.name, plan.before));
         return {};
     }
+    BoundaryChanges changes;
+    for (const std::string& key : plan.ended) changes.emplace_back(ShardStart::Group::kNone, key);
+    for (const RelationPtr& each : tables)
+        add_colocated_merges(*each, plan.ended, *storage.shard_map().shards(), changes);
     std::vector<ShardStart> starts;
-    starts.reserve(plan.ended.size());
-    for (const std::string& key : plan.ended) starts.push_back({ShardStart::Group::kNone, key, {}});
+    starts.reserve(changes.size());
+    for (const auto& [how, key] : changes) starts.push_back({how, key, {}});
     TRY(run_as_job("shard merge", table.name, [&](Job&) {
         return storage.cluster()->transactions().place_shards(starts, context_.cancel_token());
     }));

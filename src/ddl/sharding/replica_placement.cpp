@@ -90,8 +90,10 @@ Status choose_replica_placement(ast::List<ast::Option> options, RelationDescript
     if (!table.temporary) {
         EvalContext& eval = context.eval();
         table.replicas = TRY(replica_count(TRY(eval.setting("aerolith.default_replicas", true))));
-        table.placement =
-            to_string(TRY(parse_labels(TRY(eval.setting("aerolith.default_placement", true)))));
+        TRY(read_places(options, table));  // a reference table has no default placement
+        const std::string labels = TRY(eval.setting("aerolith.default_placement", true));
+        const bool is_reference = table.replicas == RelationDescriptor::kAllReplicas;
+        table.placement = is_reference ? "" : to_string(TRY(parse_labels(labels)));
     }
     TRY(read_places(options, table));
     if (table.temporary && may_be_remote(table))
@@ -116,14 +118,12 @@ static Status send_table_placement(const RelationDescriptor& table, StatementCon
     order.labels = table.placement;
     for (const KeySpan& span : spans) order.spans.push_back({span.start, span.end});
     order.is_transactional = is_transactional;
-    if (order.is_transactional) {
-        IndexRule rule{{table.replicas, table.placement}, order.index, true};
-        for (const IndexId storage : table.storages()) {
-            if (changed || may_be_remote(table))
-                TRY(write_index_rule(context.transaction(), storage, rule));
-            rule.is_table = false;
-        }
-    }
+    for (const IndexDescriptor& index : table.indexes)
+        if (table.is_colocated(index)) order.colocated.insert(index.storage);
+    if (is_transactional && (changed || may_be_remote(table)))
+        for (const PlacementChange::Span& span : order.spans)
+            TRY(write_index_rule(context.transaction(), load_big<IndexId>(span.start.data()),
+                                 order.rule_of(span)));
     if (!cluster) return store_standalone_rules(context.storage().transactions(), order);
     return cluster->transactions().change_placement(order, context.cancel_token());
 }

@@ -155,8 +155,10 @@ Status add_ranges(const IndexRange& range, std::span<const KeyPart> parts,
 std::string key_start(const PhysicalScan& scan) {
     std::string key;
     // Without the hashed columns, the rows of all slots are read.
-    if (scan.index || scan.range.equal.empty())
+    if (scan.range.equal.empty())
         key = index_prefix(scan.index ? scan.index->storage : scan.table->storage);
+    else if (scan.index)
+        begin_index_key(*scan.table, *scan.index, key);
     else
         begin_row_key(*scan.table, key);
     return key;
@@ -164,7 +166,11 @@ std::string key_start(const PhysicalScan& scan) {
 
 /// REQUIRES: the equality columns have been appended.
 void finish_key(const PhysicalScan& scan, std::string& key) {
-    if (!scan.index && !scan.range.equal.empty()) end_row_key(*scan.table, key);
+    if (scan.range.equal.empty()) return;
+    if (scan.index)
+        end_index_key(*scan.table, *scan.index, key);
+    else
+        end_row_key(*scan.table, key);
 }
 
 /// Returns the keys of the rows that a ctid scan selects, sorted and without duplicates.
@@ -233,7 +239,8 @@ Status add_spans(const PhysicalScan& scan, std::span<const KeyPart> parts, std::
             for (const std::string& value : values) prefixes.push_back(prefix + value);
     }
     for (std::string& prefix : prefixes) finish_key(scan, prefix);
-    if (!scan.index && scan.table->sharding.is_hashed()) std::ranges::sort(prefixes);
+    if (scan.index ? scan.table->is_colocated(*scan.index) : scan.table->sharding.is_hashed())
+        std::ranges::sort(prefixes);
     return add_ranges(range, rest, prefixes, context, spans);
 }
 

@@ -94,10 +94,11 @@ Result<bool> EntryColumns::decode(const std::string_view* keys, const std::strin
         chunk.columns.push_back(sources_[i] == Source::kNone
                                     ? Vector::constant(Value::null(types[i]))
                                     : Vector(types[i], count));
+    const bool is_colocated = format_.table().is_colocated(index_);
     auto has = [this](Source source) { return std::ranges::count(sources_, source) > 0; };
     for (std::size_t row = 0; has(Source::kKey) && row < count; ++row) {
         KeyReader reader(keys[row]);
-        TRY(reader.index_id());
+        TRY(skip_index_key_start(reader, is_colocated));
         for (const IndexColumn& column : index_.columns)
             TRY(read_key_column(reader, TableFormat::key_format(column), column.type.oid,
                                 target(column.number, Source::kKey, chunk), row));

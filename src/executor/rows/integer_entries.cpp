@@ -12,9 +12,10 @@ namespace aerolith {
 bool IntegerEntries::encode(const TableFormat& format, const IndexDescriptor& index,
                             const Chunk& rows, const std::string_view* row_keys) {
     const std::span keys(row_keys, rows.size);
-    if (keys.empty() || index.predicate || !stored_columns(index).empty() ||
-        std::ranges::any_of(keys,
-                            [&](std::string_view key) { return key.size() != keys[0].size(); }))
+    if (keys.empty() || index.predicate || format.table().is_colocated(index) ||
+        !stored_columns(index).empty() || std::ranges::any_of(keys, [&](std::string_view key) {
+            return key.size() != keys[0].size();
+        }))
         return false;
     const std::vector<std::int16_t>& live = format.live_columns();
     std::vector<const Vector*> columns;

@@ -100,6 +100,35 @@ void end_row_key(const RelationDescriptor& table, std::string& key) {
     store_little(key.data() + sizeof(IndexId), byte_swap(slot));
 }
 
+void begin_index_key(const RelationDescriptor& table, const IndexDescriptor& index,
+                     std::string& out) {
+    append_big(out, index.storage);
+    if (table.is_colocated(index)) append_big(out, std::uint16_t{0});
+}
+
+// A column of an index is encoded as in the row key, after a byte that marks NULL.
+void end_index_key(const RelationDescriptor& table, const IndexDescriptor& index,
+                   std::string& key) {
+    if (!table.is_colocated(index)) return;
+    KeyReader reader(std::string_view(key).substr(sizeof(IndexId) + sizeof(std::uint16_t)));
+    std::string hashed;
+    for (const IndexColumn& column : std::span(index.columns).first(table.sharding.hash_columns)) {
+        const std::string_view rest = reader.rest();
+        read_key_column(reader, TableFormat::key_format(column), column.type.oid, nullptr, 0)
+            .value();
+        hashed += rest.substr(1, rest.size() - reader.rest().size() - 1);
+    }
+    store_little(key.data() + sizeof(IndexId), byte_swap(key_slot(hashed)));
+}
+
+Status skip_index_key_start(KeyReader& key, bool is_colocated) {
+    TRY(key.index_id());
+    if (!is_colocated) return {};
+    TRY(key.begin({}));
+    TRY(key.int16());
+    return {};
+}
+
 void append_key_value(Oid type, Datum value, std::string& out) {
     type_info(type).encode_key(value, out);
 }
@@ -231,7 +260,7 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
                                                const std::vector<Value>& computed,
                                                Entry& entry) const {
     entry.key.clear();
-    append_big(entry.key, index.storage);
+    begin_index_key(*table_, index, entry.key);
     std::string_view suffix = row_key.substr(sizeof(IndexId));
     if (is_vector_index(index)) [[unlikely]] {  // see vectors/vector_space.h
         const std::int16_t number = index.columns[0].number;
@@ -247,6 +276,7 @@ TableFormat::Entry TableFormat::index_entry(const IndexDescriptor& index, const 
     }
     bool has_null = false;
     append_columns(index, chunk, row, computed, entry.key, has_null);
+    end_index_key(*table_, index, entry.key);
     entry.unique = index.unique && (!has_null || index.nulls_not_distinct);
     const bool has_opaque_key = entry.unique && has_opaque_unique_key(index);
     if (has_opaque_key) entry.unique = false;  // see opaque_key_checker.h

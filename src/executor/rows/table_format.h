@@ -111,5 +111,12 @@ void begin_row_key(const RelationDescriptor& table, std::string& out);
 /// Completes a row key after its columns have been appended, by filling in the hash slot of a hash-sharded table.
 /// Also accepts a key prefix that has all hashed columns.
 void end_row_key(const RelationDescriptor& table, std::string& key);
+/// The same for the keys of an ordered index; see RelationDescriptor::is_colocated(). end_index_key() REQUIRES that `key`
+/// has all hashed columns.
+void begin_index_key(const RelationDescriptor& table, const IndexDescriptor& index,
+                     std::string& out);
+void end_index_key(const RelationDescriptor& table, const IndexDescriptor& index, std::string& key);
+/// Reads the bytes that begin_index_key() has written.
+Status skip_index_key_start(KeyReader& key, bool is_colocated);
 
 }  // namespace aerolith

@@ -176,7 +176,7 @@ std::vector<KeyColumn> key_of(const RelationDescriptor& table, const IndexDescri
     return key;
 }
 
-/// A hash-sharded table can be searched only with values for all hashed columns. Its rows are in key order only among
+/// A hash-sharded table or a colocated index can be searched only with values for all hashed columns. Its rows are in key order only among
 /// those with the same such values.
 void restrict_to_hash_slots(const RelationDescriptor& table, AccessPath& path) {
     const std::size_t hashed = table.hashed_columns().size();
@@ -200,6 +200,7 @@ AccessPath ordered_path(const LogicalScan& scan, const RangeMatcher& matcher,
                         const IndexDescriptor& index, const IndexExpressions* expressions) {
     const RelationDescriptor& table = *scan.table;
     AccessPath path = matcher.match(key_of(table, index, expressions));
+    if (table.is_colocated(index)) restrict_to_hash_slots(table, path);
     path.index = &index;
     path.unique_lookup =
         index.unique && path.range.equal.size() == index.columns.size() && path.range.is_one_key();
@@ -244,7 +245,8 @@ void add_skip_paths(const LogicalScan& scan, const ConditionList& conditions,
         const IndexDescriptor* index =
             paths[i].is_table_key ? scan.table->primary_key() : paths[i].index;
         if (!index || !paths[i].consumed.empty() || index->columns.size() < 2 ||
-            is_opaque(index->columns[1]) || !is_decodable_key(index->columns[0].type.oid) ||
+            scan.table->is_colocated(*index) || is_opaque(index->columns[1]) ||
+            !is_decodable_key(index->columns[0].type.oid) ||
             index->columns[0].form != IndexColumn::Form::kPlain ||
             (paths[i].is_table_key &&
              (index->storage != scan.table->storage || scan.table->sharding.is_hashed())))

@@ -41,12 +41,13 @@ Status store_standalone_rules(TransactionManager& transactions, const PlacementC
     for (const PlacementChange::Span& span : order.spans) {
         const auto index = load_big<std::uint32_t>(span.start.data());
         // A transaction's policy comes from its committed row, so that a rollback leaves none behind.
-        IndexRule rule{{}, order.index, &span == &order.spans.front()};
-        if (!order.is_transactional)
-            rule.policy = {order.replicas, std::string(order.labels)};
-        else if (std::string old;
-                 TRY(transactions.store().get_state(state_names::index_rule(index), old)))
-            continue;
+        IndexRule rule = order.rule_of(span);
+        if (order.is_transactional) {
+            rule.policy = {};
+            if (std::string old;
+                TRY(transactions.store().get_state(state_names::index_rule(index), old)))
+                continue;
+        }
         entry.rules.push_back({index, rule});
     }
     if (entry.rules.empty()) return {};

@@ -3,7 +3,8 @@
 #include <string_view>
 #include <vector>
 
-#include "cluster/raft/raft_types.h"
+#include "cluster/shards/group_directory.h"
+#include "common/bytes.h"
 
 namespace aerolith {
 
@@ -35,9 +36,21 @@ struct PlacementChange {
     /// For kAssign, IndexRule::family.
     RaftIndex index = 0;
     std::set<RaftNode> lost{};
+    std::set<std::uint32_t>
+        colocated{};  ///< for kAssign: the indexes that are divided like the table
+
+    /// Returns the rule of an element of `spans`, which is not tentative. REQUIRES: each span begins with an index id.
+    IndexRule rule_of(const Span& span) const {
+        const auto id = [](const Span& of) { return load_big<std::uint32_t>(of.start.data()); };
+        return {{replicas, std::string(labels)},
+                index,
+                &span == &spans.front(),
+                false,
+                colocated.contains(id(span)) ? id(spans.front()) : 0};
+    }
 
     void fields(auto& archive) {
-        archive(kind, is_transactional, spans, replicas, labels, node, to, index, lost);
+        archive(kind, is_transactional, spans, replicas, labels, node, to, index, lost, colocated);
     }
 };
 

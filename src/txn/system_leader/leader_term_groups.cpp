@@ -93,8 +93,8 @@ Status LeaderTerm::assign_indexes(const PlacementChange& order) {
         for (const PlacementChange::Span& span : order.spans) {
             if (span.start.size() != sizeof(std::uint32_t) || !GroupLayout::is_data(span.start))
                 return FieldReader::corrupt();
-            const IndexRule rule{policy, order.index, &span == &order.spans.front(),
-                                 order.is_transactional && policy != ReplicaPolicy()};
+            IndexRule rule = order.rule_of(span);
+            rule.is_tentative = order.is_transactional && policy != ReplicaPolicy();
             const auto found =
                 placement.rules.emplace(load_big<std::uint32_t>(span.start.data()), rule).first;
             if (!order.is_transactional) found->second = rule;
