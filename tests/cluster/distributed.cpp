@@ -195,10 +195,15 @@ void plans_say_so(Cluster& cluster) {
          "        ->  Sort\n"
          "              Sort Key: amount\n"
          "              ->  Parallel Seq Scan on facts\n"},
-        // What only the session knows is asked here.
+        // The session evaluates a setting before the fragments start, unless that depends on the row.
         {"SELECT name FROM facts WHERE name = current_setting('application_name')",
+         "Gather\n"
+         "  Nodes Planned: 3\n"
+         "  ->  Parallel Seq Scan on facts\n"
+         "        Filter: (name = current_setting('application_name'::text))\n"},
+        {"SELECT name FROM facts WHERE name = current_setting(name)",
          "Seq Scan on facts\n"
-         "  Filter: (name = current_setting('application_name'::text))\n"},
+         "  Filter: (name = current_setting(name))\n"},
     };
     answer_of(*connection, "SET max_parallel_workers_per_gather = 0");
     for (const auto& [query, expected] : plans) {

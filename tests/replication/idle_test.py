@@ -85,7 +85,7 @@ def test_many_shards_add_no_traffic_and_survive_a_restart(cluster):
 
 
 def test_a_group_for_each_node_stays_within_the_limit(cluster):
-    cluster.sql("CREATE TABLE wide (id int PRIMARY KEY, v text) WITH (sharding = hash, shards = 60)",
+    cluster.sql("CREATE TABLE wide (id int PRIMARY KEY, v text) WITH (sharding = hash, shards = 120)",
                 "INSERT INTO wide SELECT n, md5(n::text) || md5((-n)::text) FROM generate_series(1, 20000) n")
     cluster.wait_for("SELECT count(*) FROM aerolith.group_health WHERE state = 'healthy'", 7)
     await_quiet(cluster)
