@@ -127,9 +127,10 @@ Result<std::size_t> ShardMover::deliver(CancelToken& cancel) {
     request = TRY(leader_->export_outgoing());
     CommitGroups& groups = *host_.locks.groups();
     // A replica that lags must not read the keys under its lease once the recipient changes them.
-    {
+    if (const std::uint64_t handover = request.clock.of(request.from); recalled_for_ != handover) {
         SystemLockOwner owner(host_.locks);
         TRY(groups.references().before_change(leader_->group(), owner, cancel));
+        recalled_for_ = handover;
     }
     if (host_.byzantine) TRY(make_handover_verifiable(groups, request, cancel));
     const std::size_t versions = request.rows.versions.size();

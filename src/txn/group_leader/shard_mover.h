@@ -41,6 +41,8 @@ class ShardMover {
     std::string position_;  // of the current pass over the keys
     Deadline next_pass_{0};
     bool is_idle_ = false;
+    std::optional<std::uint64_t>
+        recalled_for_;  // the last handover that has ended the catalog leases
     // After a failover, transactions need time to acquire their locks again.
     const Deadline first_pass_ = Deadline::after(kGroupWaitSlice);
     std::set<GroupId>
