@@ -73,10 +73,18 @@ Status reclaim_dropped_tables(Backend& backend) {
     };
     TRY(wait_briefly_for(are_removed, cancel));
     Status status;
-    run_blocking(&cancel, [&](std::atomic<bool>& cancelled) {
-        status = storage.checkpoint();
-        if (status.ok() && !prefixes.empty()) status = storage.vacuum(true, prefixes, &cancelled);
-    });
+    // A background compaction can run out of space meanwhile. Until RocksDB has recovered from that, it refuses
+    // compactions whose input exceeds the free space, even if they write nothing.
+    constexpr int kAttempts = 3;
+    for (int attempt = 0; attempt < kAttempts; ++attempt) {
+        TRY(wait_briefly_for([&] { return !storage.disk_space().store_lacks_space(); }, cancel));
+        run_blocking(&cancel, [&](std::atomic<bool>& cancelled) {
+            status = storage.checkpoint();
+            if (status.ok() && !prefixes.empty())
+                status = storage.vacuum(true, prefixes, &cancelled);
+        });
+        if (status.ok() || status.error().state() != SqlState::kDiskFull) break;
+    }
     TRY(std::move(status));
     return cancel.check();
 }

@@ -33,7 +33,7 @@ inline std::size_t number(Family family) {
 inline Status from_rocks(const rocksdb::Status& status) {
     if (status.ok()) return {};
     SqlState state = SqlState::kIoError;
-    if (status.IsNoSpace()) state = SqlState::kDiskFull;
+    if (status.IsNoSpace() || status.IsCompactionTooLarge()) state = SqlState::kDiskFull;
     if (status.IsCorruption()) state = SqlState::kDataCorrupted;
     Error failure = error(state, "storage engine: {}", status.ToString());
     if (status.IsCorruption()) LocalCorruption::note(failure);
