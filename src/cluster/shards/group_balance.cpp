@@ -187,7 +187,7 @@ std::vector<std::string> GroupBalance::mergeable_boundaries(const std::string& k
                 const std::string_view other =
                     std::string_view(slices[i].keys.start).substr(sizeof(std::uint32_t));
                 if (other == suffix) keys.push_back(slices[i].keys.start);
-                // A boundary of the rows within a slot would at once divide their colocated index again.
+                // While the table has a boundary inside this slot, its colocated index would be split again at once.
                 else if (slices[at].rule.colocated_with != 0 && slices[i].rule.is_table &&
                          other.starts_with(suffix.substr(0, sizeof(std::uint16_t))))
                     return {};

@@ -24,7 +24,8 @@ class ShardAssignment {
         std::size_t unit = 0;  ///< the position in units()
     };
     /// The positions of slices that share a group: the corresponding slices of colocated tables, followed, for the
-    /// first of those, by the first slices of their indexes, and by the corresponding slices of colocated indexes. All have the same policy.
+    /// first of those, by the first slices of their indexes, and by the corresponding slices of colocated indexes. All
+    /// have the same policy.
     using Unit = std::vector<std::size_t>;
 
     /// REQUIRES: `placement` outlives this object.

@@ -176,8 +176,8 @@ std::vector<KeyColumn> key_of(const RelationDescriptor& table, const IndexDescri
     return key;
 }
 
-/// A hash-sharded table or a colocated index can be searched only with values for all hashed columns. Its rows are in key order only among
-/// those with the same such values.
+/// A hash-sharded table or a colocated index can be searched only with values for all hashed columns. Its rows are in
+/// key order only among those with the same such values.
 void restrict_to_hash_slots(const RelationDescriptor& table, AccessPath& path) {
     const std::size_t hashed = table.hashed_columns().size();
     // The executor may ignore every list but the first.
