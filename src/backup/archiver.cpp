@@ -4,7 +4,7 @@
 #include "backup/cluster_contents.h"
 #include "backup/part_writer.h"
 #include "backup/written_version.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "txn/placement/unavailable_keys.h"
 #include "txn/transaction_manager.h"
 
@@ -94,7 +94,7 @@ Status Archiver::write(const ArchiveWindow& window, const SpanSet& omitted) cons
     TRY(storage_.transactions().rows().scan_changes(
         window.from, window.to,
         [&](const VersionLife& version) -> Status {
-            if (version.key.starts_with(kChangeIndexPrefix)) return {};
+            if (version.key.starts_with(kJournalIndexPrefix)) return {};
             append_version(file.versions, window, version);
             if (file.versions.size() < PartWriter::kPartBytes) return {};
             file.pieces.push_back(TRY(repository_.write_piece(window, file.versions)));

@@ -152,6 +152,13 @@ void add_resource_options(CLI::App& command, ServerOptions& options) {
             "highest value that any of its leaders has had (default: 1)")
         ->envname("AEROLITH_COMMIT_GROUPS")
         ->check(CLI::Range(1, 16384));
+    command
+        .add_option(
+            "--raft-threads", configured_raft_threads,
+            "Number of threads among which a node divides its Raft groups (default: half of "
+            "the cores, at most 32)")
+        ->envname("AEROLITH_RAFT_THREADS")
+        ->check(CLI::Range(1, 256));
     // Test-only options, hidden from the help.
     command.add_flag("--failpoints")->group("");
     command.add_option("--timeout-scale", failure_timeout_scale)

@@ -19,6 +19,7 @@
 #include "session/audit/node_audit.h"
 #include "session/event_triggers/event_triggers.h"
 #include "session/instance_parts.h"
+#include "session/notification_reader.h"
 #include "session/jobs/start_scheduler.h"
 #include "session/ledger/checkpoint_scheduler.h"
 #include "session/monitor/lock_wait_log.h"
@@ -172,9 +173,7 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
         parts->end_sessions(CancelReason::kAdministrator);
         parts->fragments.end_all();
     };
-    options.storage.notified = [hub = &parts->notifications](std::string_view notifications) {
-        hub->publish(notifications);
-    };
+    options.storage.notified = [hub = &parts->notifications] { hub->wake_reader(); };
     options.storage.sessions = &parts->cluster_sessions;
     options.storage.fragments = &parts->fragments;
     // The store creates its first memtables before the setting files are read.
@@ -256,6 +255,8 @@ Result<std::unique_ptr<Instance>> Instance::open(InstanceOptions options,
     parts->changes = open_change_stream(
         {parts->storage->transactions(), std::bind_front(&Parts::catalog, parts.get()),
          std::bind_front(&SettingFiles::integer, parts->setting_files.get()), leads, report});
+    parts->notification_reader =
+        std::make_shared<NotificationReader>(parts->storage->transactions(), parts->notifications);
     parts->audit = std::make_shared<NodeAudit>(*parts);
     parts->ledger_checkpoints = std::make_shared<LedgerCheckpointScheduler>(*parts);
     std::unique_ptr<Instance> instance(new Instance(std::move(parts)));

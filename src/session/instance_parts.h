@@ -111,6 +111,7 @@ struct Instance::Parts {
     std::unique_ptr<BackupScheduler> backups;
     std::shared_ptr<JobScheduler> job_scheduler;
     std::shared_ptr<ChangeStream> changes;
+    std::shared_ptr<class NotificationReader> notification_reader;
     std::shared_ptr<NodeAudit> audit;
     std::shared_ptr<LedgerCheckpointScheduler> ledger_checkpoints;
 

@@ -48,19 +48,44 @@ void Mailbox::discard_all_except(const std::set<std::string>& channels) {
 }
 
 bool NotificationHub::listen(Oid database, const std::string& channel,
-                             std::shared_ptr<Mailbox> mailbox) {
+                             std::shared_ptr<Mailbox> mailbox, const Now& now) {
     std::lock_guard lock(mutex_);
+    // No notification after this timestamp has been published yet.
+    const Timestamp since = now();
+    if (channels_.empty()) since_ = since;
     auto& listeners = channels_[{database, channel}];
-    if (std::ranges::find(listeners, mailbox) != listeners.end()) return false;
-    listeners.push_back(std::move(mailbox));
+    if (std::ranges::count(listeners, mailbox, &Listener::mailbox) > 0) return false;
+    listeners.push_back({std::move(mailbox), since});
+    if (reader_) reader_->wake();
     return true;
+}
+
+bool NotificationHub::has_listener(Oid database, const std::string& channel) {
+    std::lock_guard lock(mutex_);
+    return channels_.contains({database, channel});
+}
+
+std::optional<Timestamp> NotificationHub::listening_since() {
+    std::lock_guard lock(mutex_);
+    return channels_.empty() ? std::nullopt : std::optional(since_);
+}
+
+void NotificationHub::set_reader(Service* reader) {
+    std::lock_guard lock(mutex_);
+    reader_ = reader;
+}
+
+void NotificationHub::wake_reader() {
+    std::lock_guard lock(mutex_);
+    if (reader_ && !channels_.empty()) reader_->wake();
 }
 
 void NotificationHub::unlisten(Oid database, const std::string& channel, const Mailbox& mailbox) {
     std::lock_guard lock(mutex_);
     auto found = channels_.find({database, channel});
     if (found == channels_.end()) return;
-    std::erase_if(found->second, [&](const auto& other) { return other.get() == &mailbox; });
+    std::erase_if(found->second,
+                  [&](const auto& other) { return other.mailbox.get() == &mailbox; });
     if (found->second.empty()) channels_.erase(found);
 }
 
@@ -68,7 +93,8 @@ void NotificationHub::unlisten_all(const Mailbox& mailbox, const std::set<std::s
     std::lock_guard lock(mutex_);
     for (auto& [channel, listeners] : channels_) {
         if (but.contains(channel.second)) continue;
-        std::erase_if(listeners, [&](const auto& other) { return other.get() == &mailbox; });
+        std::erase_if(listeners,
+                      [&](const auto& other) { return other.mailbox.get() == &mailbox; });
     }
     std::erase_if(channels_, [](const auto& entry) { return entry.second.empty(); });
 }
@@ -77,12 +103,12 @@ std::vector<std::string> NotificationHub::channels_of(const Mailbox& mailbox) {
     std::lock_guard lock(mutex_);
     std::vector<std::string> names;
     for (const auto& [channel, listeners] : channels_)
-        for (const std::shared_ptr<Mailbox>& listener : listeners)
-            if (listener.get() == &mailbox) names.push_back(channel.second);
+        for (const Listener& listener : listeners)
+            if (listener.mailbox.get() == &mailbox) names.push_back(channel.second);
     return names;
 }
 
-void NotificationHub::publish(std::string_view bytes) {
+void NotificationHub::publish(std::string_view bytes, Timestamp commit) {
     FieldReader reader(bytes);
     NotificationBatch batch;
     reader(batch);
@@ -91,8 +117,8 @@ void NotificationHub::publish(std::string_view bytes) {
     for (const NotificationBatch::Message& message : batch.messages) {
         auto found = channels_.find({batch.database, message.channel});
         if (found == channels_.end()) continue;
-        for (const auto& mailbox : found->second)
-            mailbox->add({batch.process_id, message.channel, message.payload});
+        for (const auto& [mailbox, since] : found->second)
+            if (commit > since) mailbox->add({batch.process_id, message.channel, message.payload});
     }
 }
 
@@ -109,14 +135,20 @@ void PendingNotifications::drop_after(std::size_t position) {
     }
 }
 
+bool PendingNotifications::has_local_listener(NotificationHub& hub, Oid database) const {
+    return std::ranges::any_of(
+        sent_, [&](const auto& each) { return hub.has_listener(database, each.first); });
+}
+
 std::string PendingNotifications::begin_commit(NotificationHub& hub, Oid database,
                                                std::int32_t process_id,
-                                               const std::shared_ptr<Mailbox>& mailbox) {
+                                               const std::shared_ptr<Mailbox>& mailbox,
+                                               const NotificationHub::Now& now) {
     NotificationBatch batch{database, process_id, {}};
     for (const Action& action : actions_) {
         if (action.kind == Kind::kNotify)
             batch.messages.push_back({action.channel, action.payload});
-        if (action.kind == Kind::kListen && hub.listen(database, action.channel, mailbox))
+        if (action.kind == Kind::kListen && hub.listen(database, action.channel, mailbox, now))
             listened_.push_back(action.channel);
     }
     if (batch.messages.empty()) return {};

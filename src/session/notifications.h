@@ -1,16 +1,20 @@
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <cstdint>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "common/oid.h"
+#include "runtime/scheduler.h"
+#include "storage/timestamp.h"
 
 namespace aerolith {
 
@@ -52,7 +56,7 @@ class Mailbox {
     std::function<void()> listener_;
 };
 
-/// The notifications of one transaction, as stored in the log. This is an on-disk format: do not change it.
+/// The notifications of one transaction, as stored in a journal. This is an on-disk format: do not change it.
 struct NotificationBatch {
     Oid database = kInvalidOid;
     std::int32_t process_id = 0;
@@ -75,20 +79,35 @@ struct NotificationBatch {
 /// Maps the channels of all databases to the listening sessions of this node. Thread-safe.
 class NotificationHub {
   public:
-    /// Subscribes `mailbox` to `channel`. Returns false if it was already subscribed.
-    bool listen(Oid database, const std::string& channel, std::shared_ptr<Mailbox> mailbox);
+    /// Returns the timestamp of the newest commit that is visible on this node.
+    using Now = std::function<Timestamp()>;
+    /// Subscribes `mailbox` to the notifications of `channel` after `now`. Returns false if it was already subscribed.
+    bool listen(Oid database, const std::string& channel, std::shared_ptr<Mailbox> mailbox,
+                const Now& now);
     void unlisten(Oid database, const std::string& channel, const Mailbox& mailbox);
     /// Unsubscribes `mailbox` from all channels except those in `but`.
     void unlisten_all(const Mailbox& mailbox, const std::set<std::string>& but = {});
     /// Returns the channels to which `mailbox` is subscribed, ordered by name.
     std::vector<std::string> channels_of(const Mailbox& mailbox);
     /// Delivers a serialized NotificationBatch, committed on any node, to the local listeners. Ignores a corrupt batch.
-    void publish(std::string_view batch);
+    void publish(std::string_view batch, Timestamp commit);
+    bool has_listener(Oid database, const std::string& channel);
+    /// Returns the timestamp since which the node has had listeners, or nullopt if it has none.
+    std::optional<Timestamp> listening_since();
+    /// Sets the service that wake_reader() wakes; nullptr removes it.
+    void set_reader(Service* reader);
+    void wake_reader();
 
   private:
     using Channel = std::pair<Oid, std::string>;
+    struct Listener {
+        std::shared_ptr<Mailbox> mailbox;
+        Timestamp since;
+    };
     std::mutex mutex_;
-    std::map<Channel, std::vector<std::shared_ptr<Mailbox>>> channels_;
+    std::map<Channel, std::vector<Listener>> channels_;
+    Timestamp since_;
+    Service* reader_ = nullptr;
 };
 
 /// The LISTEN, UNLISTEN and NOTIFY commands of the current transaction. They take effect when it commits.
@@ -100,12 +119,16 @@ class PendingNotifications {
     /// Returns the current position, to pass to drop_after() when rolling back to a savepoint.
     std::size_t position() const { return actions_.size(); }
     void drop_after(std::size_t position);
+    bool listens() const { return std::ranges::count(actions_, Kind::kListen, &Action::kind) > 0; }
+    /// Returns whether a session of this node listens on a channel that the transaction notifies.
+    bool has_local_listener(NotificationHub& hub, Oid database) const;
 
     /// Must be called before the commit. Applies the LISTEN commands early, because the transaction's own notifications
     /// are delivered during its commit. Returns the serialized NotificationBatch, or an empty string if there is
     /// nothing to send.
     std::string begin_commit(NotificationHub& hub, Oid database, std::int32_t process_id,
-                             const std::shared_ptr<Mailbox>& mailbox);
+                             const std::shared_ptr<Mailbox>& mailbox,
+                             const NotificationHub::Now& now);
     /// Must be called after a commit or rollback. Applies the UNLISTEN commands if `committed`, and otherwise undoes
     /// begin_commit().
     void finish(bool committed, NotificationHub& hub, Oid database, Mailbox& mailbox);

@@ -48,7 +48,7 @@ struct TransactionOptions {
 struct CommitOptions {
     /// If false, the commit is acknowledged before the log is on disk (synchronous_commit = off).
     bool synchronous = true;
-    /// Encoded notifications, delivered to every node (NodeStorageOptions::notified) exactly once and in commit order.
+    /// Encoded notifications, which the commit records in a journal (JournalKind::kNotifications).
     std::string notifications;
     /// True if the calling thread is otherwise idle, so that it may write and sync the log itself.
     bool lends_thread = false;

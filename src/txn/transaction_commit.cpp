@@ -1,8 +1,7 @@
 // How a transaction turns its writes into a commit request.
-#include "cluster/commands/notify.h"
 #include "cluster/commands/write_transaction.h"
 #include "common/assert.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
@@ -96,7 +95,7 @@ Result<std::string> Transaction::effects(bool with_rows) {
     const WriteSet::Part part = with_rows ? WriteSet::Part::kAll : WriteSet::Part::kCatalog;
     if (with_rows)
         builder.reserve(write_set_->count() + 2,
-                        write_set_->content_bytes(part) + kUnstampedHeadKey.size() +
+                        write_set_->content_bytes(part) + kJournalPrefixBytes +
                             change_head_.size() + kLedgerKeyPrefixBytes + ledger_head_.size());
     TRY(for_each_committed(*write_set_, part, basis_.get(), [&](const EncodedWrite& write) {
         builder.add(write);
@@ -104,7 +103,8 @@ Result<std::string> Transaction::effects(bool with_rows) {
     }));
     // The head stays in the log entry of a large commit, because its key is completed when the entry is applied.
     if (!change_head_.empty())
-        builder.add({WriteEffect::kInsertNew, std::nullopt, kUnstampedHeadKey, change_head_, {}});
+        builder.add(WriteEffect::kInsertNew,
+                    unstamped_journal_key(kSystemGroup, JournalKind::kChanges), change_head_);
     if (!ledger_head_.empty())
         builder.add({WriteEffect::kInsertNew,
                      std::nullopt,
@@ -132,7 +132,9 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     }
     TRY(manager_.store_.engine().health());
     if (!options.notifications.empty())
-        request.entry = encode_entry(Notify{options.notifications, request.entry});
+        append_write(request.entry, {WriteEffect::kInsertNew, std::nullopt,
+                                     unstamped_journal_key(kSystemGroup, JournalKind::kNotifications),
+                                     options.notifications, {}});
     // Notifications need not survive a crash, which also ends the sessions that listen.
     request.sync = options.synchronous && has_effects;
     request.lends_thread = options.lends_thread && !is_large;

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "cluster/commands/drop_index.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/history_floor.h"
 #include "txn/cleanup/retention.h"
@@ -29,6 +29,7 @@ TransactionManager::TransactionManager(MvccStore& store, LockManager& locks, Com
                                        Clock& clock, TransactionManagerOptions options)
     : store_(store),
       rows_(store, options.rows),
+      standalone_journals_(std::make_unique<Journals>(store, nullptr)),
       locks_(locks),
       commits_(commits),
       clock_(clock),
@@ -84,6 +85,10 @@ std::unique_ptr<Transaction> TransactionManager::begin(SessionSlot& session,
     session.transaction_start_micros_.store(transaction->start_wall_micros_,
                                             std::memory_order_relaxed);
     return transaction;
+}
+
+Journals& TransactionManager::journals() {
+    return rows_.groups() ? rows_.groups()->journals() : *standalone_journals_;
 }
 
 Timestamp TransactionManager::visible() const {
@@ -172,7 +177,7 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
     for (const std::uint32_t index : std::exchange(held_back_, {}))
         if (candidate < old) hold_back(index, candidate);
     for (const auto& [index, held] : earlier) held_back_.push_back(index);
-    if (!slots->empty()) earlier[kChangeIndex] = consumed;
+    if (!slots->empty()) earlier[kJournalIndex] = consumed;
     store_.gc_horizon().set_target_exceptions(std::move(earlier));
     candidate = std::max(candidate, old);
     horizon_.store(candidate.value);

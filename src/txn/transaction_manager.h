@@ -17,6 +17,7 @@ namespace aerolith {
 
 class CommitManager;
 class DiskSpaceGuard;
+class Journals;
 class LockManager;
 class MvccStore;
 
@@ -93,6 +94,7 @@ class TransactionManager {
     CommitManager& commits() { return commits_; }
     MvccStore& store() { return store_; }
     CommittedRows& rows() { return rows_; }
+    Journals& journals();
     /// Returns the oldest snapshot in use by this node's sessions, or visible() if there is none.
     Timestamp oldest_snapshot();
     /// Keeps the row versions that a snapshot at `since` needs, as a transaction in `slot` would. Returns false if the
@@ -122,6 +124,7 @@ class TransactionManager {
 
     MvccStore& store_;
     CommittedRows rows_;
+    const std::unique_ptr<Journals> standalone_journals_;
     LockManager& locks_;
     CommitManager& commits_;
     Clock& clock_;

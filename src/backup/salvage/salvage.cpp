@@ -49,7 +49,7 @@ Status erase_cluster_state(MvccStore& store, const SalvagedLog& salvaged) {
     ApplyBatch batch(store, false);
     for (const std::string_view names :
          {kAppliedPrefix, kShardPrefix, kMemberPrefix, kEvidencePrefix, kAdminStatePrefix,
-          kLabelsPrefix, kVersion, kReplication, kPartPrefix, kDigestsPrefix, kUnloggedLoad,
+          kLabelsPrefix, kVersion, kReplication, kGroupPrefix, kDigestsPrefix, kUnloggedLoad,
           kSnapshotInstalled, kCommitSlotPrefix, kTableLocksPrefix, kLocksDroppedPrefix,
           kRepairPrefix})
         batch.erase_states(names);

@@ -7,6 +7,7 @@
 #include "cluster/state/applied_state.h"
 #include "cluster/state/state_names.h"
 #include "storage/mvcc/history_reader.h"
+#include "txn/cleanup/slot_holds.h"
 #include "txn/node/commit_groups.h"
 
 namespace aerolith {
@@ -107,6 +108,7 @@ Result<std::set<Timestamp>> find_commits_after(Timestamp point, const Recoverabl
                                                OrderedStore& engine) {
     SpanSet keys;
     keys.add({{}, data_keys().start});
+    keys.remove(keys_of_commit_groups());
     keys.remove(KeySpan::of_prefix(system_vote_key({})));
     for (const auto& [group, each] : groups) keys.add_all(each.state.owned);
     std::set<Timestamp> commits;
@@ -153,6 +155,32 @@ Result<SpanSet> settle_log_tail(MvccStore& store, const std::map<std::uint64_t, 
     return keys_complete_at(end, groups, store);
 }
 
+/// Moves the journals of the commit groups into that of the system group, which a standalone node reads. Drops the slots
+/// if a journal is missing, because their consumers would miss transactions.
+Status merge_journals(MvccStore& store) {
+    constexpr std::size_t kBatchBytes = 1u << 20;
+    OrderedStore& engine = store.engine();
+    const KeySpan journals = *keys_of_commit_groups().begin();
+    const std::string prefix = journal_prefix(kSystemGroup);
+    auto batch = engine.new_batch();
+    std::size_t bytes = 0;
+    const auto each = engine.iterate(Family::kRows, journals.start, journals.end, Caching::kNoFill);
+    for (each->seek(journals.start); each->valid(); each->next()) {
+        batch->put(Family::kRows, prefix + std::string(each->key().substr(prefix.size())), each->value());
+        if ((bytes += each->value().size()) < kBatchBytes) continue;
+        TRY(engine.write(*std::exchange(batch, engine.new_batch())));
+        bytes = 0;
+    }
+    TRY(each->status());
+    batch->erase_range(Family::kRows, journals.start, journals.end);
+    const GroupDirectory directory = TRY(GroupDirectory::read(store));
+    for (GroupId group = kFirstCommitGroup; const GroupSpec* spec = directory.find(group); ++group)
+        if (spec->has_journal() && !spec->has_ended() && !TRY(stores_group_rows(store, group)))
+            for (const Family family : {Family::kRows, Family::kHistory})
+                batch->erase_range(family, kSlotIndexPrefix, prefix_end(kSlotIndexPrefix));
+    return engine.write(*batch);
+}
+
 }  // namespace
 
 Result<bool> stores_group_rows(MvccStore& store, std::uint64_t group) {
@@ -173,6 +201,7 @@ Status salvage_commit_groups(MvccStore& store, const std::map<std::uint64_t, Rec
         salvaged.commit = TRY(newest_commit_of_any_group(store));
     }
     TRY(sweep_erased_indexes(store));
+    TRY(merge_journals(store));
     for (const KeySpan& span : missing) salvaged.missing.push_back(span);
     std::string prepared_index;
     append_big(prepared_index, kPreparedIndexId);

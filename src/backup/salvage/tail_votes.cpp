@@ -4,6 +4,8 @@
 #include "txn/node/commit_groups.h"
 
 namespace aerolith {
+
+constexpr std::uint64_t kMinIngestedBytes = 16u << 20;
 namespace {
 
 Status for_each_group_commit(const RaftPersisted& log, RaftIndex last,
@@ -130,7 +132,7 @@ Status apply_shares_of_group(MvccStore& store, GroupId group, const LogTail& tai
         return apply({.commit = commit,
                       .writes = pending.share.writes,
                       .staged = staged.to_commit(pending.id.transaction, pending.share.parts,
-                                                 kLargeTransaction)});
+                                                 kMinIngestedBytes)});
     };
     return for_each_group_record<PendingCommit>(store, group, GroupLeader::kPrepareRecord, resolve);
 }

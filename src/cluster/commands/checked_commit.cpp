@@ -1,6 +1,5 @@
 #include "cluster/commands/checked_commit.h"
 
-#include "cluster/commands/notify.h"
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "storage/encoding/fields.h"
@@ -64,9 +63,8 @@ Result<std::string_view> without_origin(std::string_view entry) {
 Result<CommitDigest> CommitDigest::begin(const Origin& origin, const CommitConditions& conditions,
                                          std::string_view transaction) {
     const std::string_view writes = TRY(writes_of(transaction));
-    const std::string_view stamped = TRY(Notify::transaction_of(transaction));
     std::string head(transaction.substr(0, transaction.size() - writes.size()));
-    WriteTransactionBuilder::set_timestamp(head, {}, transaction.size() - stamped.size());
+    WriteTransactionBuilder::set_timestamp(head, {});
     CommitDigest digest;
     digest.head_ = CheckedCommit{origin, conditions, head}.entry();
     return digest;

@@ -49,7 +49,7 @@ struct CommitConditions {
 /// A commit in byzantine mode, which takes effect only if every replica finds that its conditions hold. CommitChecker
 /// applies it; it is never nested in another entry.
 ///   body = origin_node(u64) request_number(u64) conditions(u32 size, fields) inner
-/// `inner` is the log entry of a WriteTransaction, a Notify or a CommitParts. It is empty if the requesting node
+/// `inner` is the log entry of a WriteTransaction or a CommitParts. It is empty if the requesting node
 /// abandons the commit.
 struct CheckedCommit {
     static constexpr CommandKind kId = CommandKind::kCheckedCommit;
@@ -77,7 +77,7 @@ Result<std::string_view> without_origin(std::string_view entry);
 /// have distinct keys, so their order does not matter and they are hashed as a set.
 class CommitDigest {
   public:
-    /// Starts a digest. `transaction` is the log entry of a WriteTransaction or a Notify; pass its writes to add()
+    /// Starts a digest. `transaction` is the log entry of a WriteTransaction; pass its writes to add()
     /// separately.
     static Result<CommitDigest> begin(const Origin& origin, const CommitConditions& conditions,
                                       std::string_view transaction);

@@ -18,6 +18,7 @@
 #include "common/assert.h"
 #include "common/bytes.h"
 #include "common/result.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
@@ -33,12 +34,9 @@ enum class CommandKind : std::uint16_t {
     kDropIndex = 5,
     kOriginated = 7,
     kSetMember = 8,
-    kNotify = 9,
     kDropLocks = 10,
     kSetEvidence = 11,
-    kStagePart = 12,
     kCommitParts = 13,
-    kDropParts = 14,
     kTakeDigests = 15,
     kSetAdminState = 16,
     kSetDigests = 17,
@@ -47,7 +45,6 @@ enum class CommandKind : std::uint16_t {
     kSetReplication = 23,
     kCheckedCommit = 24,
     kCommitStaged = 25,
-    kPrepareParts = 26,
     kGroupCommit = 28,
     kChangeOwnership = 29,
     kSetGroupPlacement = 30,
@@ -71,6 +68,9 @@ class ApplyContext {
         const std::uint32_t index =
             key.size() >= 4 ? load_big<std::uint32_t>(key.data()) : kFirstUserIndexId;
         if (index < kPreparedIndexId) catalog_keys_.emplace_back(key);
+        if (index == kJournalIndex && is_unstamped_journal_key(key) &&
+            journal_kind_of(key) == JournalKind::kNotifications)
+            has_notifications_ = true;
         return batch_.write(effect, key, row, commit);
     }
     /// Commits a large transaction by ingesting its table files; see ApplyBatch::ingest().
@@ -78,7 +78,7 @@ class ApplyContext {
     Status ingest(const StagedCommit& staged, Timestamp commit) {
         return batch_.ingest(staged, commit);
     }
-    /// Returns the object that turns transaction parts (parts.h) into table files, or nullptr if their writes are to be
+    /// Returns the object that turns transaction parts (LoggedParts) into table files, or nullptr if their writes are to be
     /// applied one by one.
     PartIngester* ingester() const { return ingester_; }
     void set_ingester(PartIngester& ingester) { ingester_ = &ingester; }
@@ -149,9 +149,7 @@ class ApplyContext {
         DEBUG_ASSERT(!takes_digests_);
         index_ = index;
     }
-    /// Queues NOTIFY messages for delivery once the batch is visible. `notifications` must point into the entry.
-    void notify(std::string_view notifications) { notifications_.push_back(notifications); }
-    const std::vector<std::string_view>& notifications() const { return notifications_; }
+    bool has_notifications() const { return has_notifications_; }
     /// For the commands of commit groups, whose effect on the rows depends on the node's other replicas.
     ApplyBatch& batch() { return batch_; }
     /// Caches the result of keys_of_later_owners() for this batch.
@@ -174,7 +172,7 @@ class ApplyContext {
     std::uint64_t index_ = 0;
     std::vector<AppliedOrigin> origins_;
     std::vector<std::uint64_t> dropped_;
-    std::vector<std::string_view> notifications_;
+    bool has_notifications_ = false;
     std::optional<SpanSet> skipped_keys_;
 };
 

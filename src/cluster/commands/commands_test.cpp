@@ -53,11 +53,6 @@ TEST_CASE("entry bytes are what they were") {
           "0100000000000000"
           "feffffffffffffff"
           "01");
-    CHECK(command_hex(encode_entry(Notify{"hi", "rest"})) ==
-          "0900"
-          "02000000"
-          "6869"
-          "72657374");
     DropIndex drop;
     drop.dropped_at = {3};
     drop.index_id = 4;
@@ -97,28 +92,21 @@ TEST_CASE("an entry with an origin has the effects of the inner one and tells wh
     CHECK_FALSE(other->applied.is_set());
 }
 
-TEST_CASE("a transaction that notifies has the effects of its writes and says what it says") {
+TEST_CASE("a record in a journal gets the commit timestamp as its key") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     ApplyBatch batch(store, false);
     ApplyContext context(1, batch);
     WriteTransactionBuilder builder({});
-    builder.add(WriteEffect::kInsertNew, "key", "row");
-    std::string inner = builder.take();
-    WriteTransactionBuilder::set_timestamp(inner, {9});
-    const std::string entry = encode_entry(Notify{"hi", inner});
-    CHECK(*Notify::transaction_of(entry) == inner);
-    CHECK(*Notify::transaction_of(inner) == inner);
-    const std::string originated = encode_entry(OriginatedCommand{{2, 3}, entry});
-    CHECK(apply_entry(originated, context).ok());
-    CHECK(context.last_commit() == Timestamp{9});
-    REQUIRE(context.notifications().size() == 1);
-    CHECK(context.notifications()[0] == "hi");
-    std::vector<std::string> keys;
-    CHECK(for_each_key(entry, [&](std::string_view key) { keys.emplace_back(key); }).ok());
-    CHECK(keys == std::vector<std::string>{"key"});
-    CHECK_FALSE(apply_entry(encode_entry(Notify{"hi", entry}), context).ok());
-    CHECK_FALSE(apply_entry(encode_entry(Notify{"hi", ""}), context).ok());
-    CHECK_FALSE(Notify::transaction_of(entry.substr(0, 7)).ok());
+    builder.add(WriteEffect::kInsertNew, unstamped_journal_key(1, JournalKind::kNotifications),
+                "hi");
+    std::string entry = builder.take();
+    WriteTransactionBuilder::set_timestamp(entry, {9});
+    REQUIRE(apply_entry(entry, context).ok());
+    CHECK(context.has_notifications());
+    REQUIRE(batch.commit().ok());
+    RowBuffer row;
+    REQUIRE(store.get(journal_key(1, JournalKind::kNotifications, {9}), {9}, row).value());
+    CHECK(row.view() == "hi");
 }
 
 TEST_CASE("the keys of a transaction's entry are found whatever it does to them") {

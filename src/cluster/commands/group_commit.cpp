@@ -1,7 +1,7 @@
 #include "cluster/commands/group_commit.h"
 
+#include "cluster/commands/checked_commit.h"
 #include "cluster/commands/field_codec.h"
-#include "cluster/commands/parts.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shards/group_directory.h"
 #include "cluster/shards/group_ownership.h"
@@ -31,7 +31,8 @@ std::string LoggedWrites::hash(std::string_view writes) {
 std::vector<StoredPart> LoggedParts::stored(std::uint64_t group) const {
     std::vector<StoredPart> all;
     for (const auto& [name, digest] : parts) {
-        all.push_back({state_names::group_record(group, kWritesRecord + name), sizeof(std::uint32_t)});
+        all.push_back(
+            {state_names::group_record(group, kWritesRecord + name), sizeof(std::uint32_t)});
         std::copy_n(digest.begin(), std::min(digest.size(), sizeof(Digest)),
                     all.back().digest.begin());
     }
@@ -39,9 +40,11 @@ std::vector<StoredPart> LoggedParts::stored(std::uint64_t group) const {
 }
 
 LoggedParts::Step LoggedParts::step_of(std::string_view entry) {
-    const bool has_step = entry.size() > sizeof(CommandKind) &&
-                          load_little<CommandKind>(entry.data()) == GroupCommit::kId;
-    return has_step ? static_cast<Step>(entry[sizeof(CommandKind)]) : Step::kNone;
+    const Result<std::string_view> inner = without_origin(entry);
+    if (!inner.ok() || inner->size() <= sizeof(CommandKind)) return Step::kNone;
+    const auto kind = load_little<CommandKind>(inner->data());
+    const bool has_step = kind == CommandKind::kGroupCommit || kind == CommandKind::kCommitParts;
+    return has_step ? static_cast<Step>((*inner)[sizeof(CommandKind)]) : Step::kNone;
 }
 
 std::uint64_t required_applied_index(std::string_view entry) {
@@ -57,8 +60,8 @@ std::uint64_t required_applied_index(std::string_view entry) {
 static Result<std::string_view> read_stored_value(const std::string& name, ApplyContext& context) {
     if (const std::optional<std::string_view> value = TRY(context.read_state(name))) return *value;
     return error(SqlState::kDataCorrupted,
-                 "cannot apply entry {} of commit group {}: its writes are missing",
-                 context.index(), context.group());
+                 "cannot apply entry {} of group {}: its writes are missing", context.index(),
+                 context.group());
 }
 
 static Result<const SpanSet*> skipped_keys(ApplyContext& context) {
@@ -76,41 +79,51 @@ static Status apply_writes(std::string_view writes, Timestamp commit, ApplyConte
         });
 }
 
+Status LoggedParts::for_each(ApplyContext& context,
+                             const std::function<Status(std::string_view)>& then) const {
+    for (const StoredPart& part : stored(context.group())) {
+        TRY(then(TRY(part.writes_in(TRY(read_stored_value(part.name, context))))));
+        TRY(context.write_so_far());
+    }
+    return {};
+}
+
 // The records are erased only with the last write, because the entry starts again after a crash.
-static Status apply_parts(const LoggedParts& staged, Timestamp commit, ApplyContext& context) {
-    if (staged.parts.empty()) return {};
-    const std::vector<StoredPart> parts = staged.stored(context.group());
-    if (!staged.commits()) {
-        if (context.ingester()) context.ingester()->prepare_all(parts, std::nullopt);
+Status LoggedParts::apply(Timestamp commit, ApplyContext& context) const {
+    if (parts.empty()) return {};
+    const std::vector<StoredPart> all = stored(context.group());
+    if (!commits()) {
+        if (context.ingester()) context.ingester()->prepare(all, std::nullopt);
         return {};
     }
-    const bool may_ingest =
-        staged.step == LoggedParts::Step::kIngest && TRY(skipped_keys(context))->empty();
-    if (!may_ingest || !TRY(ingest_parts(parts, commit, context))) {
-        if (context.ingester()) context.ingester()->discard(parts.front().name);
-        for (const StoredPart& part : parts) {
-            const std::string_view value = TRY(read_stored_value(part.name, context));
-            TRY(apply_writes(TRY(part.writes_in(value)), commit, context));
-            TRY(context.write_so_far());
-        }
+    const bool may_ingest = step == Step::kIngest && TRY(skipped_keys(context))->empty();
+    if (!may_ingest || !TRY(ingest_parts(all, commit, context))) {
+        if (context.ingester()) context.ingester()->discard(all.front().name);
+        TRY(for_each(context, [&](std::string_view writes) {
+            return apply_writes(writes, commit, context);
+        }));
     }
-    if (staged.step == LoggedParts::Step::kIngest) context.reclaim_erased_states();
-    for (const LoggedParts::Part& part : staged.parts)
-        for (const char* kind : {LoggedParts::kWritesRecord, LoggedParts::kHeadRecord})
+    if (step == Step::kIngest) context.reclaim_erased_states();
+    for (const Part& part : parts)
+        for (const char* kind : {kWritesRecord, kHeadRecord})
             context.erase_state(state_names::group_record(context.group(), kind + part.name));
     return {};
 }
 
 Status GroupCommit::apply(ApplyContext& context) const {
-    TRY(apply_parts(staged, commit, context));
+    TRY(staged.apply(commit, context));
     if (!erased_prefix.empty())
         context.erase_states(state_names::group_record(context.group(), erased_prefix));
     for (const Record& record : records) {
         const std::string name = state_names::group_record(context.group(), record.name);
-        if (record.value.empty())
-            context.erase_state(name);
-        else
+        if (!record.value.empty()) {
             context.put_state(name, record.value);
+            continue;
+        }
+        context.erase_state(name);
+        // The commit can fail after its parts were announced.
+        if (record.name.starts_with(LoggedParts::kWritesRecord) && context.ingester())
+            context.ingester()->discard(name);
     }
     context.committed(commit);
     if (!logged) return apply_writes(writes, commit, context);

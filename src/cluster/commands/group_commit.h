@@ -36,11 +36,18 @@ struct LoggedParts {
 
     bool commits() const { return step == Step::kWrite || step == Step::kIngest; }
     std::vector<StoredPart> stored(std::uint64_t group) const;
+    /// Calls `then` with the writes of each part, and then ApplyContext::write_so_far(). Fails with XX001 if a part is
+    /// missing or does not match its digest.
+    Status for_each(ApplyContext& context,
+                    const std::function<Status(std::string_view writes)>& then) const;
+    /// Performs the step. REQUIRES: the log entry is the only one of its batch.
+    Status apply(Timestamp commit, ApplyContext& context) const;
     /// Returns the step of a log entry of any kind, without decoding it.
     static Step step_of(std::string_view entry);
 };
 
-/// One step of a commit in the log of a commit group: a vote, rows, or both. See also check_group_entry().
+/// One step of a commit in the log of a commit group: a vote, rows, or both. See also check_group_entry(). The system
+/// group logs it only to stage parts.
 /// Body: the fields in order.
 struct GroupCommit {
     static constexpr CommandKind kId = CommandKind::kGroupCommit;

@@ -1,14 +1,13 @@
 #pragma once
 
 #include "cluster/commands/change_ownership.h"
+#include "cluster/commands/commit_parts.h"
 #include "cluster/commands/commit_staged.h"
 #include "cluster/commands/digests.h"
 #include "cluster/commands/drop_index.h"
 #include "cluster/commands/drop_locks.h"
 #include "cluster/commands/group_commit.h"
-#include "cluster/commands/notify.h"
 #include "cluster/commands/originated.h"
-#include "cluster/commands/parts.h"
 #include "cluster/commands/sequence_advance.h"
 #include "cluster/commands/set_admin_state.h"
 #include "cluster/commands/set_evidence.h"
@@ -30,10 +29,9 @@ struct CommandList {};
 /// command.h, and list it here.
 using AllCommands =
     CommandList<WriteTransaction, TimestampAdvance, SequenceAdvance, SequenceDrop, DropIndex,
-                SetMember, OriginatedCommand, Notify, DropLocks, SetEvidence, StagePart,
-                CommitParts, DropParts, SetAdminState, TakeDigests, SetDigests, SetLabels,
-                SetVersion, SetReplication, CommitStaged, PrepareParts, GroupCommit,
-                ChangeOwnership, SetGroupPlacement, SetGroupRepairs>;
+                SetMember, OriginatedCommand, DropLocks, SetEvidence, CommitParts, SetAdminState,
+                TakeDigests, SetDigests, SetLabels, SetVersion, SetReplication, CommitStaged,
+                GroupCommit, ChangeOwnership, SetGroupPlacement, SetGroupRepairs>;
 
 /// Decodes and applies an entry. Fails with XX001 if it is malformed or its command is unknown.
 Status apply_entry(std::string_view entry, ApplyContext& context);

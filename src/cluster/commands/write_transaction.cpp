@@ -1,6 +1,5 @@
 #include "cluster/commands/write_transaction.h"
 
-#include "cluster/commands/notify.h"
 #include "cluster/state/state_names.h"
 #include "common/short_bytes.h"
 
@@ -24,7 +23,8 @@ Result<WriteTransaction> WriteTransaction::decode(ByteReader& reader) {
 }
 
 Error unknown_effect() {
-    return Error(SqlState::kDataCorrupted, "log entry has a write of an unknown type").hint("The entry may have been written by a newer version of AerolithDB.");
+    return Error(SqlState::kDataCorrupted, "log entry has a write of an unknown type")
+        .hint("The entry may have been written by a newer version of AerolithDB.");
 }
 
 Status WriteTransaction::apply(ApplyContext& context) const {
@@ -54,36 +54,8 @@ Result<EncodedWrite> read_write(ByteReader& reader) {
     return write;
 }
 
-Result<std::optional<FirstWrite>> first_write(std::string_view writes) {
-    ByteReader reader(writes);
-    const Result<std::uint8_t> first = reader.get<std::uint8_t>();
-    if (!first.ok() || ((*first & kNamesVersion) && !reader.get<std::uint64_t>().ok()))
-        return std::optional<FirstWrite>();
-    const auto effect = static_cast<WriteEffect>(*first & ~kNamesVersion);
-    if (effect > WriteEffect::kReplaceKeepingKeys) return unknown_effect();
-    const Result<std::string_view> key = reader.get_string();
-    if (!key.ok()) return std::optional<FirstWrite>();
-    std::size_t row_bytes = 0;
-    if (effect != WriteEffect::kDelete) {
-        const Result<std::uint32_t> size = reader.get<std::uint32_t>();
-        if (!size.ok()) return std::optional<FirstWrite>();
-        row_bytes = *size;
-    }
-    return std::optional(FirstWrite{*key, writes.size() - reader.rest().size() + row_bytes});
-}
-
-Result<std::string_view> whole_writes(std::string_view writes) {
-    std::size_t whole = 0;
-    for (;;) {
-        const std::string_view rest = writes.substr(whole);
-        const std::optional<FirstWrite> first = TRY(first_write(rest));
-        if (!first || first->bytes > rest.size()) return writes.substr(0, whole);
-        whole += first->bytes;
-    }
-}
-
 static Result<WriteTransaction> decode_transaction(std::string_view entry) {
-    ByteReader reader(TRY(Notify::transaction_of(entry)));
+    ByteReader reader(entry);
     if (TRY(reader.get<CommandKind>()) != WriteTransaction::kId)
         return Error(SqlState::kDataCorrupted, "log entry does not contain a transaction");
     return WriteTransaction::decode(reader);
@@ -98,15 +70,10 @@ Result<Timestamp> commit_timestamp_of(std::string_view entry) {
 }
 
 Status for_each_key(std::string_view entry, const std::function<void(std::string_view)>& then) {
-    std::string_view writes = TRY(writes_of(entry));
-    while (!writes.empty()) {
-        const std::optional<FirstWrite> first = TRY(first_write(writes));
-        if (!first || first->bytes > writes.size())
-            return Error(SqlState::kDataCorrupted, "stored record is truncated");
-        then(first->key);
-        writes.remove_prefix(first->bytes);
-    }
-    return {};
+    return for_each_write(TRY(writes_of(entry)), [&](WriteEffect, std::string_view key, auto) {
+        then(key);
+        return Status();
+    });
 }
 
 WriteTransactionBuilder::WriteTransactionBuilder(

@@ -65,18 +65,7 @@ Status for_each_write(std::string_view writes, const auto& then) {
     return {};
 }
 
-/// The key and encoded size of a write, which are known even if its row is truncated.
-struct FirstWrite {
-    std::string_view key;
-    std::size_t bytes = 0;  ///< encoded size of the complete write
-};
-/// Parses the header of the first write. Returns `nullopt` if `writes` ends before the row begins.
-Result<std::optional<FirstWrite>> first_write(std::string_view writes);
-
-/// Returns the longest prefix of `writes` that consists of complete writes.
-Result<std::string_view> whole_writes(std::string_view writes);
-
-/// Returns the encoded writes of a WriteTransaction or Notify entry. They are always a suffix of the entry.
+/// Returns the encoded writes of a WriteTransaction entry. They are always a suffix of the entry.
 Result<std::string_view> writes_of(std::string_view entry);
 
 /// Returns the commit timestamp of a transaction's entry.

@@ -1,7 +1,7 @@
 #include "cluster/digests/digest_scan.h"
 
 #include "common/assert.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/mvcc_format.h"
 
 namespace aerolith {
@@ -33,7 +33,7 @@ Result<bool> DigestScan::advance(std::size_t rows, std::size_t bytes) {
 
 Status DigestScan::add_current() {
     // Nodes discard consumed changes at different times.
-    if (iterator_->key().starts_with(kChangeIndexPrefix)) return {};
+    if (iterator_->key().starts_with(kJournalIndexPrefix)) return {};
     if (ignored_.contains(iterator_->key())) return {};
     std::string_view version = iterator_->value();
     const VersionHead head = TRY(read_version_head(version));

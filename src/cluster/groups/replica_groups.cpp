@@ -51,10 +51,10 @@ std::shared_ptr<RaftReplica> ReplicaGroups::make(std::uint64_t group) {
     options.founder = options.founder && group == kSystemGroup;
     options.last_contact = [this](RaftNode node) { return liveness_.last_contact(node); };
     if (group == kSystemGroup)  // a GroupCopy polls instead
-        options.need_state = [this] { takeover_->begin(); };
+        options.need_state = [this] { wants_system_snapshot_ = true; };
     options.on_conviction = [this, group](const Evidence& evidence) { share(group, evidence); };
     auto send = [this, group](RaftNode to, const std::string& frame) {
-        stepper_->send(to, group, frame);
+        stepper_of(group).send(to, group, frame);
     };
     auto replica =
         std::make_shared<RaftReplica>(std::move(options), store_, log_, runtime_, std::move(send));
@@ -73,7 +73,7 @@ Status ReplicaGroups::begin(RaftReplica& replica) {
     if (std::string marker;
         TRY(store_.get_state(state_names::incomplete_group(replica.group()), marker)))
         replica.suspend();
-    if (started_) stepper_->add(replica);
+    if (started_) stepper_of(replica.group()).add(replica);
     return {};
 }
 
@@ -122,7 +122,7 @@ Status ReplicaGroups::close(std::uint64_t group, GroupCopy& copy) {
     if (const std::shared_ptr<RaftReplica> replica = find(group)) {
         (void)replica->suspend_unless_past(UINT64_MAX);
         replica->detach();
-        stepper_->remove(*replica);
+        stepper_of(group).remove(*replica);
         replica->stop();
         const std::lock_guard lock(mutex_);
         replicas_.erase(group);
@@ -144,10 +144,10 @@ void ReplicaGroups::share_memory() {
 }
 
 void ReplicaGroups::start(Report report) {
-    takeover_ = std::make_unique<SnapshotInstaller>(installer_host(), store_, fetch_, runtime_,
-                                                    options_.replica.on_fatal);
-    stepper_ =
-        std::make_unique<ReplicaStepper>("raft", log_, runtime_, options_.replica.log_poll, send_);
+    while (steppers_.size() < options_.threads)
+        steppers_.push_back(std::make_unique<ReplicaStepper>("raft", log_, runtime_,
+                                                             options_.replica.log_poll, send_));
+    start_system_copy();
     keep_alive_ = runtime_.scheduler.start_service(
         {"heartbeat", {}, std::chrono::milliseconds(options_.replica.raft.heartbeat / 2)}, [this] {
             keep_alive();
@@ -157,8 +157,8 @@ void ReplicaGroups::start(Report report) {
     started_ = true;
     if (report) report_ = std::move(report);
     if (list().size() > 1) start_group_copies();
-    if (without_state_) return takeover_->begin();
-    for (const auto& replica : all()) stepper_->add(*replica);
+    if (without_state_) return wants_system_snapshot_.store(true);
+    for (const auto& replica : all()) stepper_of(replica->group()).add(*replica);
 }
 
 void ReplicaGroups::disconnected(RaftNode node) {
@@ -193,10 +193,10 @@ void ReplicaGroups::stop() {
         if (std::exchange(stopping_, true)) return;
     }
     group_services_.clear();
-    if (takeover_) takeover_->stop();
+    system_copy_.reset();
     keep_alive_.reset();
     for (const auto& replica : all()) replica->detach();
-    if (stepper_) stepper_->stop();
+    for (const auto& stepper : steppers_) stepper->stop();
     for (const auto& replica : all()) replica->stop();
 }
 

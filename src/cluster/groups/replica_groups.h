@@ -3,9 +3,9 @@
 #include "cluster/groups/leader_announcer.h"
 #include "cluster/groups/node_liveness.h"
 #include "cluster/groups/replica_stepper.h"
-#include "cluster/groups/snapshot_installer.h"
 #include "cluster/replica/raft_replica.h"
 #include "cluster/shards/stored_shard_map.h"
+#include "cluster/state/snapshot_transfer.h"
 
 namespace aerolith {
 
@@ -15,6 +15,9 @@ struct ReplicaGroupsOptions {
     /// Template for the options of every replica. The group id is set per replica, and `founder` applies only to the
     /// system group.
     RaftReplicaOptions replica;
+    /// The number of threads among which the groups are divided. The groups of one thread share their log writes,
+    /// signatures and messages.
+    std::size_t threads = 1;
     /// Called for each new replica before it is recovered and started.
     std::function<void(RaftReplica&)> configure;
     /// Called with each new shard map.
@@ -77,6 +80,7 @@ class ReplicaGroups {
     using Replicas = std::map<std::uint64_t, std::shared_ptr<RaftReplica>>;
 
     std::shared_ptr<RaftReplica> make(std::uint64_t group);
+    ReplicaStepper& stepper_of(std::uint64_t group) { return *steppers_[group % steppers_.size()]; }
     void keep_alive();
     // REQUIRES: create_mutex_ held.
     Status begin(RaftReplica& replica);
@@ -87,13 +91,12 @@ class ReplicaGroups {
     Status close(std::uint64_t group, GroupCopy& copy);
 
     Result<std::unique_ptr<SnapshotExport>> export_state(const MinAppliedIndexes& least);
-    void serve_group(std::string_view request, const SnapshotExports::Respond& respond);
     /// Starts the services that maintain this node's copies of the commit groups, unless they are running.
     /// REQUIRES: create_mutex_ held.
     void start_group_copies();
-    SnapshotInstallerHost installer_host();
-    MinAppliedIndexes min_state();
-    std::vector<RaftNode> sources();
+    /// Starts the service that installs a snapshot of the system group when its replica requests one.
+    void start_system_copy();
+    RaftIndex system_log_start();
     Status go_on();
     void share(std::uint64_t found_in, const Evidence& evidence);
     void share_memory();
@@ -124,9 +127,9 @@ class ReplicaGroups {
     /// The deleted groups, each with whether its data has been erased, so that its log is not needed. Under mutex_.
     std::map<std::uint64_t, bool> deleted_;
     RaftReplica* system_ = nullptr;
-    // One thread runs all replicas, because the caches of the store allow only one thread to apply rows.
-    std::unique_ptr<ReplicaStepper> stepper_;
-    std::unique_ptr<SnapshotInstaller> takeover_;
+    std::vector<std::unique_ptr<ReplicaStepper>> steppers_;  // constant after start()
+    std::atomic<bool> wants_system_snapshot_{false};
+    std::unique_ptr<Service> system_copy_;
     std::unique_ptr<Service> keep_alive_;
     std::vector<std::unique_ptr<Service>> group_services_;
 };

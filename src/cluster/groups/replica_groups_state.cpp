@@ -3,19 +3,13 @@
 #include "cluster/groups/replica_groups.h"
 #include "cluster/snapshots/erased_indexes.h"
 #include "cluster/snapshots/group_copy.h"
+#include "cluster/snapshots/system_copy.h"
 #include "cluster/state/state_names.h"
 
 namespace aerolith {
 
 void ReplicaGroups::serve_state(std::string_view request, const SnapshotExports::Respond& respond) {
-    if (request.starts_with(static_cast<char>(kGroupSnapshotTag)) ||
-        request.starts_with(static_cast<char>(kGroupPositionTag)))
-        return serve_group(request, respond);
-    exports_.serve(
-        request, [this](const MinAppliedIndexes& least) { return export_state(least); }, respond);
-}
-
-void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports::Respond& respond) {
+    if (request.empty()) return respond(no_rows_of_group(0));
     ByteReader reader(request.substr(1));
     Result<std::uint64_t> group = reader.get<std::uint64_t>();
     if (!group.ok()) return respond(group.take_error());
@@ -28,7 +22,9 @@ void ReplicaGroups::serve_group(std::string_view request, const SnapshotExports:
     exports_.serve(
         reader.rest(),
         [&](const MinAppliedIndexes& least) {
-            return export_group(*replica, all(), store_, least, chunk_bytes);
+            return *group == kSystemGroup
+                       ? export_state(least)
+                       : export_group(*replica, all(), store_, least, chunk_bytes);
         },
         [&](Result<std::string> chunk) {
             Result<GroupOwnership> keys = GroupOwnership::read(store_, *group);
@@ -101,48 +97,52 @@ Result<std::unique_ptr<SnapshotExport>> ReplicaGroups::export_state(
     return snapshot;
 }
 
-SnapshotInstallerHost ReplicaGroups::installer_host() {
-    SnapshotInstallerHost host;
-    host.suspend = [this] {
+void ReplicaGroups::start_system_copy() {
+    constexpr std::chrono::milliseconds kRetry{100};
+    const auto is_suspended = std::make_shared<bool>();
+    const auto suspend = [this, is_suspended] {
+        if (std::exchange(*is_suspended, true)) return;
         system_->suspend();  // from here on no group is created
         if (options_.before_install) options_.before_install();
     };
-    host.least = [this] { return min_state(); };
-    host.sources = [this] { return sources(); };
-    host.is_needed = [this] {
-        std::lock_guard creating(create_mutex_);
-        return without_state_ || system_->needs_state();
+    // A replica for which the snapshot is too old requests another one.
+    const auto resume = [this, is_suspended] {
+        wants_system_snapshot_ = *is_suspended = false;
+        if (const Status resumed = go_on(); !resumed.ok())
+            options_.replica.on_fatal(resumed.error());
     };
-    host.go_on = [this] { return go_on(); };
-    return host;
+    const auto copy = std::make_shared<SystemCopy>(
+        store_, SystemCopyHost{suspend, [this] { return system_log_start(); }, resume});
+    const auto installer = std::make_shared<SnapshotInstaller>(kSystemGroup, *copy, fetch_);
+    const auto delay = [installer, kRetry] {
+        return installer->is_running() ? kRetry / 20 : kRetry;
+    };
+    system_copy_ = runtime_.scheduler.start_service(
+        {"system copy", {}, kRetry, delay}, [this, copy, installer, resume] {
+            if (installer->is_running()) {
+                const Result<bool> advanced = installer->step();
+                return advanced.ok() && *advanced;
+            }
+            if (!wants_system_snapshot_) return false;
+            std::unique_lock creating(create_mutex_);
+            const bool is_needed = without_state_ || system_->needs_state();
+            const RaftNode leader = without_state_ ? 0 : system_->status().leader;
+            creating.unlock();
+            std::vector<RaftNode> others = options_.others();
+            std::erase(others, system_->self());
+            if (is_needed)
+                (void)installer->start(others, leader == system_->self() ? 0 : leader);
+            else
+                resume();  // the node has caught up from the log
+            return false;
+        });
 }
 
-/// The snapshot must reach the start of the system group's log on disk. It must also be at least as new as the old
-/// state, whose commits this node may have shown to clients.
-MinAppliedIndexes ReplicaGroups::min_state() {
+RaftIndex ReplicaGroups::system_log_start() {
     std::lock_guard creating(create_mutex_);
-    RaftIndex least = 0;
-    if (const auto log = logs_.find(kSystemGroup); log != logs_.end())
-        least = log->second.persisted.first_index - 1;
-    if (!without_state_) least = system_->min_state();
-    const Result<RaftIndex> had = applied_before_install(store_);
-    return {{kSystemGroup, std::max(least, had.ok() ? *had : 0)}};
-}
-
-/// Puts the leader first, because its state is certain to reach the start of its log.
-std::vector<RaftNode> ReplicaGroups::sources() {
-    std::vector<RaftNode> nodes = options_.others();
-    std::erase(nodes, system_->self());
-    bool knows_leader;
-    {
-        std::lock_guard creating(create_mutex_);
-        knows_leader = !without_state_;
-    }
-    const RaftNode leader = knows_leader ? system_->status().leader : 0;
-    if (leader == 0 || leader == system_->self()) return nodes;
-    std::erase(nodes, leader);
-    nodes.insert(nodes.begin(), leader);
-    return nodes;
+    if (!without_state_) return system_->min_state();
+    const auto log = logs_.find(kSystemGroup);
+    return log == logs_.end() ? 0 : log->second.persisted.first_index - 1;
 }
 
 Status ReplicaGroups::go_on() {

@@ -7,7 +7,7 @@
 namespace aerolith {
 namespace {
 
-constexpr std::uint32_t kNewestClusterVersion = 37;
+constexpr std::uint32_t kNewestClusterVersion = 38;
 bool simulates_next_release = false;
 
 }  // namespace

@@ -111,6 +111,7 @@ class GroupPlanner {
             if (group.is_down || group.has_ended() || group.state == State::kActive) continue;
             // A gateway with an outdated directory must still know whether its writes end leases.
             if (group.policy.is_reference() != policy.is_reference()) continue;
+            if (group.has_journal() != GroupSpec{policy}.has_journal()) continue;
             if (group.state == State::kDraining && group.policy == policy) return &group;
             if (group.state != State::kIdle && !group.is_vacant) continue;
             last_resort = &group;

@@ -30,7 +30,7 @@ RaftReplica::RaftReplica(RaftReplicaOptions options, MvccStore& store, LogStore&
       gate_(options_.signing, options_.raft.group, options_.raft.self),
       lease_(options_.raft.self, options_.raft.election_timeout) {
     // A large transaction takes long to apply. Nested turns keep heartbeats and leadership alive meanwhile.
-    machine_.set_on_progress(options_.large_bytes, [this] {
+    machine_.set_on_progress([this] {
         if (take_turn_) take_turn_();
     });
 }
@@ -405,7 +405,8 @@ std::size_t RaftReplica::certified_entries() const {
         const bool is_here = each.index <= machine_.applied().index;  // covered by a snapshot
         if (each.index > last && !is_here) break;
         // The files contain the replaced versions, so their preparation needs the effects of all earlier entries.
-        if (ready > 0 && LoggedParts::step_of(*each.entry.data) == LoggedParts::Step::kIngest) break;
+        if (ready > 0 && LoggedParts::step_of(*each.entry.data) == LoggedParts::Step::kIngest)
+            break;
         ++ready;
     }
     return ready;

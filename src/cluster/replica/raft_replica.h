@@ -53,8 +53,6 @@ struct RaftReplicaOptions {
     std::function<void(const Error&)> on_fatal = stop_node;
     /// Bytes of entries to retain in memory and on disk for lagging followers.
     std::size_t kept_bytes = 32u << 20;
-    /// A transaction of at least this many bytes is applied incrementally, and Raft messages are processed in between.
-    std::uint64_t large_bytes = kLargeTransaction;
 };
 
 /// One replica of a Raft group: the consensus core, the log and the state machine. It has no thread of its own; a

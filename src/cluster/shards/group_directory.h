@@ -39,13 +39,16 @@ struct GroupSpec {
     std::set<RaftNode> voters{};
     bool is_down = false;    ///< no majority of `voters` is reachable
     bool is_vacant = false;  ///< is draining or down, and has only keys of dropped indexes
+    Timestamp lost_at{};     ///< for kLost: at or above its last commit
 
     bool operator==(const GroupSpec&) const = default;
     void fields(auto& archive) {
-        archive(policy, state, members, witness, is_pinned, voters, is_down, is_vacant);
+        archive(policy, state, members, witness, is_pinned, voters, is_down, is_vacant, lost_at);
     }
 
     bool has_ended() const { return state == State::kLost || state == State::kDeleted; }
+    /// Returns whether transactions can write to the group's journal. This never changes.
+    bool has_journal() const { return policy == ReplicaPolicy(); }
     /// Returns `members` and the witness.
     std::set<RaftNode> planned_voters() const;
 };

@@ -25,6 +25,17 @@ KeySpan data_keys() {
     return rows_of(ShardMap::initial().back());
 }
 
+KeySpan journal_keys(std::uint64_t group) {
+    return {journal_prefix(group), journal_prefix(group + 1)};
+}
+
+SpanSet keys_of_commit_groups() {
+    SpanSet keys;
+    keys.add({journal_prefix(kFirstCommitGroup), prefix_end(kJournalIndexPrefix)});
+    keys.add(data_keys());
+    return keys;
+}
+
 void HandoverClock::raise(std::uint64_t group, std::uint64_t count) {
     if (counts.size() <= group) counts.resize(group + 1);
     counts[group] = std::max(counts[group], count);

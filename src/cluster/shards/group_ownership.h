@@ -11,8 +11,12 @@ namespace aerolith {
 
 /// The commit group that owns all data_keys() in a new cluster.
 inline constexpr std::uint64_t kFirstCommitGroup = kSystemGroup + 1;
-/// Returns the keys that belong to commit groups.
+/// Returns the keys that the shard map assigns to commit groups.
 KeySpan data_keys();
+/// Returns the keys of the group's journal.
+KeySpan journal_keys(std::uint64_t group);
+/// Returns data_keys() and the journals of all commit groups.
+SpanSet keys_of_commit_groups();
 
 /// A vector clock: for each commit group, the number of its handovers of keys that precede a state.
 struct HandoverClock {

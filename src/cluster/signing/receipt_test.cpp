@@ -75,11 +75,11 @@ std::string transaction_with_parts(std::initializer_list<std::string_view> parts
     WriteTransactionBuilder builder({});
     builder.add(WriteEffect::kInsertNew, "here", "row");
     const std::string inner = builder.take();
-    CommitParts commit;
+    const std::string_view here = aerolith::writes_of(inner).value();
+    GroupCommit commit{.writes = here, .staged = {LoggedParts::Step::kWrite}};
     for (const std::string_view part : parts)
-        commit.parts.push_back({4, static_cast<std::uint32_t>(part.size()), digest_of(part)});
-    commit.inner = inner;
-    return encode_entry(OriginatedCommand{{1, 2}, encode_entry(commit)});
+        commit.staged.parts.push_back({"name", LoggedWrites::hash(part)});
+    return encode_entry(commit);
 }
 
 std::string writes_of(std::string_view key, std::string_view row) {
@@ -142,20 +142,15 @@ TEST_SUITE("receipt") {
     TEST_CASE("a row that looks like writes proves nothing") {
         const std::string inside = writes_of("forged", "row");
         const std::string all = writes_of("there", "beginning " + inside);
-        const std::size_t cut = all.size() - inside.size();
-        const std::string first = all.substr(0, cut), second = all.substr(cut);
-        REQUIRE(second == inside);
-        Signed made(transaction_with_parts({first, second}));
+        Signed made(transaction_with_parts({all}));
         made.receipt.row = RowProof{"t", "there", 3, all};
         CHECK(made.failure() == "");
         CHECK(row_of_receipt(made.receipt).value().row == "beginning " + inside);
         made.receipt.row->key = "forged";
         CHECK(made.failure() == "the transaction did not write the row");
-        made.receipt.row->writes = second;
+        made.receipt.row->writes = inside;
         CHECK(made.failure() ==
               "the transaction parts in the row proof do not match the log entry");
-        made.receipt.row->writes = first;
-        CHECK(made.failure() == "the transaction did not write the row");
     }
 
     TEST_CASE("a damaged part is refused") {

@@ -23,9 +23,6 @@ Result<std::string_view> unwrapped(std::string_view entry) {
             case CommandKind::kCommitParts:
                 entry = TRY(CommitParts::decode(reader)).inner;
                 break;
-            case CommandKind::kNotify:
-                entry = TRY(Notify::decode(reader)).inner;
-                break;
             case CommandKind::kGroupCommit:
             case CommandKind::kWriteTransaction:
                 return entry;
@@ -46,20 +43,6 @@ Result<WriteTransaction> transaction_in(std::string_view entry) {
     return WriteTransaction{step.commit, {}, step.writes};
 }
 
-/// Checks that the proof's writes are a prefix of the parts that the entry references.
-Status check_parts(const std::vector<PartRef>& parts, const RowProof& proof) {
-    std::string_view rest = proof.writes;
-    for (const PartRef& part : parts) {
-        if (rest.empty()) break;
-        if (part.bytes > rest.size() || digest_of(rest.substr(0, part.bytes)) != part.digest)
-            return not_proven("the transaction parts in the row proof do not match the log entry");
-        rest.remove_prefix(part.bytes);
-    }
-    if (!rest.empty())
-        return not_proven("the transaction parts in the row proof do not match the log entry");
-    return {};
-}
-
 /// Returns whether the entry is a GroupCommit that applies exactly these writes from an earlier entry.
 Result<bool> applies_logged_writes(std::string_view entry, std::string_view writes) {
     ByteReader reader(entry);
@@ -78,8 +61,8 @@ Result<RowWrite> proven_write(std::string_view entry, const RowProof& proof) {
     std::string_view writes = transaction.writes;
     if (proof.group != 0) {
         if (!TRY(applies_logged_writes(entry, proof.writes)))
-            TRY(check_parts(TRY(referenced_parts(entry)), proof));
-        writes = TRY(whole_writes(proof.writes));
+            return not_proven("the transaction parts in the row proof do not match the log entry");
+        writes = proof.writes;
     }
     std::optional<RowWrite> found;
     ByteReader reader(writes);

@@ -17,8 +17,7 @@ struct RowProof {
     std::string key;
     /// The group whose transaction parts contain the row; 0 if the row is in the entry itself.
     std::uint64_t group = 0;
-    /// The concatenated transaction parts of `group`, from the transaction's first part up to the row, because a part
-    /// may start in the middle of a write. The transaction's log entry has their hashes.
+    /// The writes of an earlier entry of `group`, which include the row. The transaction's log entry has their hash.
     std::string writes;
 };
 

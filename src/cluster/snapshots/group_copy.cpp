@@ -33,7 +33,6 @@ bool GroupCopy::step() {
         host_.report(Severity::kWarning,
                      fmt::format("could not update the local copy of commit group {}: {}", group_,
                                  more.error().message()));
-    phase_ = Phase::kIdle;
     idle_since_ = host_.clock.monotonic_nanos();
     retry_at_ = idle_since_ + kRetryNanos;
     return false;
@@ -41,84 +40,43 @@ bool GroupCopy::step() {
 
 Result<bool> GroupCopy::advance() {
     if (must_erase_) TRY(erase());
-    if (phase_ == Phase::kIdle) {
-        response_.reset();
-        job_.reset();
-        if (TRY(change_witness_role())) return true;
-        if (is_deleted_) return false;
-        if (replica_->needs_state())
-            TRY(begin_install());
-        else
-            watch_membership();
-        return false;
-    }
-    const std::shared_ptr<Response> response = response_;
-    if (!response->has_arrived) return false;
-    if (phase_ == Phase::kResuming) {
-        phase_ = Phase::kIdle;
+    if (installer_.is_running() || *is_resuming_) {
         idle_since_ = host_.clock.monotonic_nanos();
+        return *is_resuming_ ? false : installer_.step();
+    }
+    if (position_) {
+        if (!position_->get()) return false;
+        const StateResponse position = *std::exchange(position_, std::nullopt);
+        if (!position.get()->ok()) return position.get()->error().clone();
+        TRY(take_position(**position.get()));
         return true;
     }
-    const Result<std::string>& body = *response->body;
-    if (!body.ok()) return body.error().clone();
-    TRY(phase_ == Phase::kInstalling ? take_chunk(*body) : take_position(*body));
-    return true;
-}
-
-void GroupCopy::ask(RaftNode node, std::string request) {
-    response_ = std::make_shared<Response>();
-    host_.fetch(node, std::move(request), [response = response_](Result<std::string> body) {
-        response->body.emplace(std::move(body));
-        response->has_arrived = true;
-    });
-}
-
-// Every other attempt goes to the leader, whose state is certain to reach the start of its log.
-Status GroupCopy::begin_install() {
-    const std::vector<RaftNode> nodes = host_.others();
-    if (nodes.empty()) return {};
-    source_ = replica_->status().leader;
-    if (attempts_ % 2 == 1 || source_ == 0 || source_ == replica_->self())
-        source_ = nodes[attempts_ / 2 % nodes.size()];
-    ++attempts_;
-    phase_ = Phase::kInstalling;
-    chunk_ = 0;
-    keys_record_ = clock_record_ = "";
-    claimed_.reset();
-    return request_chunk(0);
+    if (TRY(change_witness_role())) return true;
+    if (is_deleted_) return false;
+    if (const RaftNode leader = replica_->status().leader; replica_->needs_state())
+        TRY(installer_.start(host_.others(), leader == replica_->self() ? 0 : leader));
+    else
+        watch_membership();
+    return false;
 }
 
 // An interrupted installation may have advanced the handover clock, which must not go back.
-Status GroupCopy::request_chunk(std::uint64_t transfer) {
+Result<RaftIndex> GroupCopy::min_index() {
     const RaftIndex clock = TRY(GroupOwnership::read(host_.store, group_)).clock.index;
-    const RaftIndex least = std::max({replica_->min_state(), replica_->applied_index(), clock});
-    ask(source_, ByteWriter().put(kGroupSnapshotTag).put(group_).take() +
-                     encode_snapshot_request(transfer, chunk_, {{group_, least}}));
-    return {};
+    return std::max({replica_->min_state(), replica_->applied_index(), clock});
 }
 
-// The old rows are erased only once a source has responded.
-Status GroupCopy::take_chunk(std::string_view response) {
-    ByteReader reader(response);
-    const Timestamp horizon{TRY(reader.get<std::uint64_t>())};
-    const SnapshotChunk chunk = TRY(SnapshotChunk::decode(reader.rest()));
-    if (chunk_ == 0) {
-        if (chunk.entries.empty()) return no_rows_of_group(group_);
-        applied_ = chunk.entries.front().value;
-        if (!replica_->needs_state() ||
-            !replica_->suspend_unless_past(TRY(decode_applied(applied_)).index)) {
-            phase_ = Phase::kIdle;
-            return {};
-        }
-        horizon_ = horizon;
-        job_.emplace(jobs().begin("row copy", fmt::format("group {}", group_)));
-        TRY(erase());
-    }
-    TRY(write_chunk(chunk));
-    job_->advance(chunk.entries.size());
-    if (chunk.is_last) return finish_install();
-    ++chunk_;
-    return request_chunk(chunk.transfer);
+Result<bool> GroupCopy::begin_install(const SnapshotChunk& first, Timestamp horizon) {
+    if (first.entries.empty()) return no_rows_of_group(group_);
+    applied_ = first.entries.front().value;
+    if (!replica_->needs_state() ||
+        !replica_->suspend_unless_past(TRY(decode_applied(applied_)).index))
+        return false;
+    horizon_ = horizon;
+    keys_record_ = clock_record_ = "";
+    claimed_.reset();
+    TRY(erase());
+    return true;
 }
 
 // The other groups run between chunks, and can adopt keys of the snapshot.
@@ -161,7 +119,7 @@ Status GroupCopy::claim_keys(StoreBatch& batch) {
 }
 
 // The flush must precede resume(), which can truncate the log up to the snapshot.
-Status GroupCopy::finish_install() {
+Status GroupCopy::finish_install(RaftNode source) {
     host_.store.watch().note_missed(TRY(decode_applied(applied_)).commit);
     const auto batch = host_.store.engine().new_batch();
     batch->put(Family::kState, state_names::applied(group_), applied_);
@@ -169,17 +127,14 @@ Status GroupCopy::finish_install() {
     TRY(host_.store.engine().write(*batch));
     TRY(host_.store.engine().flush());
     host_.report(Severity::kLog, fmt::format("installed a snapshot of commit group {} from node {}",
-                                             group_, source_));
-    attempts_ = 0;
-    job_->finish();
+                                             group_, source));
     resume();
     return {};
 }
 
 void GroupCopy::resume() {
-    phase_ = Phase::kResuming;
-    response_ = std::make_shared<Response>();
-    replica_->resume([response = response_] { response->has_arrived = true; });
+    *is_resuming_ = true;
+    replica_->resume([is_resuming = is_resuming_] { *is_resuming = false; });
 }
 
 Result<bool> GroupCopy::change_witness_role() {
@@ -236,8 +191,8 @@ void GroupCopy::watch_membership() {
 }
 
 void GroupCopy::ask_next_successor() {
-    phase_ = Phase::kLeaving;
-    ask(successors_.back(), ByteWriter().put(kGroupPositionTag).put(group_).take());
+    position_.emplace(host_.fetch, successors_.back(),
+                      ByteWriter().put(kGroupPositionTag).put(group_).take());
 }
 
 // Each voter must have a durable copy that is at least as new, in which it votes and this node does not. Two nodes can
@@ -245,7 +200,6 @@ void GroupCopy::ask_next_successor() {
 // keeps its vote, but confirms no copy of its own.
 Status GroupCopy::take_position(std::string_view response) {
     const AppliedState theirs = TRY(decode_applied(response));
-    phase_ = Phase::kIdle;
     const bool becomes_witness = replica_->planned_witness() == replica_->self();
     if (theirs.index < idle_index_ || !is_voter(theirs.configuration, successors_.back()) ||
         (is_voter(theirs.configuration, replica_->self()) && !becomes_witness))
@@ -281,6 +235,7 @@ Status GroupCopy::erase() {
     const GroupOwnership ownership = TRY(GroupOwnership::read(host_.store, group_));
     SpanSet keys = ownership.held();
     keys.remove(TRY(keys_held_by_others(host_.store, group_)));
+    keys.add(journal_keys(group_));
     const auto batch = host_.store.engine().new_batch();
     erase_row_versions(*batch, keys);
     const std::string records = state_names::group_record(group_, {});

@@ -2,7 +2,7 @@
 
 #include "cluster/shards/group_ownership.h"
 #include "cluster/snapshots/group_snapshot_source.h"
-#include "runtime/jobs.h"
+#include "cluster/snapshots/snapshot_installer.h"
 
 namespace aerolith {
 
@@ -23,14 +23,16 @@ struct GroupCopyHost {
 /// requests one, and erases it when the node has left the group. While the copy is incomplete, the store has
 /// state_names::incomplete_group() and the replica is suspended. The Raft log and the applied state are never erased,
 /// because they record what the replica has acknowledged. Used by one thread.
-class GroupCopy {
+class GroupCopy final : private SnapshotTarget {
   public:
     GroupCopy(GroupCopyHost host, std::shared_ptr<RaftReplica> replica);
 
     /// Does a limited amount of work without waiting for other nodes. Returns whether more can be done at once.
     bool step();
     /// Returns whether step() has nothing to do but periodic checks.
-    bool is_idle() const { return phase_ == Phase::kIdle && !replica_->needs_state(); }
+    bool is_idle() const { 
+        return !installer_.is_running() && !position_ && !*is_resuming_ && !replica_->needs_state();
+    }
     /// Returns whether step() has seen that the directory marks the group as deleted.
     bool is_deleted() const { return is_deleted_; }
     /// Durably erases the copy of a deleted group, and records kDeletedRecord. REQUIRES: the replica has been stopped.
@@ -40,23 +42,14 @@ class GroupCopy {
     static constexpr std::string_view kDeletedRecord = "!deleted";
 
   private:
-    enum class Phase : std::uint8_t { kIdle, kInstalling, kResuming, kLeaving };
-    /// Receives a result on another thread.
-    struct Response {
-        std::optional<Result<std::string>> body;
-        std::atomic<bool> has_arrived{false};
-    };
-
     Result<bool> advance();
-    void ask(RaftNode node, std::string request);
 
-    Status begin_install();
-    Status request_chunk(std::uint64_t transfer);
-    Status take_chunk(std::string_view response);
-    Status write_chunk(const SnapshotChunk& chunk);
+    Result<RaftIndex> min_index() override;
+    Result<bool> begin_install(const SnapshotChunk& first, Timestamp horizon) override;
+    Status write_chunk(const SnapshotChunk& chunk) override;
     /// Stores the snapshot's ownership, and erases the rows that earlier owners have left in its keys.
     Status claim_keys(StoreBatch& batch);
-    Status finish_install();
+    Status finish_install(RaftNode source) override;
 
     void resume();
 
@@ -73,16 +66,12 @@ class GroupCopy {
     const std::uint64_t group_;
     bool must_erase_;
     bool is_deleted_ = false;
-    Phase phase_ = Phase::kIdle;
-    std::shared_ptr<Response> response_;  // set unless the phase is kIdle
+    const std::shared_ptr<std::atomic<bool>> is_resuming_ = std::make_shared<std::atomic<bool>>();
     std::int64_t retry_at_ = 0;
     SqlState reported_ = SqlState::kCannotConnectNow;  // the last failure in the server log
 
     // Installation
-    std::optional<Job> job_;
-    std::size_t attempts_ = 0;
-    RaftNode source_ = 0;
-    std::uint32_t chunk_ = 0;
+    SnapshotInstaller installer_{group_, *this, host_.fetch};
     std::string keys_record_, clock_record_;  // of the snapshot; see GroupOwnership
     std::optional<GroupOwnership> claimed_;
     Timestamp horizon_;
@@ -96,6 +85,7 @@ class GroupCopy {
     RaftIndex idle_index_ = 0;
     std::int64_t idle_since_ = 0;
     std::vector<RaftNode> successors_;  // voters that have yet to confirm their copy
+    std::optional<StateResponse> position_;  // of the last of them
 };
 
 }  // namespace aerolith

@@ -31,7 +31,8 @@ Result<std::unique_ptr<SnapshotExport>> export_group(RaftReplica& replica, const
         for (const std::string& prefix :
              {state_names::applied(group), state_names::group_record(group, {})})
             sources.emplace_back(Family::kState, store.iterate_state(prefix));
-        const SpanSet keys = TRY(GroupOwnership::read(store, group)).held();
+        SpanSet keys = TRY(GroupOwnership::read(store, group)).held();
+        keys.add(journal_keys(group));
         for (const Family family : {Family::kRows, Family::kHistory})
             for (const KeySpan& span : keys)
                 sources.emplace_back(

@@ -5,10 +5,10 @@
 
 namespace aerolith {
 
-// Requests about one commit group. They use the same channel as those of snapshot_transfer.h.
+// Requests about one group; see snapshot_transfer.h for the snapshot request and response.
 //   kGroupSnapshotTag(u8) group(u64) snapshot request -> GC horizon(u64) snapshot response
 //   kGroupPositionTag(u8) group(u64)                  -> the group's AppliedState, which is durable
-// A snapshot has the applied state, the group's records, its rows and their history, in that order.
+// A snapshot of a commit group has the applied state, the group's records, its rows and their history, in that order.
 inline constexpr std::uint8_t kGroupSnapshotTag = 202;
 inline constexpr std::uint8_t kGroupPositionTag = 203;
 

@@ -21,7 +21,7 @@ struct CatalogHooks {
     std::function<Result<std::set<std::uint32_t>>(MvccStore&)> used_indexes{};
 };
 
-/// Receives the NOTIFY messages of a committed transaction, on the thread that applies it.
-using OnNotified = std::function<void(std::string_view notifications)>;
+/// Reports that a journal has new notifications. Must not block.
+using OnNotified = std::function<void()>;
 
 }  // namespace aerolith

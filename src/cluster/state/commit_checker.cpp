@@ -33,8 +33,8 @@ bool conflicts(const TableLockCondition& lock, const CommitChecker::LastHolders&
 }
 
 /// Returns the keys that belong to commit groups. A faulty leader can log a commit that writes them here.
-Result<std::optional<KeySpan>> keys_outside_system_group(MvccStore& store) {
-    return TRY(stored_commit_groups(store)) > 0 ? std::optional(data_keys()) : std::nullopt;
+Result<SpanSet> keys_outside_system_group(MvccStore& store) {
+    return TRY(stored_commit_groups(store)) > 0 ? keys_of_commit_groups() : SpanSet();
 }
 
 }  // namespace
@@ -64,10 +64,9 @@ Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner)
     ByteReader outer(inner);
     if (TRY(outer.get<CommandKind>()) == CommitParts::kId)
         content.parts = TRY(CommitParts::decode(outer));
-    content.parts.sorted = 0;  // the order of the keys is only the leader's claim
+    content.parts.staged.step = LoggedParts::Step::kWrite;  // ingestion would skip the checks of keys
     content.writes = TRY(writes_of(content.parts.inner));
-    ByteReader reader(TRY(Notify::transaction_of(content.parts.inner)).substr(sizeof(CommandKind)));
-    content.commit = TRY(WriteTransaction::decode(reader)).commit;
+    content.commit = TRY(commit_timestamp_of(content.parts.inner));
     return content;
 }
 
@@ -110,7 +109,7 @@ Result<CommitDecision> CommitChecker::apply(std::string_view entry, std::uint64_
 
 Status CommitChecker::for_all_writes(const Content& content,
                                      const std::function<Status(std::string_view)>& then) {
-    TRY(content.parts.for_each_part(context_, then));
+    TRY(content.parts.staged.for_each(context_, then));
     return then(content.writes);
 }
 
@@ -144,8 +143,7 @@ Result<bool> CommitChecker::is_in_order(Timestamp commit) {
 // A live row that is no newer than the snapshot was in the snapshot. If all rows are, and they are
 // as many, the range is unchanged.
 Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot) {
-    const std::optional<KeySpan> foreign = TRY(keys_outside_system_group(store_));
-    if (foreign && read.start < foreign->end && read.end > foreign->start) return false;
+    if (TRY(keys_outside_system_group(store_)).first_within({read.start, read.end})) return false;
     std::uint64_t count = 0;
     const auto rows = store_.engine().iterate(Family::kRows, read.start, read.end);
     for (rows->seek(read.start); rows->valid(); rows->next()) {
@@ -157,10 +155,10 @@ Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot)
 }
 
 Result<bool> CommitChecker::versions_hold(std::string_view writes) {
-    const std::optional<KeySpan> foreign = TRY(keys_outside_system_group(store_));
+    const SpanSet foreign = TRY(keys_outside_system_group(store_));
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
-        if (foreign && foreign->contains(write.key)) return false;
+        if (foreign.contains(write.key)) return false;
         if (!write.replaces) continue;
         Timestamp newest;
         if (const auto found = versions_.find(write.key); found != versions_.end()) {
@@ -194,7 +192,7 @@ Status CommitChecker::commit(const CommitConditions& conditions, const Content& 
         context_.put_state(state_names::table_locks(lock.table), value);
     }
     // An entry with parts is the last of its batch.
-    if (content.parts.parts.empty()) {
+    if (content.parts.staged.parts.empty()) {
         TRY(for_each_write(content.writes, [&](WriteEffect effect, std::string_view key, auto) {
             const bool deletes = effect == WriteEffect::kDelete || effect == WriteEffect::kMove;
             versions_[key] = deletes ? Timestamp() : content.commit;

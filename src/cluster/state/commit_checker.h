@@ -5,7 +5,7 @@
 #include <map>
 
 #include "cluster/commands/checked_commit.h"
-#include "cluster/commands/parts.h"
+#include "cluster/commands/commit_parts.h"
 #include "cluster/signing/signing_guards.h"
 
 namespace aerolith {

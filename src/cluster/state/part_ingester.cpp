@@ -14,21 +14,10 @@ Result<std::string_view> StoredPart::writes_in(std::string_view value) const {
 /// The files of one transaction. Thread-safe.
 class PartIngester::Job {
   public:
-    Job(MvccStore& store, std::string first, std::optional<Timestamp> commit)
-        : first(std::move(first)), store_(store), commit_(commit) {}
+    Job(MvccStore& store, std::vector<StoredPart> parts, std::optional<Timestamp> commit)
+        : parts(std::move(parts)), store_(store), commit_(commit) {}
     ~Job() {
         for (const StagedCommit& run : runs_) store_.engine().discard_staging(run.id);
-    }
-
-    void add(std::vector<StoredPart> parts, bool is_last) {
-        const std::lock_guard lock(queue_mutex_);
-        parts_.insert(parts_.end(), parts.begin(), parts.end());
-        is_complete_ = is_last;
-        is_busy.store(true);
-    }
-    bool has_exactly(const std::vector<StoredPart>& parts) {
-        const std::lock_guard lock(queue_mutex_);
-        return is_complete_ && parts_ == parts;
     }
 
     /// Writes the next part, or finishes the files. Returns false if there is nothing to do now.
@@ -53,33 +42,19 @@ class PartIngester::Job {
         return std::exchange(runs_, {});
     }
 
-    const std::string first;
-    std::atomic<bool> is_busy{false};
+    const std::vector<StoredPart> parts;
+    std::atomic<bool> is_busy{true};
 
   private:
     Result<bool> advance() {
-        std::unique_lock lock(queue_mutex_);
-        if (done_ == parts_.size() && !is_complete_) return is_busy = false;
-        const std::optional<StoredPart> next =
-            done_ < parts_.size() ? std::optional(parts_[done_]) : std::nullopt;
-        lock.unlock();
-        if (!next) {
-            if (!unparsed_.empty())
-                return Error(SqlState::kDataCorrupted,
-                             "the last part of a large transaction ends with an incomplete write");
+        if (done_ == parts.size()) {
             TRY(end_run());
             return is_finished_ = true;
         }
         // A part that was dropped meanwhile belongs to a transaction that cannot commit.
-        if (!TRY(store_.get_state(next->name, body_))) return is_busy = false;
+        if (!TRY(store_.get_state(parts[done_].name, body_))) return is_busy = false;
         is_busy.store(true);
-        unparsed_ += TRY(next->writes_in(body_));
-        const std::string_view whole = TRY(whole_writes(unparsed_));
-        TRY(for_each_write(whole,
-                           [&](WriteEffect effect, std::string_view key, std::string_view row) {
-                               return write(effect, key, row);
-                           }));
-        unparsed_.erase(0, whole.size());
+        TRY(for_each_write(TRY(parts[done_].writes_in(body_)), std::bind_front(&Job::write, this)));
         ++done_;
         return true;
     }
@@ -101,13 +76,9 @@ class PartIngester::Job {
     MvccStore& store_;
     const std::optional<Timestamp> commit_;
 
-    std::mutex queue_mutex_;  // lock after work_mutex_
-    std::vector<StoredPart> parts_;
-    bool is_complete_ = false;
-
     std::mutex work_mutex_;
     std::size_t done_ = 0;
-    std::string body_, unparsed_;
+    std::string body_;
     std::optional<StagedCommitWriter> writer_;
     std::vector<StagedCommit> runs_;
     bool is_finished_ = false;
@@ -125,29 +96,20 @@ void PartIngester::stop() {
 
 PartIngester::JobPtr PartIngester::find(const std::string& first) {
     const std::lock_guard lock(mutex_);
-    const auto found = std::ranges::find(jobs_, first, &Job::first);
+    const auto found = std::ranges::find_if(
+        jobs_, [&](const JobPtr& job) { return job->parts.front().name == first; });
     return found == jobs_.end() ? nullptr : *found;
 }
 
-PartIngester::JobPtr PartIngester::start(const std::string& first,
-                                         std::optional<Timestamp> commit) {
-    discard(first);
-    const std::lock_guard lock(mutex_);
-    return jobs_.emplace_back(std::make_shared<Job>(store_, first, commit));
-}
-
-void PartIngester::prepare_all(std::vector<StoredPart> parts, std::optional<Timestamp> commit) {
-    const std::string first = parts.front().name;
-    if (const JobPtr job = find(first); !scheduler_ || (job && job->has_exactly(parts))) return;
-    start(first, commit);
-    prepare(first, std::move(parts), true);
-}
-
-void PartIngester::prepare(const std::string& first, std::vector<StoredPart> parts, bool is_last) {
+void PartIngester::prepare(std::vector<StoredPart> parts, std::optional<Timestamp> commit) {
     constexpr std::chrono::milliseconds kLookForPartsEvery{50};
-    if (!scheduler_) return;
-    const JobPtr job = find(first);
-    (job ? job : start(first, std::nullopt))->add(std::move(parts), is_last);
+    if (const JobPtr job = find(parts.front().name); !scheduler_ || (job && job->parts == parts))
+        return;
+    discard(parts.front().name);
+    {
+        const std::lock_guard lock(mutex_);
+        jobs_.push_back(std::make_shared<Job>(store_, std::move(parts), commit));
+    }
     if (!service_)
         service_ = scheduler_->start_service({"ingest", {}, kLookForPartsEvery},
                                              [this] { return step(); });
@@ -178,10 +140,7 @@ Result<std::vector<StagedCommit>> PartIngester::finish(std::vector<StoredPart> p
         const std::lock_guard lock(mutex_);
         jobs_.remove(job);
     }
-    if (!job || !job->has_exactly(parts)) {
-        job = std::make_shared<Job>(store_, first, commit);
-        job->add(std::move(parts), true);
-    }
+    if (!job || job->parts != parts) job = std::make_shared<Job>(store_, std::move(parts), commit);
     while (job->step())
         if (on_progress) on_progress();
     return job->take_result();

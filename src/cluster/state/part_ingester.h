@@ -31,11 +31,9 @@ class PartIngester {
     PartIngester(MvccStore& store, Scheduler* scheduler) : store_(store), scheduler_(scheduler) {}
     ~PartIngester();
 
-    /// Queues further parts for conversion in the background. `is_last` is true if no more parts will follow.
-    void prepare(const std::string& first, std::vector<StoredPart> parts, bool is_last);
-    /// Queues all parts of a transaction, unless exactly these are queued. For `commit`, see StagedCommitWriter.
-    /// REQUIRES: `parts` is not empty.
-    void prepare_all(std::vector<StoredPart> parts, std::optional<Timestamp> commit);
+    /// Queues the parts of a transaction for conversion in the background, unless exactly these are queued. For `commit`,
+    /// see StagedCommitWriter. REQUIRES: `parts` is not empty.
+    void prepare(std::vector<StoredPart> parts, std::optional<Timestamp> commit);
     /// Completes and returns the table files for exactly these parts, with one element for each run of ascending keys.
     /// Calls `on_progress`, if set, after each part. Fails if there are too many runs. REQUIRES: `parts` is not empty.
     Result<std::vector<StagedCommit>> finish(std::vector<StoredPart> parts, Timestamp commit,
@@ -57,8 +55,6 @@ class PartIngester {
 
     /// Returns nullptr if the transaction has no job.
     JobPtr find(const std::string& first);
-    /// Replaces the transaction's job, if it has one.
-    JobPtr start(const std::string& first, std::optional<Timestamp> commit);
     bool step();
 
     MvccStore& store_;

@@ -23,32 +23,28 @@ Error bad_transfer() {
 
 SnapshotExport::Sources system_snapshot_sources(MvccStore& store, bool has_commit_groups) {
     SnapshotExport::Sources sources;
-    const auto add = [&](Family family, std::string_view start, std::string_view end) {
-        sources.emplace_back(family, store.engine().iterate(family, start, end, Caching::kNoFill));
-    };
-    for (const Family family : kFamilies) {
-        if (!has_commit_groups) {
-            add(family, {}, {});
-        } else if (family != Family::kState) {
-            add(family, {}, data_keys().start);
-        } else {
-            add(family, {}, state_names::kGroupPrefix);
-            add(family, prefix_end(state_names::kGroupPrefix), {});
-        }
-    }
+    for (const Family family : kFamilies)
+        for (const KeySpan& span : system_snapshot_keys(family, has_commit_groups))
+            sources.emplace_back(
+                family, store.engine().iterate(family, span.start, span.end, Caching::kNoFill));
     return sources;
 }
 
-/// `commit` is the newest commit in the installed snapshot, so no later version can be missing.
-Status inherit_snapshot_horizon(MvccStore& store, Timestamp commit) {
-    std::string value;
-    if (!TRY(store.get_state(state_names::kSnapshotHorizon, value))) return {};
-    IndexHorizons horizons = TRY(IndexHorizons::decode(value));
-    horizons.cap(commit);
-    return store.gc_horizon().inherit(horizons);
-}
-
 }  // namespace
+
+SpanSet system_snapshot_keys(Family family, bool has_commit_groups) {
+    SpanSet keys;
+    keys.add({{}, kAboveAllKeys});
+    if (!has_commit_groups) return keys;
+    if (family == Family::kState) {
+        keys.remove(KeySpan::of_prefix(state_names::kGroupPrefix));
+        keys.add(KeySpan::of_prefix(state_names::group_record(kSystemGroup, {})));
+    } else {
+        keys.remove(keys_of_commit_groups());
+        keys.remove({data_keys().end, kAboveAllKeys});
+    }
+    return keys;
+}
 
 Result<std::unique_ptr<SnapshotExport>> export_system_snapshot(MvccStore& store,
                                                                bool has_commit_groups) {
@@ -185,120 +181,6 @@ Result<RaftIndex> applied_before_install(MvccStore& store) {
         return value.size() < sizeof(RaftIndex) ? 0 : load_little<RaftIndex>(value.data());
     if (!TRY(store.get_state(state_names::applied(kSystemGroup), value))) return RaftIndex{0};
     return TRY(decode_applied(value)).index;
-}
-
-/// Writes the takeover marker atomically with the erasure, so that after a crash the node knows its data is gone.
-Status SnapshotImport::wipe() {
-    store_.begin_replacement();
-    std::string had;
-    append_little(had, TRY(applied_before_install(store_)));
-    auto batch = store_.engine().new_batch();
-    const std::string end =
-        TRY(stored_commit_groups(store_)) > 0 ? data_keys().start : kAboveAllKeys;
-    for (Family family : kFamilies) {
-        if (family != Family::kState) batch->erase_range(family, {}, end);
-    }
-    const std::string first_group = state_names::applied(kSystemGroup);
-    std::string from;
-    for (const KeySpan& kept :
-         {KeySpan::of_key(state_names::kCommitGroups),
-          KeySpan{first_group + '\0', prefix_end(state_names::kAppliedPrefix)},
-          KeySpan::of_prefix(state_names::kGroupPrefix),
-          KeySpan::of_prefix(state_names::kMemberPrefix),
-          KeySpan::of_prefix(state_names::kAdminStatePrefix)}) {
-        batch->erase_range(Family::kState, from, kept.start);
-        from = kept.end;
-    }
-    batch->erase_range(Family::kState, from, kAboveAllKeys);
-    batch->put(Family::kState, state_names::kTakeover, had);
-    TRY(store_.engine().write(*batch));
-    return store_.engine().flush();
-}
-
-void SnapshotImport::stop() {
-    std::lock_guard lock(mutex_);
-    stopped_ = true;
-}
-
-void SnapshotImport::ask(std::uint64_t transfer) {
-    fetch_(
-        from_, encode_snapshot_request(transfer, part_, least_),
-        [self = shared_from_this()](Result<std::string> answer) { self->take(std::move(answer)); });
-}
-
-void SnapshotImport::take(Result<std::string> answer) {
-    Status failed;
-    {
-        std::lock_guard lock(mutex_);
-        if (stopped_) return;
-        Result<bool> last = answer.ok() ? import(*answer) : Result<bool>(answer.take_error());
-        if (last.ok() && !*last) {
-            ++part_;
-        } else {
-            stopped_ = true;
-            failed = last.ok() ? complete() : Status(last.take_error());
-        }
-    }
-    if (stopped_)
-        done_(std::move(failed));
-    else
-        ask(transfer_);
-}
-
-Status SnapshotImport::take_state(StoreBatch& batch, std::string_view name,
-                                  std::string_view value) {
-    const bool is_of_group =
-        name.starts_with(state_names::kAppliedPrefix) && name != state_names::applied(kSystemGroup);
-    if (name == state_names::kCommitGroups) has_commit_groups_ = true;
-    if (!is_of_group) {
-        batch.put(Family::kState, name, value);
-        return {};
-    }
-    if (name.size() != state_names::applied(kSystemGroup).size())
-        return Error(SqlState::kDataCorrupted, "a snapshot from another node has a malformed key");
-    const auto group = load_big<std::uint64_t>(name.data() + state_names::kAppliedPrefix.size());
-    if (std::string own; TRY(store_.get_state(name, own))) return {};
-    // The node has missed the creation of the group. Its replica starts here, without rows.
-    batch.put(Family::kState, name, value);
-    batch.put(Family::kState, state_names::incomplete_group(group), {});
-    return {};
-}
-
-Result<bool> SnapshotImport::import(std::string_view answer) {
-    const SnapshotChunk chunk = TRY(SnapshotChunk::decode(answer));
-    transfer_ = chunk.transfer;
-    if (part_ == 0) {
-        TRY(begin_(least_));
-        TRY(wipe());  // also erases the leftovers of an earlier attempt
-        load_ = store_.engine().new_load();
-    }
-    auto batch = store_.engine().new_batch();
-    for (const auto& [family, key, value] : chunk.entries) {
-        if (family == Family::kState)
-            TRY(take_state(*batch, key, value));
-        else
-            TRY(load_->put(family, key, value));
-    }
-    TRY(store_.engine().write(*batch));
-    return chunk.is_last;
-}
-
-Status SnapshotImport::complete() {
-    TRY(load_->finish());
-    load_.reset();
-    TRY(check_applied(store_, least_));
-    if (!has_commit_groups_ && TRY(stored_commit_groups(store_)) > 0)
-        return Error(SqlState::kCannotConnectNow, "the snapshot is older than the commit groups");
-    auto batch = store_.engine().new_batch();
-    if (std::string applied; TRY(store_.get_state(state_names::applied(kSystemGroup), applied))) {
-        const AppliedState state = TRY(decode_applied(applied));
-        TRY(inherit_snapshot_horizon(store_, state.commit));
-        batch->put(Family::kState, state_names::kSnapshotInstalled,
-                   ByteWriter().put(state.index).take());
-    }
-    batch->erase(Family::kState, state_names::kTakeover);
-    TRY(store_.engine().write(*batch));
-    return store_.engine().flush();
 }
 
 }  // namespace aerolith

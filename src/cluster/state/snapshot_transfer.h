@@ -4,6 +4,7 @@
 #include <memory>
 #include <mutex>
 
+#include "cluster/shards/span_set.h"
 #include "cluster/state/state_machine.h"
 #include "runtime/clock.h"
 
@@ -68,6 +69,8 @@ class SnapshotExport {
     std::size_t chunk_bytes_;
 };
 
+/// Returns the keys of the column family that a snapshot of the system group has.
+SpanSet system_snapshot_keys(Family family, bool has_commit_groups);
 /// Returns a snapshot of the system group that includes the store's GC horizon, which the receiver inherits.
 Result<std::unique_ptr<SnapshotExport>> export_system_snapshot(MvccStore& store,
                                                                bool has_commit_groups);
@@ -102,53 +105,5 @@ class SnapshotExports {
 Result<bool> is_installing_snapshot(MvccStore& store);
 /// Returns the system group's applied index, or its value before an unfinished snapshot installation.
 Result<RaftIndex> applied_before_install(MvccStore& store);
-
-/// Durably replaces the contents of the store with a snapshot from another node. The old data is erased only after that
-/// node has responded, and is_installing_snapshot() is true from then until the end. Meanwhile nothing else may write to the
-/// store, and only the member list and the nodes' administrative state are valid to read. Commit groups
-/// keep their rows and records, and may apply entries meanwhile.
-class SnapshotImport : public std::enable_shared_from_this<SnapshotImport> {
-  public:
-    using Done = std::function<void(Status)>;
-    /// Stops all reading and applying before the store is erased. Returns an error if a snapshot with the applied
-    /// indexes `least` is no longer recent enough.
-    using Begin = std::function<Status(const MinAppliedIndexes& least)>;
-
-    SnapshotImport(MvccStore& store, FetchState fetch, RaftNode from, MinAppliedIndexes least,
-                   Begin begin, Done done)
-        : store_(store),
-          fetch_(std::move(fetch)),
-          from_(from),
-          least_(std::move(least)),
-          begin_(std::move(begin)),
-          done_(std::move(done)) {}
-
-    /// Starts the transfer. `begin` and finally `done` are called on any thread.
-    void start() { ask(0); }
-    /// Cancels the transfer. Afterwards nothing is written and `done` is not called.
-    void stop();
-
-  private:
-    Status wipe();
-    void ask(std::uint64_t transfer);
-    void take(Result<std::string> answer);
-    /// Writes one chunk. Returns whether it was the last.
-    Result<bool> import(std::string_view answer);
-    Status take_state(StoreBatch& batch, std::string_view name, std::string_view value);
-    Status complete();
-
-    MvccStore& store_;
-    FetchState fetch_;
-    RaftNode from_;
-    MinAppliedIndexes least_;
-    Begin begin_;
-    Done done_;
-    std::mutex mutex_;
-    bool stopped_ = false;
-    std::uint32_t part_ = 0;
-    std::uint64_t transfer_ = 0;
-    std::unique_ptr<StoreLoad> load_;
-    bool has_commit_groups_ = false;
-};
 
 }  // namespace aerolith

@@ -29,6 +29,13 @@ bool ends_batch(const LogRecord& entry) {
             is_read_by_later_entries(entry.data));
 }
 
+/// A large transaction has a batch of its own, and is applied one part at a time, so that it need not fit in memory.
+bool is_large(const LogRecord& entry) {
+    return entry.kind == LogRecordKind::kEntry && entry.data.size() >= sizeof(CommandKind) &&
+           (load_little<CommandKind>(entry.data.data()) == CommitStaged::kId ||
+            LoggedParts::step_of(entry.data) != LoggedParts::Step::kNone);
+}
+
 bool is_checked(const LogRecord& entry) {
     return entry.kind == LogRecordKind::kEntry && is_checked_commit(entry.data);
 }
@@ -36,8 +43,6 @@ bool is_checked(const LogRecord& entry) {
 /// A verdict must not depend on how a replica cuts its batches. CommitChecker sees the store and the
 /// simple checked commits of its batch, and nothing else that the batch has written.
 bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
-    // Staging starts at once on another thread, and must find the versions of all earlier commits in the store.
-    if (next.kind == LogRecordKind::kEntry && prepares_parts(next.data)) return false;
     if (!is_checked(entry)) return !is_checked(next) && !ends_batch(entry);
     return is_checked(next) && !CommitChecker::needs_own_batch(entry.data) &&
            !CommitChecker::needs_own_batch(next.data);
@@ -46,9 +51,7 @@ bool may_share_batch(const LogRecord& entry, const LogRecord& next) {
 /// ApplyContext::read_state() does not see the writes of its own batch.
 bool reads_own_batch(const LogRecord& first, const LogRecord& entry) {
     if (entry.kind != LogRecordKind::kEntry) return false;
-    const Result<std::vector<PartRef>> parts = referenced_parts(entry.data);
-    return (parts.ok() && !parts->empty()) || changes_ownership(entry.data) ||
-           required_applied_index(entry.data) >= first.index;
+    return changes_ownership(entry.data) || required_applied_index(entry.data) >= first.index;
 }
 
 void record_dropped_locks(RaftNode node, RaftIndex index, ApplyBatch& batch) {
@@ -106,35 +109,23 @@ Status StateMachine::adopt(AppliedState state) {
 }
 
 /// The hooks bracket the change of visibility, so that catalog reads in between are not cached.
-void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
-                        const std::vector<std::string_view>& notifications) {
+void StateMachine::show(Timestamp timestamp, const std::vector<std::string>* catalog_keys) {
     const bool catalog = (!catalog_keys || !catalog_keys->empty()) && catalog_hooks_.begin;
     if (catalog) catalog_hooks_.begin(catalog_keys);
     visible_.store(timestamp.value);
     if (catalog) catalog_hooks_.end();
-    for (std::string_view told : notifications) {
-        if (notified_) notified_(told);
-    }
-    announced_.store(timestamp.value);
     if (waiting_.load() > 0) call_waiters();
 }
 
-bool StateMachine::is_large(const LogRecord& entry) const {
-    if (entry.kind != LogRecordKind::kEntry) return false;
-    if (ingests_files(entry.data) || LoggedParts::step_of(entry.data) != LoggedParts::Step::kNone)
-        return true;
-    const Result<std::vector<PartRef>> parts = referenced_parts(entry.data);
-    return parts.ok() && total_bytes(*parts) >= large_bytes_;
-}
-
 bool StateMachine::prepare_files(std::string_view entry) {
-    if (LoggedParts::step_of(entry) != LoggedParts::Step::kIngest) return true;
+    if (LoggedParts::step_of(entry) != LoggedParts::Step::kIngest || group_ == kSystemGroup)
+        return true;
     ByteReader reader(entry.substr(sizeof(CommandKind)));
     const Result<GroupCommit> command = GroupCommit::decode(reader);
     if (!command.ok() || command->staged.parts.empty()) return true;
     std::vector<StoredPart> parts = command->staged.stored(group_);
     awaited_files_ = parts.front().name;
-    ingester_.prepare_all(std::move(parts), command->commit);
+    ingester_.prepare(std::move(parts), command->commit);
     return !awaits_files();
 }
 
@@ -162,6 +153,7 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     DEBUG_ASSERT(applied_.index == 0 || entries.front().index == applied_.index + 1);
     DEBUG_ASSERT(entries.back().index == entries.front().index + entries.size() - 1);
     has_applied_ = true;
+    std::unique_lock exclusive(store_.apply_mutex());
     ApplyBatch batch(store_, entries.size() > 1);
     ApplyContext context(group_, batch);
     context.set_commit_before(applied_.commit);
@@ -205,10 +197,12 @@ Status StateMachine::apply_batch(std::span<const LogRecord> entries, const Diges
     next.commit = std::max(applied_.commit, context.last_commit());
     batch.put_state(state_names::applied(group_), encode_applied(next));
     TRY(batch.commit());
+    exclusive.unlock();
     applied_ = std::move(next);
     const bool somebody_waits = origins_ && !context.origins().empty();
     if (somebody_waits) origins_->placed(context.origins());
-    show(applied_.commit, &context.catalog_keys(), context.notifications());
+    show(applied_.commit, &context.catalog_keys());
+    if (context.has_notifications() && notified_) notified_();
     if (somebody_waits) origins_->applied(context.origins());
     if (checker) report_decisions(decisions);
     if (map_changed && on_shard_map_) on_shard_map_();
@@ -255,13 +249,13 @@ void StateMachine::apply_or_stop(std::span<const LogRecord> entries, const HeadO
     }
 }
 
-// A waiter increments waiting_ before it reads told_, and show() writes told_ before it reads waiting_, so no wakeup is
+// A waiter increments waiting_ before it reads visible_, and show() writes visible_ before it reads waiting_, so no wakeup is
 // lost.
 void StateMachine::when_visible(Timestamp timestamp, std::function<void()> then) {
     {
         std::lock_guard lock(waiters_mutex_);
         waiting_.fetch_add(1);
-        if (announced_.load() < timestamp.value) {
+        if (visible_.load() < timestamp.value) {
             waiters_.emplace(timestamp, std::move(then));
             return;
         }
@@ -274,7 +268,7 @@ void StateMachine::call_waiters() {
     std::vector<std::function<void()>> due;
     {
         std::lock_guard lock(waiters_mutex_);
-        const auto end = waiters_.upper_bound(Timestamp{announced_.load()});
+        const auto end = waiters_.upper_bound(Timestamp{visible_.load()});
         for (auto waiter = waiters_.begin(); waiter != end; ++waiter)
             due.push_back(std::move(waiter->second));
         waiters_.erase(waiters_.begin(), end);

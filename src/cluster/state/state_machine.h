@@ -27,10 +27,6 @@ struct DigestHooks {
     std::function<void()> changed;
 };
 
-/// A transaction of at least this many bytes is applied one transaction part at a time, so that it need not fit in
-/// memory.
-inline constexpr std::uint64_t kLargeTransaction = 16u << 20;
-
 /// Applies a Raft group's log entries to the node's store, in order and exactly once. One thread applies entries; const
 /// methods may be called from any thread.
 class StateMachine {
@@ -46,10 +42,7 @@ class StateMachine {
     Result<AppliedState> durable() const;
 
     /// Resets visible() to 0, so that no commit is visible until the next load().
-    void hide() {
-        visible_.store(0);
-        announced_.store(0);
-    }
+    void hide() { visible_.store(0); }
 
     /// Durably advances the applied state to `state`. The effects of the skipped entries must already be in the store.
     Status adopt(AppliedState state);
@@ -73,8 +66,7 @@ class StateMachine {
     /// Returns, in log order, the CheckedCommit entries whose conditions have failed since the last call.
     std::vector<CommitDecision> take_rejections() { return std::exchange(rejections_, {}); }
 
-    /// Calls `then` once every commit at or below `timestamp` is visible and its notifications have been delivered to
-    /// the node's sessions. Runs it immediately or on the applying thread.
+    /// Calls `then` once every commit at or below `timestamp` is visible. Runs it immediately or on the applying thread.
     void when_visible(Timestamp timestamp, std::function<void()> then);
     /// REQUIRES: no entry has been applied yet.
     void set_catalog_hooks(CatalogHooks hooks) {
@@ -92,11 +84,10 @@ class StateMachine {
         DEBUG_ASSERT(!has_applied_);
         on_shard_map_ = std::move(told);
     }
-    /// Sets a callback that the applying thread runs periodically while it applies a transaction of at least
-    /// `large_bytes`. REQUIRES: no entry has been applied yet.
-    void set_on_progress(std::uint64_t large_bytes, std::function<void()> told) {
+    /// Sets a callback that the applying thread runs periodically while it applies a large transaction.
+    /// REQUIRES: no entry has been applied yet.
+    void set_on_progress(std::function<void()> told) {
         DEBUG_ASSERT(!has_applied_);
-        large_bytes_ = large_bytes;
         on_progress_ = std::move(told);
     }
     /// Sets callbacks that run on the applying thread. `taken` receives the index of a TakeDigests entry and the newest
@@ -116,21 +107,20 @@ class StateMachine {
 
   private:
     Result<AppliedState> read(bool durable) const;
-    bool is_large(const LogRecord& entry) const;
     Status apply_batch(std::span<const LogRecord> entries, const Digest& head);
     Status begin_groups(const std::set<std::uint64_t>& groups, const LogRecord& entry,
                         const RaftConfiguration& members, ApplyBatch& batch);
     void report_decisions(const std::vector<CommitDecision>& decisions);
     void call_waiters();
     void report_digests(const ApplyContext& context);
-    void show(Timestamp timestamp, const std::vector<std::string>* catalog_keys,
-              const std::vector<std::string_view>& notifications = {});
+    void show(Timestamp timestamp, const std::vector<std::string>* catalog_keys);
 
     std::uint64_t group_;
     MvccStore& store_;
     SigningGuards guards_;
     PartIngester ingester_;
-    std::string awaited_files_;  // the first part of the entry for which prepare_files() has returned false
+    std::string
+        awaited_files_;  // the first part of the entry for which prepare_files() has returned false
     AppliedState applied_;
     std::vector<CommitDecision> rejections_;
     bool has_applied_ = false;  // whether any entry has been applied since construction
@@ -139,10 +129,8 @@ class StateMachine {
     OnNotified notified_;
     DigestHooks digest_hooks_;
     std::function<void()> on_shard_map_;
-    std::uint64_t large_bytes_ = kLargeTransaction;
     std::function<void()> on_progress_;
     std::atomic<std::uint64_t> visible_{0};
-    std::atomic<std::uint64_t> announced_{0};  // like visible_, once notifications are delivered
     std::atomic<std::uint64_t> waiting_{0};
     std::mutex waiters_mutex_;
     std::multimap<Timestamp, std::function<void()>> waiters_;

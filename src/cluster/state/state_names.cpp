@@ -16,12 +16,6 @@ std::string shard(std::uint64_t id) {
     return name;
 }
 
-std::string part(std::uint64_t index) {
-    std::string name(kPartPrefix);
-    append_big(name, index);
-    return name;
-}
-
 std::string group_record(std::uint64_t group, std::string_view record) {
     std::string name(kGroupPrefix);
     append_big(name, group);

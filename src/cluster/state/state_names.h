@@ -22,7 +22,6 @@ namespace aerolith::state_names {
 //   labels node(u64)                    -> see node_labels.h
 //   version                             -> cluster version(u32), see cluster_version.h; absent: the oldest
 //   replication                         -> see encode_mode_change in replication_mode_change.h; absent: never changed
-//   part index(u64)                     -> see StagePart
 //   digests index(u64)                  -> the plan of a TakeDigests
 //   digests index(u64) node(u64)        -> see NodeDigests
 //   indexes dropped                     -> index(u64) of the last DropIndex in the log, highest dropped_at(u64) of any
@@ -57,7 +56,6 @@ inline constexpr std::string_view kAdminStatePrefix = "standing ";
 inline constexpr std::string_view kLabelsPrefix = "labels ";
 inline constexpr std::string_view kVersion = "version";
 inline constexpr std::string_view kReplication = "replication";
-inline constexpr std::string_view kPartPrefix = "part ";
 inline constexpr std::string_view kDigestsPrefix = "digests ";
 inline constexpr std::string_view kIndexesDropped = "indexes dropped";
 inline constexpr std::string_view kUnloggedLoad = "unlogged load";
@@ -68,7 +66,6 @@ inline constexpr std::string_view kTableLocksPrefix = "table locks ";
 inline constexpr std::string_view kLocksDroppedPrefix = "locks dropped ";
 
 std::string applied(std::uint64_t group);
-std::string part(std::uint64_t index);
 std::string shard(std::uint64_t id);
 std::string group_record(std::uint64_t group, std::string_view record);
 std::string incomplete_group(std::uint64_t group);

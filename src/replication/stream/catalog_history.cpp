@@ -5,7 +5,6 @@
 #include "catalog/published_types.h"
 #include "ddl/catalog/catalog_store.h"
 #include "executor/rows/table_format.h"
-#include "replication/stream/head_scan.h"
 
 namespace aerolith {
 namespace {
@@ -50,7 +49,7 @@ Status CatalogHistory::find_changes(Oid scope, Timestamp until) {
 Status CatalogHistory::search_through(Timestamp moment) {
     DEBUG_ASSERT(catalog_);
     if (moment <= searched_) return {};
-    const Timestamp until = std::max(moment, stream_end(transactions_));
+    const Timestamp until = std::max(moment, transactions_.visible());
     for (const Oid scope : {kInvalidOid, database_}) TRY(find_changes(scope, until));
     searched_ = until;
     return {};

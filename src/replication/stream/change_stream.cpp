@@ -1,6 +1,5 @@
 #include "replication/stream/change_stream.h"
 
-#include "replication/stream/head_scan.h"
 #include "replication/stream/held_slot.h"
 #include "replication/stream/slot_maintenance.h"
 #include "replication/stream/slot_rows.h"
@@ -49,7 +48,7 @@ class NodeChangeStream final : public ChangeStream {
     void drop_temporary_slots(std::int32_t process_id) override;
     Result<std::vector<SlotStatus>> slots() override;
     Status reset_statistics(std::string_view name, CancelToken& cancel) override;
-    Timestamp resolved() const override { return stream_end(transactions_); }
+    Timestamp resolved() const override { return transactions_.visible(); }
     Result<std::vector<SlotStatus>> local_slots() override;
 
   private:
@@ -66,10 +65,9 @@ class NodeChangeStream final : public ChangeStream {
 
     const ChangeStreamHost host_;
     TransactionManager& transactions_ = host_.transactions;
-    ChangeBacklog backlog_{transactions_};
     std::mutex mutex_;
     std::map<TemporaryKey, std::shared_ptr<SlotLock>> temporary_;
-    SlotMaintenance maintenance_{host_, backlog_};
+    SlotMaintenance maintenance_{host_};
 };
 
 Result<std::shared_ptr<SlotLock>> NodeChangeStream::lock_slot(std::string_view name,
@@ -193,13 +191,15 @@ void NodeChangeStream::drop_temporary_slots(std::int32_t process_id) {
 Result<std::vector<SlotStatus>> NodeChangeStream::local_slots() {
     std::vector<SlotStatus> all;
     for (const SlotState& slot : TRY(read_slots(transactions_.store())))
-        all.push_back(TRY(backlog_.measure(slot)));
+        all.push_back(status_of(
+            slot, TRY(transactions_.journals().measure_local(timestamp_before(slot.confirmed)))));
     return all;
 }
 
 Result<std::vector<SlotStatus>> NodeChangeStream::slots() {
-    TRY(backlog_.refresh(statement_cancel_token()));
-    std::vector<SlotStatus> all = TRY(local_slots());
+    std::vector<SlotStatus> all;
+    for (const SlotState& slot : TRY(read_slots(transactions_.store())))
+        all.push_back(TRY(measure_slot(transactions_, slot, statement_cancel_token())));
     if (all.empty()) return all;
     const std::vector<LockManager::Listed> locks = transactions_.lock_manager().list();
     for (SlotStatus& slot : all)

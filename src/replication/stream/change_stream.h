@@ -98,9 +98,10 @@ class ChangeStream {
     virtual Result<std::vector<SlotStatus>> slots() = 0;
     /// Resets the counters of a slot. Fails with 42704 if it does not exist.
     virtual Status reset_statistics(std::string_view name, CancelToken& cancel) = 0;
-    /// Returns the end of the stream: this node has applied every commit at or before it.
+    /// Returns the end of the stream: readers on this node can get every commit at or before it.
     virtual Timestamp resolved() const = 0;
-    /// Like slots(), but contacts no other node: omits the active processes, and the sizes may be a second old.
+    /// Like slots(), but contacts no other node: omits the active processes, and counts only the changes that this node
+    /// stored a second ago.
     virtual Result<std::vector<SlotStatus>> local_slots() = 0;
 };
 

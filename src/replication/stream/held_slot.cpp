@@ -2,7 +2,6 @@
 
 #include "catalog/inheritance.h"
 #include "executor/rows/change_capture.h"
-#include "replication/stream/head_scan.h"
 #include "replication/stream/slot_rows.h"
 
 namespace aerolith {
@@ -79,7 +78,7 @@ Result<std::unique_ptr<ChangeReader>> HeldSlot::read(Lsn start) {
     // A start in the future must not skip the transactions until then.
     progress_->resolved =
         std::max(timestamp_before(state_.confirmed),
-                 std::min(timestamp_before(start), stream_end(host_.transactions)));
+                 std::min(timestamp_before(start), host_.transactions.visible()));
     return open_slot_reader(host_.transactions, state_, progress_, cancel);
 }
 
@@ -87,7 +86,7 @@ Status HeldSlot::confirm(Lsn position, CancelToken* cancel) {
     TRY(check_slot_valid(state_));
     const bool has_reader = progress_.use_count() > 1;
     position = std::min(position,
-                        end_lsn(has_reader ? progress_->resolved : stream_end(host_.transactions)));
+                        end_lsn(has_reader ? progress_->resolved : host_.transactions.visible()));
     if (position <= state_.confirmed) return {};
     const auto separate = cancel ? host_.transactions.attach_session(0, cancel) : nullptr;
     TRY(update(separate ? *separate : lock_->session(), [&](SlotState& slot) {

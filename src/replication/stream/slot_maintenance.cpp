@@ -2,13 +2,12 @@
 
 #include "replication/stream/slot_lock.h"
 #include "replication/stream/slot_rows.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 
 namespace aerolith {
 
-SlotMaintenance::SlotMaintenance(const ChangeStreamHost& host, ChangeBacklog& backlog)
-    : host_(host), backlog_(backlog) {
+SlotMaintenance::SlotMaintenance(const ChangeStreamHost& host) : host_(host) {
     service_ = thread_scheduler().start_service({"slots", {}, std::chrono::seconds(1)}, [this] {
         (void)run();  // the next run retries
         return false;
@@ -27,14 +26,16 @@ Status SlotMaintenance::run() {
         if (stopping_) return {};
         cancel_ = std::make_unique<CancelToken>();
     }
-    TRY(backlog_.refresh(*cancel_));
+    Journals& journals = host_.transactions.journals();
+    garbage_bytes_ += TRY(journals.count_local(host_.transactions.visible(), *cancel_));
     std::int64_t retained = 0;
     for (const SlotState& slot : TRY(read_slots(host_.transactions.store()))) {
-        const SlotStatus status = TRY(backlog_.measure(slot));
-        retained = std::max(retained, status.retained_bytes);
+        if (!slot.invalidated)
+            retained = std::max(
+                retained, TRY(journals.measure_local(timestamp_before(slot.confirmed))).bytes);
         if (!host_.leads()) continue;
         if (needs_holder(slot)) TRY(drop_if_abandoned(slot.definition.name));
-        TRY(enforce_limit(status));
+        TRY(enforce_limit(slot));
     }
     return reclaim(retained);
 }
@@ -49,22 +50,32 @@ Status SlotMaintenance::drop_if_abandoned(std::string_view name) {
     return {};
 }
 
-Status SlotMaintenance::enforce_limit(const SlotStatus& status) {
+Status SlotMaintenance::enforce_limit(const SlotState& seen) {
     const std::int64_t megabytes = host_.setting("max_slot_wal_keep_size");
-    if (megabytes < 0 || status.retained_bytes <= megabytes << 20) return {};
-    const std::string& name = status.state.definition.name;
+    const Timestamp lost = TRY(host_.transactions.journals().lost_through());
+    const auto has_lost_changes = [&](const SlotState& slot) {
+        return timestamp_before(slot.confirmed) < lost;
+    };
+    const auto is_unusable = [&](const SlotState& slot) -> Result<bool> {
+        return has_lost_changes(slot) ||
+               (megabytes >= 0 &&
+                TRY(measure_slot(host_.transactions, slot, *cancel_)).retained_bytes > megabytes
+                                                                                           << 20);
+    };
+    if (seen.invalidated || !TRY(is_unusable(seen))) return {};
+    const std::string& name = seen.definition.name;
     const auto session = host_.transactions.attach_session(0, cancel_.get());
     const auto invalidate = [&](std::optional<SlotState>& slot, Transaction&) -> Status {
-        if (slot && TRY(backlog_.measure(*slot)).retained_bytes > megabytes << 20)
-            slot->invalidated = true;
+        if (slot && TRY(is_unusable(*slot))) slot->invalidated = true;
         return {};
     };
     const auto slot = TRY(update_slot(host_.transactions, *session, name, invalidate));
-    if (slot && slot->invalidated)
-        host_.report(Severity::kWarning,
-                     fmt::format("invalidating slot \"{}\" because its restart_lsn {} exceeds "
-                                 "max_slot_wal_keep_size",
-                                 name, lsn_text(slot->confirmed)));
+    if (!slot || !slot->invalidated) return {};
+    host_.report(Severity::kWarning,
+                 fmt::format("invalidating slot \"{}\" because its restart_lsn {} {}", name,
+                             lsn_text(slot->confirmed),
+                             has_lost_changes(*slot) ? "precedes the loss of a commit group"
+                                                     : "exceeds max_slot_wal_keep_size"));
     return {};
 }
 
@@ -75,10 +86,9 @@ Status SlotMaintenance::reclaim(std::int64_t retained_bytes) {
     const std::int64_t tolerated =
         megabytes > 0 ? std::min(kWorthwhileBytes, (megabytes << 20) / 2) : kWorthwhileBytes;
     MvccStore& store = host_.transactions.store();
-    garbage_bytes_ += backlog_.discard(store.horizon_of(kChangeIndex));
     // The compaction also rewrites the retained changes.
     if (garbage_bytes_ < std::max(tolerated, retained_bytes / 2)) return {};
-    TRY(store.engine().compact(Family::kRows, kChangeIndexPrefix, prefix_end(kChangeIndexPrefix),
+    TRY(store.engine().compact(Family::kRows, kJournalIndexPrefix, prefix_end(kJournalIndexPrefix),
                                &stopping_));
     garbage_bytes_ = 0;
     return {};

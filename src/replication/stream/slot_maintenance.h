@@ -1,7 +1,7 @@
 #pragma once
 
-#include "replication/stream/backlog.h"
 #include "replication/stream/stream_host.h"
+#include "txn/journal/journals.h"
 
 namespace aerolith {
 
@@ -14,17 +14,16 @@ inline bool needs_holder(const SlotState& slot) {
 /// also invalidates slots above max_slot_wal_keep_size, and drops those that have lost a holder they need.
 class SlotMaintenance {
   public:
-    SlotMaintenance(const ChangeStreamHost& host, ChangeBacklog& backlog);
+    explicit SlotMaintenance(const ChangeStreamHost& host);
     ~SlotMaintenance();
 
   private:
     Status run();
     Status drop_if_abandoned(std::string_view name);
-    Status enforce_limit(const SlotStatus& status);
+    Status enforce_limit(const SlotState& seen);
     Status reclaim(std::int64_t retained_bytes);
 
     const ChangeStreamHost& host_;
-    ChangeBacklog& backlog_;
     std::mutex mutex_;                     // guards the pointer cancel_
     std::unique_ptr<CancelToken> cancel_;  // of one run, because losing a lock cancels it for good
     std::atomic<bool> stopping_{false};

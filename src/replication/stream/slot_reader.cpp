@@ -2,13 +2,12 @@
 
 #include "executor/rows/change_capture.h"
 #include "replication/stream/catalog_history.h"
-#include "replication/stream/head_scan.h"
 #include "replication/stream/row_decoder.h"
 #include "replication/stream/slot_rows.h"
 #include "replication/stream/transaction_catalog.h"
 #include "runtime/blocking.h"
-#include "storage/mvcc/change_keys.h"
 #include "storage/spill/spill_space.h"
+#include "txn/journal/journals.h"
 
 namespace aerolith {
 namespace {
@@ -38,7 +37,7 @@ class SlotReader final : public ChangeReader {
 
   private:
     Status check_retained();
-    Status begin(const StoredHead& stored);
+    Status begin(Timestamp commit);
     Status finish();
     Status next_chunk();
     /// Returns the next bytes of the transaction, valid until the next call.
@@ -70,7 +69,7 @@ class SlotReader final : public ChangeReader {
     CatalogHistory catalogs_;
     std::map<Oid, ChangeRowDecoder> decoders_;
 
-    KeyValueBatch heads_;
+    std::vector<JournalRecord> heads_;
     std::size_t next_head_ = 0;
     Timestamp fetched_;  // heads_ is complete up to this timestamp
     Timestamp synced_;   // the log is durable up to this timestamp
@@ -82,7 +81,9 @@ class SlotReader final : public ChangeReader {
     ChangeHead head_;
     std::unique_ptr<TransactionCatalog> own_catalog_;  // null until a record has a descriptor
     std::uint32_t next_chunk_ = 0;                     // the tail counts as the last chunk
-    std::string chunk_, joined_, patched_;
+    std::vector<RowReadEntry> chunks_;                 // the last ones that were read
+    std::uint32_t first_chunk_ = 0;                    // the number of chunks_[0]
+    std::string joined_, patched_;
     std::string_view rest_;
     StreamChange change_;
 };
@@ -96,6 +97,8 @@ Status SlotReader::check_retained() {
                      "snapshot from another node");
     const SlotState now = TRY(read_slot(store_, slot_.definition.name));
     TRY(check_slot_valid(now));
+    if (resolved() < TRY(transactions_.journals().lost_through()))
+        return check_slot_valid({.definition = now.definition, .invalidated = true});
     if (now.consistent == slot_.consistent && timestamp_before(now.confirmed) <= resolved())
         return {};
     return error(SqlState::kObjectInUse, "replication slot \"{}\" was advanced by another process",
@@ -119,10 +122,12 @@ Result<const StreamTransaction*> SlotReader::next_transaction(Timestamp limit) {
     for (;;) {
         if (next_head_ == heads_.size()) {
             progress_->resolved = std::max(resolved(), std::min(fetched_, limit));
-            const Timestamp until = std::min(limit, stream_end(transactions_));
+            const Timestamp until = std::min(limit, transactions_.visible());
             if (until <= fetched_) return kNone;
             TRY(pause_());
-            fetched_ = TRY(read_heads(store_, fetched_, until, heads_));
+            JournalPage page = TRY(transactions_.journals().read_changes(fetched_, until, cancel_));
+            heads_ = std::move(page.records);
+            fetched_ = page.through;
             next_head_ = 0;
             TRY(catalogs_.search_through(fetched_));
             TRY(check_retained());
@@ -130,37 +135,35 @@ Result<const StreamTransaction*> SlotReader::next_transaction(Timestamp limit) {
             continue;
         }
         DEBUG_ASSERT(next_head_ < heads_.size());
-        const StoredHead stored =
-            TRY(decode_head(heads_.key(next_head_), heads_.value(next_head_)));
-        progress_->resolved =
-            std::max(resolved(), std::min(Timestamp{stored.commit.value - 1}, limit));
-        if (stored.commit > limit) return kNone;
-        ++next_head_;
-        if (stored.head.database != slot_.definition.database) continue;
-        TRY(begin(stored));
+        const Timestamp commit = heads_[next_head_].commit;
+        progress_->resolved = std::max(resolved(), std::min(Timestamp{commit.value - 1}, limit));
+        if (commit > limit) return kNone;
+        head_ = TRY(ChangeHead::decode(heads_[next_head_++].value));
+        if (head_.database != slot_.definition.database) continue;
+        TRY(begin(commit));
         return &std::as_const(transaction_);
     }
 }
 
-Status SlotReader::begin(const StoredHead& stored) {
+Status SlotReader::begin(Timestamp commit) {
     DEBUG_ASSERT(!is_open_ && !own_catalog_);
-    head_ = stored.head;
     // A consumer must not receive a transaction that a crash could still undo.
-    if ((head_.flags & ChangeHead::kAsynchronous) && stored.commit > synced_) {
-        synced_ = stream_end(transactions_);
+    if ((head_.flags & ChangeHead::kAsynchronous) && commit > synced_) {
+        synced_ = transactions_.visible();
         run_blocking(nullptr, [&](std::atomic<bool>&) { store_.sync_log(); });
     }
-    transaction_ = {stored.commit, head_.xid, head_.origin.value_or(ChangeOrigin()),
+    transaction_ = {commit, head_.xid, head_.origin.value_or(ChangeOrigin()),
                     (head_.flags & ChangeHead::kNotTransactional) == 0,
                     (head_.flags & ChangeHead::kChangedCatalog) != 0};
     is_open_ = true;
-    next_chunk_ = 0;
+    next_chunk_ = first_chunk_ = 0;
+    chunks_.clear();
     rest_ = {};
     poll_ = std::chrono::milliseconds(1);
     ++progress_->transactions;
-    progress_->bytes += stored.bytes;
+    progress_->bytes += head_.bytes();
     // The transaction's table locks have kept the definitions unchanged since its writes.
-    return use_catalog({stored.commit.value - 1});
+    return use_catalog({commit.value - 1});
 }
 
 Status SlotReader::finish() {
@@ -178,12 +181,17 @@ Status SlotReader::next_chunk() {
     rest_ = head_.tail;
     if (number == head_.chunks) return {};
     TRY(pause_());
-    if (!TRY(store_.engine().get(Family::kRows, change_chunk_key(head_.id, number), chunk_)) ||
-        chunk_.size() != VersionHead::kBytes + ChangeLog::kChunkBytes) {
+    const JournalRecord& head = heads_[next_head_ - 1];
+    if (number - first_chunk_ == chunks_.size()) {
+        chunks_ = TRY(transactions_.journals().read_chunks(head, head_.id, number, cancel_));
+        first_chunk_ = number;
+    }
+    if (chunks_.empty() ||
+        chunks_[number - first_chunk_].key != change_chunk_key(head.group, head_.id, number)) {
         TRY(check_retained());
         return corrupt();
     }
-    rest_ = std::string_view(chunk_).substr(VersionHead::kBytes);
+    rest_ = chunks_[number - first_chunk_].row;
     return {};
 }
 
@@ -315,7 +323,8 @@ Result<const ChangeRowDecoder*> SlotReader::decoder_of(Oid table) {
 Status SlotReader::wait(std::chrono::milliseconds timeout) {
     constexpr std::chrono::milliseconds kMaxPoll{16};
     const Deadline deadline = Deadline::after(timeout);
-    while (next_head_ == heads_.size() && stream_end(transactions_) <= fetched_ &&
+    while (next_head_ == heads_.size() && 
+           !transactions_.journals().expects_changes_after(fetched_, transactions_.visible()) &&
            !deadline.passed() && !cancel_.is_cancelled()) {
         Event never;
         (void)aerolith::wait(never, earlier(deadline, Deadline::after(poll_)), &cancel_);

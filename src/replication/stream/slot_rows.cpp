@@ -40,10 +40,26 @@ Status check_slot_valid(const SlotState& slot) {
     if (!slot.invalidated) return {};
     return error(SqlState::kObjectNotInPrerequisiteState,
                  "can no longer get changes from replication slot \"{}\"", slot.definition.name)
-        .detail("This slot has been invalidated because it exceeded the maximum reserved size.")
+        .detail(
+            "This slot has been invalidated because it exceeded the maximum reserved size, or "
+            "because a commit group with its changes was lost.")
         .hint(
             "Drop the slot and synchronize its consumer again. You might need to increase "
             "max_slot_wal_keep_size.");
+}
+
+SlotStatus status_of(SlotState slot, const JournalSize& retained) {
+    if (slot.invalidated || retained.bytes == 0) return {std::move(slot)};
+    const std::int64_t lag = system_clock().wall_micros() - retained.oldest.wall_micros();
+    return {std::move(slot), {}, retained.bytes, std::max<std::int64_t>(lag, 0)};
+}
+
+Result<SlotStatus> measure_slot(TransactionManager& transactions, SlotState slot,
+                                CancelToken& cancel) {
+    if (slot.invalidated) return SlotStatus{std::move(slot)};
+    const JournalSize retained = TRY(transactions.journals().measure(
+        timestamp_before(slot.confirmed), transactions.visible(), cancel));
+    return status_of(std::move(slot), retained);
 }
 
 Result<std::vector<SlotState>> read_slots(MvccStore& store) {

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "replication/stream/change_stream.h"
+#include "txn/journal/journals.h"
 #include "txn/transaction_manager.h"
 
 // Reads and writes the rows of slots; see txn/cleanup/slot_holds.h.
@@ -10,6 +11,12 @@ namespace aerolith {
 Error no_such_slot(std::string_view name);
 /// Fails with 55000 if the slot has been invalidated.
 Status check_slot_valid(const SlotState& slot);
+
+/// Returns the status of a slot that retains changes of this size, without its active process.
+SlotStatus status_of(SlotState slot, const JournalSize& retained);
+/// Like status_of(), after measuring the changes in all groups.
+Result<SlotStatus> measure_slot(TransactionManager& transactions, SlotState slot,
+                                CancelToken& cancel);
 
 /// Returns all slots in the local store, in name order.
 Result<std::vector<SlotState>> read_slots(MvccStore& store);

@@ -22,14 +22,13 @@ class SessionNotifications {
     PendingNotifications& pending() { return pending_; }
     Mailbox& mailbox() { return *mailbox_; }
 
+    /// Makes a LISTEN of the transaction omit the notifications that were acknowledged before. Fails with 57P03 if
+    /// the cluster has no leader.
+    Status before_commit(CancelToken& cancel);
     /// See PendingNotifications::begin_commit().
-    std::string begin_commit() {
-        return pending_.begin_commit(process_.node.notifications, process_.database, process_.id,
-                                     mailbox_);
-    }
-    void end_transaction(bool committed) {
-        pending_.finish(committed, process_.node.notifications, process_.database, *mailbox_);
-    }
+    std::string begin_commit();
+    /// After a commit, also delivers its notifications to the listeners of this node.
+    void end_transaction(bool committed, CancelToken& cancel);
 
   private:
     BackendProcess& process_;

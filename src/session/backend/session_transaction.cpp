@@ -108,7 +108,7 @@ void SessionTransaction::finish(bool committed) noexcept {
     forgotten_sequences_.clear();
     backend_.routines().remote_links().of_transaction.clear();
     backend_.constraints().end_transaction();
-    backend_.notifications().end_transaction(committed);
+    backend_.notifications().end_transaction(committed, backend_.cancel_token());
     backend_.catalog_state().end_transaction();
     transaction_.reset();
     state_ = TransactionState::kIdle;
@@ -147,6 +147,7 @@ Status SessionTransaction::ready_to_commit() {
     TRY(backend_.constraints().settle_deferred(true));
     TRY(record_origin(backend_, false));
     TRY(end_temporary_tables(backend_));
+    TRY(backend_.notifications().before_commit(backend_.cancel_token()));
     return backend_.audit().before_commit();
 }
 

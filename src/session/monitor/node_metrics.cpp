@@ -183,9 +183,9 @@ void add_replication_slots(ChangeStream& stream, MetricList& list) {
     for (const SlotStatus& slot : *slots) {
         const std::string label = "slot " + slot.state.definition.name;
         list.add("slot_retained_bytes", static_cast<std::uint64_t>(slot.retained_bytes), "B",
-                 "Size of the changes that a replication slot retains.", label);
+                 "Size of the changes that a replication slot retains on this node.", label);
         list.add("slot_lag", static_cast<std::uint64_t>(slot.lag_micros), "us",
-                 "Age of the oldest transaction that a replication slot retains.", label);
+                 "Age of the oldest transaction that a replication slot retains on this node.", label);
         list.add("slot_invalidated", slot.state.invalidated, "",
                  "1 if a replication slot has exceeded max_slot_wal_keep_size.", label);
     }

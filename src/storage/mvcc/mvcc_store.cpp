@@ -7,11 +7,11 @@
 #include "storage/cache/row_cache.h"
 #include "storage/cache/state_cache.h"
 #include "storage/encoding/key_reuse.h"
-#include "storage/mvcc/change_keys.h"
 #include "storage/mvcc/change_tracker.h"
 #include "storage/mvcc/deleted_ranges.h"
 #include "storage/mvcc/garbage_collector.h"
 #include "storage/mvcc/history_reader.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/newest_writes.h"
 #include "storage/mvcc/staged_commit.h"
@@ -74,8 +74,9 @@ MvccStore::~MvccStore() = default;
 
 bool MvccStore::is_garbage(Family family, std::string_view key, std::string_view value) {
     const Result<VersionHead> head = read_version_head(value);
-    if (head.ok() && family == Family::kRows && key.starts_with(kChangeIndexPrefix))
-        return horizon_.allow_removal(kChangeIndex, head->timestamp);
+    if (head.ok() && family == Family::kRows && is_journal_key(key))
+        return horizon_.allow_removal(journal_horizon_index(journal_kind_of(key)),
+                                      journal_expiry(journal_kind_of(key), head->timestamp));
     if (!head.ok() || !(family == Family::kHistory || (family == Family::kRows && head->deleted)) ||
         !horizon_.allow_removal(index_of_key(key), head->timestamp))
         return false;
@@ -224,10 +225,11 @@ Status ApplyBatch::ingest(const StagedCommit& staged, Timestamp commit) {
 
 Status ApplyBatch::write(WriteEffect effect, std::string_view key, std::string_view row,
                          Timestamp commit) {
-    if (key.starts_with(kChangeIndexPrefix)) {
-        // Neither the caches nor the commit archive have rows of the change stream.
-        put(Family::kRows, key == kUnstampedHeadKey ? change_head_key(commit) : std::string(key),
-            {{commit}, row});
+    if (key.starts_with(kJournalIndexPrefix)) {
+        // Neither the caches nor the commit archive have the rows of journals.
+        std::string stored(key);
+        if (is_unstamped_journal_key(key)) append_big(stored, commit.value);
+        put(Family::kRows, stored, {{commit}, row});
         return {};
     }
     if (is_unstamped_ledger_head(key)) {

@@ -217,6 +217,9 @@ class MvccStore {
     /// called before the first row is removed.
     void begin_replacement() { replacements_.fetch_add(1, std::memory_order_acq_rel); }
 
+    /// Returns the mutex that a thread holds while it uses an ApplyBatch, because the caches allow only one writer.
+    std::mutex& apply_mutex() { return apply_mutex_; }
+
     /// Raises the GC horizon: versions that no read at or above it needs may be removed. A lower value is ignored.
     void set_horizon(Timestamp horizon) { horizon_.raise_target(horizon); }
     GcHorizon& gc_horizon() { return horizon_; }
@@ -252,6 +255,7 @@ class MvccStore {
 
     GcHorizon horizon_;
     std::array<std::atomic<std::uint64_t>, 1024> collected_{};
+    std::mutex apply_mutex_;
     std::atomic<std::uint64_t> replacements_{0}, rewrites_{0};
     static constexpr std::uint64_t kNotAhead = UINT64_MAX;
     std::atomic<std::uint64_t> ahead_above_{kNotAhead};

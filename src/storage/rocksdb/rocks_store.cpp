@@ -7,7 +7,7 @@
 #include <filesystem>
 
 #include "storage/encryption/encrypted_disk.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/rocksdb/rocks_access.h"
 #include "storage/rocksdb/rocks_encryption.h"
 #include "storage/rocksdb/rocks_files.h"
@@ -147,8 +147,8 @@ class RocksStore final : public OrderedStore {
         rocksdb::CompactRangeOptions options;
         options.canceled = cancelled;
         using enum rocksdb::BottommostLevelCompaction;
-        // Rows of the change stream become garbage without a deletion.
-        const bool is_clean = family == Family::kRows && lower != kChangeIndexPrefix &&
+        // Rows of journals become garbage without a deletion.
+        const bool is_clean = family == Family::kRows && lower != kJournalIndexPrefix &&
                               !TRY(has_deletions(lower, upper));
         options.bottommost_level_compaction = is_clean ? kSkip : kForceOptimized;
         options.exclusive_manual_compaction = false;

@@ -127,13 +127,12 @@ Result<std::optional<std::string>> ByzantineCommits::next_request(Pending& commi
         return std::optional(encode_request(AbandonRequest{client_.head(leader), commit.number,
                                                            commit.request.conditions->ticket}));
     }
-    if (TRY(requests_.needs_staging(commit.request)) && commit.staged.term != leader.term) {
+    if (requests_.needs_staging(commit.request) && commit.staged.term != leader.term) {
         commit.staged = TRY(requests_.stage(commit.session, commit.request, commit.number));
         commit.deadline = client_.next_leader_deadline();
         if (commit.staged.term != leader.term) return std::optional<std::string>();
     }
-    return requests_.message(commit.session, leader, commit.request, commit.staged.bytes,
-                             commit.number);
+    return requests_.message(commit.session, leader, commit.request, commit.staged, commit.number);
 }
 
 void ByzantineCommits::take_reply(Pending& commit, Reply& reply) {

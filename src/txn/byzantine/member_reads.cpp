@@ -83,7 +83,10 @@ Result<std::optional<RowReadResponse>> MemberReads::read(GroupId group, const Ro
         return GroupClient::unavailable(group);  // a snapshot is being installed
     const ReadAtMember request{read, std::min(newest_version_read(read), visible)};
     AssignedGroups assigned;
-    if (!read.has_keys()) assigned.add_span(groups_.host().map, read.span);
+    if (read.kind == RowReadKind::kJournal)
+        assigned.groups = {group};
+    else if (!read.has_keys())
+        assigned.add_span(groups_.host().map, read.span);
     for (const std::string& key : read.keys)
         assigned.add_span(groups_.host().map, KeySpan::of_key(key));
     for (const SpanRead& scan : read.scans) assigned.add_span(groups_.host().map, scan.span);

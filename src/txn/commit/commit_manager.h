@@ -24,15 +24,12 @@ using WriteVisitor = std::function<Status(const EncodedWrite&)>;
 
 /// A transaction's request to commit. The CommitManager assigns its timestamp and its position in the log.
 struct CommitRequest {
-    /// The log entry: an encoded WriteTransaction without its timestamp, or an encoded Notify.
+    /// The log entry: an encoded WriteTransaction without its timestamp.
     std::string entry;
     /// Set for a large transaction, whose `entry` has only the writes to the catalog. Visits the other writes
     /// in the order of their keys, up to the first error, and may be called repeatedly.
     std::function<Status(const WriteVisitor&)> large_writes;
-    /// If `entry` only refers to writes that are stored elsewhere, all of the transaction's writes as a
-    /// WriteTransaction. Used to check serializable transactions.
-    std::string_view effects;
-    /// The keys that the transaction writes. May be given instead of `effects` to check serializable transactions.
+    /// The keys that the transaction writes, if `entry` does not have all of them. Used to check serializable transactions.
     std::shared_ptr<const WrittenKeys> written;
     bool sync = true;
     /// If true, followers may learn of the commit later, together with the next log entry.

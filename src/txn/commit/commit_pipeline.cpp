@@ -1,9 +1,8 @@
 #include "txn/commit/commit_pipeline.h"
 
 #include "cluster/commands/checked_commit.h"
+#include "cluster/commands/commit_parts.h"
 #include "cluster/commands/commit_staged.h"
-#include "cluster/commands/notify.h"
-#include "cluster/commands/parts.h"
 #include "cluster/commands/timestamp_advance.h"
 #include "cluster/commands/write_transaction.h"
 #include "common/mutex_held.h"
@@ -27,7 +26,6 @@ Result<std::size_t> inner_at(std::string_view entry) {
         ByteReader body(inner.substr(sizeof(CommandKind)));
         inner = TRY(CommitStaged::decode(body)).inner;
     }
-    inner = TRY(Notify::transaction_of(inner));
     return static_cast<std::size_t>(inner.data() - entry.data());
 }
 
@@ -35,8 +33,8 @@ Result<std::size_t> inner_at(std::string_view entry) {
 std::shared_ptr<const WrittenKeys> written_by(const CommitRequest& request, std::size_t inner) {
     if (request.written) return request.written;
     auto keys = std::make_shared<WrittenKeys>();
-    const Result<std::string_view> writes = writes_of(
-        request.effects.empty() ? std::string_view(request.entry).substr(inner) : request.effects);
+    const Result<std::string_view> writes =
+        writes_of(std::string_view(request.entry).substr(inner));
     if (!writes.ok()) return keys;
     (void)for_each_write(*writes, [&](WriteEffect, std::string_view key, std::string_view) {
         keys->add(key);

@@ -15,8 +15,8 @@ std::optional<Xid> xid_of_prepared(const PreparedHold& prepared) {
     return std::nullopt;
 }
 
-Status XidRegistry::recover(MvccStore& store) {
-    complete_from_ = {replica_.visible(), 0};
+Status XidRegistry::recover(MvccStore& store, Timestamp complete_from) {
+    complete_from_ = {std::max(replica_.visible(), complete_from), 0};
     const std::vector<PreparedTransaction> all = TRY(read_prepared_transactions(store));
     for (const PreparedTransaction& prepared : all)
         if (const std::optional<Xid> id = xid_of_prepared(prepared.hold)) running_.insert(*id);
@@ -78,7 +78,7 @@ void XidRegistry::cancel_adoption(const LockOwner& owner) {
 
 void XidRegistry::bind(const LockOwner& owner, Binding binding) {
     bindings_.emplace(&owner, binding);
-    has_bindings_ = true;
+    has_bindings_ = is_used_ = true;
 }
 
 std::vector<XidRegistry::Binding> XidRegistry::unbind(const LockOwner& owner) {
@@ -113,6 +113,25 @@ void XidRegistry::finish_commit(const ProposedXids& ids, bool succeeded) {
         else
             end(binding.id, {newest_snapshot(), system_clock().wall_micros()}, false);
     }
+}
+
+void XidRegistry::note_group_commits(std::span<const std::pair<Timestamp, Xid>> commits) {
+    if (commits.empty()) return;
+    std::set<Xid> ids;
+    for (const auto& [commit, id] : commits) ids.insert(id);
+    const std::lock_guard lock(mutex_);
+    std::erase_if(bindings_, [&](const auto& each) { return ids.contains(each.second.id); });
+    // A release follows the commit, so its time is not lower.
+    std::vector<Ended> later;
+    for (; !ended_.empty() && ended_.back().at.first >= commits.front().first; ended_.pop_back())
+        if (!ids.contains(ended_.back().id)) later.push_back(ended_.back());
+    for (const auto& [commit, id] : commits) {
+        running_.erase(id);
+        aborted_.erase(id);
+        if (EndTime(commit, 0) > complete_from_) later.push_back({{commit, 0}, id});
+    }
+    std::ranges::sort(later, {}, &Ended::at);
+    for (const Ended& each : later) end(each.id, each.at, true);
 }
 
 bool XidRegistry::is_decided_through(Timestamp at) {

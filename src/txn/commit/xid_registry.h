@@ -5,6 +5,7 @@
 #include <mutex>
 #include <optional>
 #include <set>
+#include <span>
 #include <vector>
 
 #include "runtime/fiber_mutex.h"
@@ -38,8 +39,9 @@ class XidRegistry final : public XidSource {
   public:
     XidRegistry(SequenceSource& sequences, const Replica& replica)
         : sequences_(sequences), replica_(replica) {}
-    /// Registers the prepared transactions in `store` as running. REQUIRES: no transaction has started yet.
-    Status recover(MvccStore& store);
+    /// Registers the prepared transactions in `store` as running. Snapshots before `complete_from`, or before the
+    /// last commit in the replica's log, cannot be listed. REQUIRES: no transaction has started yet.
+    Status recover(MvccStore& store, Timestamp complete_from = {});
 
     /// Registers the transaction of `owner`, which got `id` from an earlier leader, as running.
     void resume(const LockOwner& owner, Xid id);
@@ -60,6 +62,11 @@ class XidRegistry final : public XidSource {
     /// Reports the outcome of the commit for which note_commit() returned `ids`. After a failure, the transaction is
     /// running until release(), because a gateway may retry the commit.
     void finish_commit(const ProposedXids& ids, bool succeeded);
+    /// Ends IDs at the timestamps at which commit groups have committed them, even if they were released before. Call it
+    /// for all commits up to a snapshot before that snapshot is listed. REQUIRES: the timestamps ascend.
+    void note_group_commits(std::span<const std::pair<Timestamp, Xid>> commits);
+    /// Returns whether any transaction has had an ID.
+    bool is_used() const { return is_used_; }
     /// Returns whether finish_commit() has been called for all commits up to `at`.
     bool is_decided_through(Timestamp at);
     void release(const LockOwner& owner, bool committed) override;
@@ -102,7 +109,7 @@ class XidRegistry final : public XidSource {
     SequenceSource& sequences_;
     const Replica& replica_;
     FiberMutex allocation_;  // makes allocating an ID and registering it one step
-    std::atomic<bool> has_bindings_{false};
+    std::atomic<bool> has_bindings_{false}, is_used_{false};
     std::atomic<std::uint64_t> issued_{0};
     std::mutex mutex_;
     std::multimap<const LockOwner*, Binding> bindings_;

@@ -1,6 +1,5 @@
 #include "txn/gateway/commit_coordinator.h"
 
-#include "cluster/commands/notify.h"
 #include "txn/byzantine/checked_attempt.h"
 #include "txn/commit/recent_commits.h"
 #include "txn/commit/written_keys.h"
@@ -149,11 +148,14 @@ class CommitCoordinator {
         if ((host_.byzantine || request_.read_spans || !request_.ends_prepared.empty()) &&
             host_.disabled != GroupGuard::kReportedWrites)
             TRY(collect_written_keys());
-        TRY(writes_.extract(request_));
-        has_system_share_ = host_.byzantine || has_transaction_id() || request_.large_writes ||
+        TRY(writes_.extract(request_, locks_.locked_groups()));
+        has_system_share_ = host_.byzantine || request_.large_writes ||
                             request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
+        // The system group's leader learns the outcome of the ID from its own commit, or from this record.
+        if (const Xid id = transaction_id(); id != 0 && !has_system_share_)
+            writes_.add_record(JournalKind::kXids, ByteWriter().put(id).take());
         if (request_.read_spans && !has_system_share_) encode_certification();
-        add_writes();
+        TRY(add_writes());
         add_locks();
         return {};
     }
@@ -167,15 +169,16 @@ class CommitCoordinator {
         time_ = {};
         for (const auto& [group, request] : std::exchange(voted_, {}))
             TRY(writes_.add_again(request.share->writes));
-        add_writes();
+        TRY(add_writes());
         add_locks();
         return {};
     }
 
-    void add_writes() {
-        for (auto& [group, writes] : writes_.take_unstaged())
+    Status add_writes() {
+        for (auto& [group, writes] : TRY(writes_.take_unstaged()))
             share_of(group).writes = std::move(writes);
         for (const auto& [group, parts] : writes_.parts()) share_of(group).parts = parts;
+        return {};
     }
 
     void add_locks() {
@@ -191,11 +194,10 @@ class CommitCoordinator {
         }
     }
 
-    /// The system group logs the commits of such transactions, for pg_xact_status().
-    bool has_transaction_id() const {
+    Xid transaction_id() const {
         const GatewaySession& session = GatewayLocks::session_of(owner_);
         const std::lock_guard lock(session.mutex);
-        return session.xids.own != 0;
+        return session.xids.own;
     }
 
     // A large certification would delay the commits that share its request to the oracle, so the system group votes.

@@ -25,7 +25,7 @@ Status GatewayCommits::commit(LockOwner& owner, CommitRequest request) {
 // requests.
 Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& request,
                                  std::uint64_t number, OriginRegistry::Outcome& outcome) {
-    const bool is_large = TRY(needs_staging(request));
+    const bool is_large = needs_staging(request);
     Staged staged;
     CancelToken& cancel = *request.cancel;
     Deadline deadline = client_.next_leader_deadline();
@@ -46,7 +46,7 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
             if (staged.term != leader->term) continue;
         }
         Result<std::optional<std::string>> bytes =
-            message(session, *leader, request, staged.bytes, number);
+            message(session, *leader, request, staged, number);
         if (!bytes.ok()) return outcome.applied.is_set() ? Status() : Status(bytes.take_error());
         if (*bytes) {
             asked = true;
@@ -61,65 +61,74 @@ Status GatewayCommits::commit_as(GatewaySession& session, const CommitRequest& r
     }
 }
 
-Result<bool> GatewayCommits::needs_staging(const CommitRequest& request) const {
-    return request.large_writes || !TRY(entry_writes_ahead(request, piece_bytes_)).empty();
-}
-
-// Each reply gives the number of bytes that the leader has received. A new leader has none.
 Result<GatewayCommits::Staged> GatewayCommits::stage(GatewaySession& session,
                                                      const CommitRequest& request,
                                                      std::uint64_t number) {
-    for (;;) {
-        Staged staged{TRY(client_.leader(client_.next_leader_deadline(), *request.cancel)).term, 0};
-        bool starts_again = false;
-        const auto send = [&](const WriteChunk& piece) -> Status {
-            TRY(request.cancel->check());
-            if (piece.offset >= 4 * piece_bytes_)
-                TRY(failpoint("commit.partly_staged", *request.cancel));
-            const std::uint64_t end = piece.offset + piece.bytes.size();
-            if (end <= staged.bytes) return {};
-            TRY(locks_.ask(
-                session, *request.cancel,
-                [&](const RequestHead& head, const SessionHead& of_session,
-                    std::uint64_t request_number) {
-                    staged.term = head.term;
-                    return encode_request(StageRequest{head, of_session, request_number, number,
-                                                       request.sync, piece});
-                },
-                [&](const Reply& reply, std::uint64_t) -> Status {
-                    staged.bytes = TRY(reply.as<StageAnswer>()).staged;
-                    session.has_begun = true;
-                    return {};
-                }));
-            starts_again = staged.bytes < end;
-            return starts_again ? Status(no_leader_error()) : Status();
-        };
-        Status sent = for_each_piece(request, piece_bytes_, send);
-        if (starts_again) continue;
-        TRY(std::move(sent));
-        return staged;
-    }
+    CancelToken& cancel = *request.cancel;
+    Staged staged{TRY(client_.leader(client_.next_leader_deadline(), cancel)).term, 0,
+                  std::make_shared<WrittenKeys>()};
+    std::string writes;
+    const auto send = [&]() -> Status {
+        TRY(cancel.check());
+        if (++staged.parts > 4) TRY(failpoint("commit.partly_staged", cancel));
+        TRY(locks_.ask(
+            session, cancel,
+            [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t asked) {
+                if (head.term != staged.term) staged.term = 0;  // a new leader erases all parts
+                return encode_request(
+                    StageRequest{head, of_session, asked, number, staged.parts, writes});
+            },
+            [&](const Reply&, std::uint64_t) {
+                session.has_begun = true;
+                return Status();
+            }));
+        writes.clear();
+        return staged.term == 0 ? Status(no_leader_error()) : Status();
+    };
+    const auto add = [&](const EncodedWrite& write) {
+        append_write(writes, write);
+        return writes.size() > piece_bytes_ / 2 ? send() : Status();
+    };
+    const auto send_all = [&]() -> Status {
+        for (ByteReader reader(TRY(writes_of(request.entry))); !reader.at_end();) {
+            const EncodedWrite write = TRY(read_write(reader));
+            staged.keys->add(write.key);
+            if (has_large_entry(request)) TRY(add(write));
+        }
+        if (request.large_writes)
+            TRY(request.large_writes([&](const EncodedWrite& write) {
+                staged.keys->add(write.key);
+                return add(write);
+            }));
+        return writes.empty() ? Status() : send();
+    };
+    if (Status sent = send_all();
+        !sent.ok() && (staged.term != 0 || !is_leadership_error(sent.error())))
+        return sent.take_error();
+    return staged;
 }
 
 Result<std::optional<std::string>> GatewayCommits::message(GatewaySession& session,
                                                            const Leadership& leader,
                                                            const CommitRequest& request,
-                                                           std::uint64_t staged,
+                                                           const Staged& staged,
                                                            std::uint64_t number) {
     CommitMessage message;
     message.head = client_.head(leader);
     message.number = number;
     message.sync = request.sync;
     message.snapshot = request.snapshot;
-    message.staged = staged;
+    message.staged = staged.parts;
+    message.is_sorted = !has_large_entry(request);
     message.entry = request.entry;
-    message.entry.remove_suffix(TRY(entry_writes_ahead(request, piece_bytes_)).size());
+    if (has_large_entry(request)) message.entry.remove_suffix(TRY(writes_of(request.entry)).size());
     if (request.read_spans) {
         message.serializable = true;
         for (const KeySpan& span : request.read_spans->spans())
             message.reads.push_back({span.start, span.end});
     }
-    if (request.written) message.written = request.written->spans();
+    if (const WrittenKeys* written = request.written ? request.written.get() : staged.keys.get())
+        message.written = written->spans();
     if (request.prepares) message.prepares = *request.prepares;
     message.ends_prepared = request.ends_prepared;
     if (request.conditions) message.conditions = *request.conditions;

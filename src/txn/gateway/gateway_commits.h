@@ -12,7 +12,7 @@ namespace aerolith {
 class GatewayCommits final : public CommitManager {
   public:
     /// `first_number` must be above every commit number that this node has used before. A transaction that writes more
-    /// than `piece_bytes` is streamed to the leader in chunks of that size before it commits.
+    /// than `piece_bytes` stages its writes, in parts of half that size, before it commits.
     GatewayCommits(LeaderClient& client, SnapshotBatcher& snapshots, GatewayLocks& locks,
                    Replica& replica, OriginRegistry& origins, std::uint64_t first_number,
                    std::size_t piece_bytes)
@@ -46,26 +46,31 @@ class GatewayCommits final : public CommitManager {
     // --- Request builders, also used by ByzantineCommits
     /// Returns a new commit number. Together with the node id, it identifies the commit in the log (see Origin).
     std::uint64_t next_number() { return next_number_.fetch_add(1); }
-    /// The number of bytes of writes that were sent to the leader of `term` before the commit.
+    /// The parts that the leader of `term` has logged before a commit.
     struct Staged {
         RaftTerm term = 0;
-        std::uint64_t bytes = 0;
+        std::uint32_t parts = 0;
+        std::shared_ptr<WrittenKeys> keys{};  ///< of all writes to the system group
     };
-    /// Returns whether the transaction is so large that stage() must stream its writes to the leader before the commit.
-    Result<bool> needs_staging(const CommitRequest& request) const;
-    /// Streams the writes of the commit `number` to the leader in chunks, and restarts from the beginning if the leader
-    /// changes.
+    /// Returns whether the transaction is so large that stage() must precede its commit.
+    bool needs_staging(const CommitRequest& request) const {
+        return request.large_writes || has_large_entry(request);
+    }
+    /// Stages the writes of the commit `number`. If the leader changes meanwhile, Staged::term is 0.
     Result<Staged> stage(GatewaySession& session, const CommitRequest& request,
                          std::uint64_t number);
-    /// Encodes the request for the commit `number` (see next_number()). `staged` is the number of bytes of writes that
-    /// the leader already has. Returns nullopt if the session is already in a later term than `leader`.
+    /// Encodes the request for the commit `number` (see next_number()). Returns nullopt if the session is already in a
+    /// later term than `leader`.
     Result<std::optional<std::string>> message(GatewaySession& session, const Leadership& leader,
-                                               const CommitRequest& request, std::uint64_t staged,
+                                               const CommitRequest& request, const Staged& staged,
                                                std::uint64_t number);
     /// Sends the leader a request to close `timestamp` (see CommitManager::close()), and returns its reply.
     Result<Reply> ask_to_close(Timestamp timestamp, CancelToken& cancel);
 
   private:
+    bool has_large_entry(const CommitRequest& request) const {
+        return request.entry.size() > piece_bytes_;
+    }
     Status commit_as(GatewaySession& session, const CommitRequest& request, std::uint64_t number,
                      OriginRegistry::Outcome& outcome);
     /// Converts the leader's reply into the outcome of the commit. Returns nullopt if the request must be retried.

@@ -62,8 +62,9 @@ Result<XidSource::State> GatewayXids::state(Xid id) {
         return encode_request(XidStateRequest{client_.head(leader), id});
     }));
     // The next query of a function may take a local snapshot, which must include a commit that is reported here.
-    TRY(client_.await_reply(reply, statement_cancel_token()));
-    return TRY(reply.as<XidStateAnswer>()).state;
+    const auto answer = TRY(reply.as<XidStateAnswer>());
+    TRY(client_.reach({answer.at, reply.visible}, statement_cancel_token()));
+    return answer.state;
 }
 
 }  // namespace aerolith

@@ -27,6 +27,13 @@ std::vector<GroupRoutes::Piece> GroupRoutes::pieces(KeySpan span) const {
     return all;
 }
 
+GroupId GroupRoutes::any_owner(std::uint64_t choice) const {
+    constexpr std::size_t kMaxRanges = 128;
+    const std::lock_guard lock(mutex_);
+    const auto position = 1 + choice % std::min(starts_.size() - 2, kMaxRanges);
+    return std::next(starts_.begin(), static_cast<std::ptrdiff_t>(position))->second;
+}
+
 bool GroupRoutes::matches(const std::vector<Shard>& shards) const {
     for (std::size_t first = 0, end; first < shards.size(); first = end) {
         end = end_of_run(shards, first);

@@ -19,6 +19,8 @@ class GroupRoutes {
     /// Returns the longest part of `span` at its start, in the given direction, that one group owns.
     Piece first_piece(const KeySpan& span, Direction direction = Direction::kForward) const;
     std::vector<Piece> pieces(KeySpan span) const;
+    /// Returns the owner of one of the first ranges of keys, which `choice` selects.
+    GroupId any_owner(std::uint64_t choice) const;
     /// Returns whether all keys are routed to the groups of their shards.
     bool matches(const std::vector<Shard>& shards) const;
 

@@ -13,6 +13,8 @@ Timestamp newest_version_read(const RowReadRequest& read) {
 }
 
 bool reads_within(const RowReadRequest& read, const SpanSet& keys) {
+    if (read.kind == RowReadKind::kJournal)  // its keys never move
+        return is_journal_key(read.span.start) && is_journal_key(read.span.end);
     if (!read.has_keys()) return keys.covers(read.span);
     return std::ranges::all_of(read.keys,
                                [&](const std::string& key) { return keys.contains(key); }) &&
@@ -120,6 +122,9 @@ Status GroupRows::note_answer(GroupId group, const RowReadRequest& read,
                               const ReadGroupRows::Answer& answer, CancelToken& cancel) {
     if (answer.is_outdated) return read_restart();
     note_resolved(group, answer.resolved);
+    // The reader then knows of every change of a slot that has let the leader discard records.
+    if (read.kind == RowReadKind::kJournal)
+        return system_.await_visible(answer.last_commit.system, cancel, true);
     if (read.ticket == 0 || answer.last_commit.timestamp == Timestamp()) return {};
     // Otherwise a pending commit can still get a higher timestamp from another group.
     if (answer.resolved.timestamp >= answer.last_commit.timestamp) {
@@ -255,6 +260,7 @@ bool GroupRows::prefers_read_index(GroupId group, const RowReadRequest& read) {
 Result<std::optional<RowReadResponse>> GroupRows::read_here(GroupId group,
                                                             const RowReadRequest& read) {
     using Rows = std::optional<RowReadResponse>;
+    if (read.kind == RowReadKind::kJournal) return Rows();  // the leader announces further records
     const std::optional<std::uint64_t> version = local_version(group, read);
     if (!version) return Rows();
     RowReadResponse rows = TRY(read_group_rows(store_, read));
@@ -286,10 +292,9 @@ Result<std::map<GroupId, RowReadResponse>> GroupRows::try_read_all(
                 read_or_request(group, false);
                 continue;
             }
-            if (Status noted = note_answer(group, request.read, *answer, cancel);
-                !noted.ok() && is_read_restart(noted.error()))
-                return noted.take_error();
-            if (answer->rows) results[group] = std::move(*answer->rows);
+            Status noted = note_answer(group, request.read, *answer, cancel);
+            if (!noted.ok() && is_read_restart(noted.error())) return noted.take_error();
+            if (noted.ok() && answer->rows) results[group] = std::move(*answer->rows);
         }
     }
     return results;

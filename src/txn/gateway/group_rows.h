@@ -42,7 +42,7 @@ class GroupRows {
     /// system keys, and those that have moved or do not fit into one reply.
     Status read_newest(std::vector<std::string> keys, Timestamp since,
                        const RemoteKeyVisitor& visit, CancelToken& cancel);
-    /// Sends requests of the kind kRows, all at the same time and only once. For a large one, a member whose replica lags
+    /// Sends requests of the kind kRows or kJournal, all at the same time and only once. For a large one, a member whose replica lags
     /// requests a read index instead of the rows.
     /// The result omits the groups that fail or do not answer. Fails only with read_restart().
     Result<std::map<GroupId, RowReadResponse>> try_read_all(

@@ -187,10 +187,20 @@ Status LeaderClient::reach(const OracleTime& time, CancelToken& cancel) {
         return time.timestamp <= visible() ? Status()
                                            : quorum_->catch_up(next_leader_deadline(), cancel);
     TRY(await_visible(time.system, cancel, true));
+    raise_reached(time);
+    return {};
+}
+
+bool LeaderClient::try_reach(const OracleTime& time) {
+    if (applied() < time.system) return false;
+    raise_reached(time);
+    return true;
+}
+
+void LeaderClient::raise_reached(const OracleTime& time) {
     const std::lock_guard lock(mutex_);
     reached_system_ = std::max(reached_system_.load(), time.system.value);
     reached_ = std::max(reached_.load(), time.timestamp.value);
-    return {};
 }
 
 }  // namespace aerolith

@@ -105,6 +105,8 @@ class LeaderClient {
 
     /// Waits until this node can read at `time`, and raises visible() to it. Fails like await_visible().
     Status reach(const OracleTime& time, CancelToken& cancel);
+    /// Like reach(), but returns false instead of waiting. REQUIRES: not byzantine mode.
+    bool try_reach(const OracleTime& time);
     /// Returns the newest timestamp at which this node can read; 0 while it installs a snapshot.
     Timestamp visible() const {
         const Timestamp reached{reached_.load()}, system{reached_system_.load()};
@@ -117,6 +119,7 @@ class LeaderClient {
 
   private:
     void wake_all();
+    void raise_reached(const OracleTime& time);
 
     LeadershipSource& source_;
     PeerNetwork& network_;

@@ -4,23 +4,40 @@
 
 namespace aerolith {
 
-Status WriteSplitter::extract(CommitRequest& request) {
+Status WriteSplitter::extract(CommitRequest& request, std::vector<GroupId> locked) {
     GroupRoutes& routes = groups_.routes();
+    participants_ = std::move(locked);
     const std::string entry = std::move(request.entry);
     const std::string_view writes = TRY(writes_of(entry));
     request.entry = entry.substr(0, entry.size() - writes.size());
+    std::vector<EncodedWrite> to_journal;
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
-        if (const GroupId group = routes.group_of(write.key); group != kSystemGroup)
+        if (is_journal_key(write.key))
+            to_journal.push_back(write);
+        else if (const GroupId group = routes.group_of(write.key); group != kSystemGroup)
             TRY(add(group, write));
         else
             append_write(request.entry, write);
     }
     const auto all = std::exchange(request.large_writes, nullptr);
+    const bool uses_system_journal =
+        groups_.host().byzantine ||
+        (!all && request.entry.size() > WriteTransactionBuilder::kEmptyBytes);
+    for (const EncodedWrite& write : to_journal) {
+        if (uses_system_journal)
+            append_write(request.entry, write);
+        else
+            TRY(add_to_journal(write));
+    }
     if (!all) return {};
 
+    const auto stays = [&routes, uses_system_journal](std::string_view key) {
+        return is_journal_key(key) ? uses_system_journal : routes.group_of(key) == kSystemGroup;
+    };
     std::string system_writes;
     TRY(all([&](const EncodedWrite& write) {
+        if (is_journal_key(write.key) && !uses_system_journal) return add_to_journal(write);
         const GroupId group = routes.group_of(write.key);
         if (group != kSystemGroup) return add(group, write);
         if (system_writes.size() <= part_bytes_) append_write(system_writes, write);
@@ -30,12 +47,61 @@ Status WriteSplitter::extract(CommitRequest& request) {
         request.entry += system_writes;
         return {};
     }
-    request.large_writes = [all, &routes, &cancel = cancel_](const WriteVisitor& visit) {
+    request.large_writes = [all, stays, &cancel = cancel_](const WriteVisitor& visit) {
         return all([&](const EncodedWrite& write) {
-            return routes.group_of(write.key) == kSystemGroup ? visit(write) : cancel.check();
+            return stays(write.key) ? visit(write) : cancel.check();
         });
     };
     return {};
+}
+
+Result<GroupId> WriteSplitter::choose_journal() const {
+    const auto directory = TRY(GroupDirectory::cached(groups_.host().store));
+    std::vector<GroupId> candidates;
+    for (const auto& [group, writes] : unstaged_) candidates.push_back(group);
+    for (const auto& [group, parts] : parts_) candidates.push_back(group);
+    // A group that has rejected an attempt may have no keys any more.
+    if (attempts_ == 0) {
+        candidates.insert(candidates.end(), participants_.begin(), participants_.end());
+        candidates.push_back(groups_.routes().any_owner(id_.number));
+    }
+    for (const GroupId group : candidates)
+        if (const GroupSpec* spec = directory->find(group);
+            spec && spec->has_journal() && !spec->has_ended() && !spec->is_down)
+            return group;
+    return kFirstCommitGroup;
+}
+
+void WriteSplitter::add_record(JournalKind kind, std::string_view value) {
+    records_.emplace_back(kind, value);
+}
+
+Status WriteSplitter::add_to_journal(EncodedWrite write) {
+    if (is_unstamped_journal_key(write.key)) {
+        add_record(journal_kind_of(write.key), write.row);
+        return {};
+    }
+    if (chunks_group_ == 0) chunks_group_ = TRY(choose_journal());
+    std::string key = journal_prefix(chunks_group_);
+    write.key = key.append(write.key.substr(key.size()));
+    return add(chunks_group_, write);
+}
+
+Result<std::map<GroupId, std::string>> WriteSplitter::take_unstaged() {
+    if (chunks_group_ > kFirstCommitGroup && attempts_ > 0 &&
+        std::ranges::count(groups_.routes().pieces(data_keys()), chunks_group_,
+                           &GroupRoutes::Piece::group) == 0)
+        return Error(SqlState::kSerializationFailure,
+                     "could not serialize access because a commit group was drained")
+            .hint("The transaction might succeed if retried.");
+    if (!records_.empty()) {
+        const GroupId group = chunks_group_ != 0 ? chunks_group_ : TRY(choose_journal());
+        for (const auto& [kind, value] : records_)
+            append_write(unstaged_[group], {WriteEffect::kInsertNew, std::nullopt,
+                                            unstamped_journal_key(group, kind), value, {}});
+    }
+    ++attempts_;
+    return std::exchange(unstaged_, {});
 }
 
 Status WriteSplitter::add(GroupId group, const EncodedWrite& write) {
@@ -60,7 +126,10 @@ Status WriteSplitter::add_again(std::string_view writes) {
 Status WriteSplitter::route(std::string_view writes) {
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
-        append_write(unstaged_[groups_.routes().group_of(write.key)], write);
+        if (!is_journal_key(write.key))
+            append_write(unstaged_[groups_.routes().group_of(write.key)], write);
+        else if (!is_unstamped_journal_key(write.key))
+            append_write(unstaged_[chunks_group_], write);
     }
     return {};
 }

@@ -11,13 +11,17 @@ class WriteSplitter {
     WriteSplitter(CommitGroups& groups, GlobalTransactionId id, CancelToken& cancel)
         : groups_(groups), id_(id), cancel_(cancel) {}
 
-    /// Takes the writes to commit groups out of `request`, and leaves those to the system group. Fails with 57P03 if a
-    /// group is unavailable, and with 0A000 for a single write that does not fit into a message.
-    Status extract(CommitRequest& request);
+    /// Takes the writes to commit groups out of `request`, and leaves those to the system group. The writes to the
+    /// journal go to a group that takes part anyway, if possible; `locked` are the groups with row locks. Fails with
+    /// 57P03 if a group is unavailable, and with 54000 for a single write that does not fit into a message.
+    Status extract(CommitRequest& request, std::vector<GroupId> locked);
+    /// Adds a record to the journal of a commit group. REQUIRES: extract() has left no write in the request.
+    void add_record(JournalKind kind, std::string_view value);
     /// Routes encoded writes that a group has rejected. Fails like extract().
     Status add_again(std::string_view writes);
-    /// Removes and returns the writes that are not staged.
-    std::map<GroupId, std::string> take_unstaged() { return std::exchange(unstaged_, {}); }
+    /// Removes and returns the writes that are not staged. Fails with 40001 if the group with the transaction's chunks
+    /// has lost all its keys.
+    Result<std::map<GroupId, std::string>> take_unstaged();
     /// Returns CommitShare::parts for each group that has any.
     const std::map<GroupId, std::vector<std::uint32_t>>& parts() const { return parts_; }
     /// Returns LoggedWrites::hash() of a staged part. REQUIRES: byzantine mode.
@@ -34,6 +38,9 @@ class WriteSplitter {
   private:
     Status add(GroupId group, const EncodedWrite& write);
     Status route(std::string_view writes);
+    Status add_to_journal(EncodedWrite write);
+    /// Returns the commit group for the journal: one that takes part, or else any that has keys.
+    Result<GroupId> choose_journal() const;
     Status stage_full_parts();
     /// Returns false if the group does not own all of the keys.
     Result<bool> stage(GroupId group, std::string_view writes);
@@ -48,6 +55,11 @@ class WriteSplitter {
     std::map<std::uint32_t, std::string> digests_;
     std::map<GroupId, AssignedGroups> assigned_;
     std::uint32_t last_number_ = 0;
+    std::vector<GroupId> participants_;  // as far as they were known before the first chunk
+    GroupId chunks_group_ = 0;           // 0 if the transaction has no chunks
+    // They get their keys when they are applied, so they cannot be staged.
+    std::vector<std::pair<JournalKind, std::string>> records_;
+    std::uint32_t attempts_ = 0;
 };
 
 }  // namespace aerolith

@@ -165,6 +165,7 @@ Result<ReadGroupRows::Answer> GroupLeader::serve(const ReadGroupRows& request,
             guards(GroupGuard::kRestartForNewer))
             answer.is_outdated = TRY(has_newer_version(host_.store, read, *answer.rows));
         if (answer.is_outdated) answer.rows.reset();
+        if (read.kind == RowReadKind::kJournal) answer.last_commit.system = host_.system_commit();
         lock.lock();
         // The keys may also have left and returned.
         if (!owns(read) || (releases != releases_ && adoptions != adoptions_)) return moved;

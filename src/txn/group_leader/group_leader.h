@@ -26,6 +26,9 @@ class GroupLeader : public std::enable_shared_from_this<GroupLeader> {
             request_recalls;  ///< schedules due_leases() and end_lease(); must not block
         SpillSpace* spill;    ///< nullptr keeps all locks in memory
         std::uint64_t min_ingested_bytes;  ///< staged writes of this size become table files
+        /// Reports that a commit has written to the journal. Must neither block nor call the leader.
+        std::function<void(JournalKind, OracleTime)> recorded;
+        std::function<Timestamp()> system_commit;  ///< returns LeaderClient::applied()
     };
     GroupLeader(Host host, std::shared_ptr<RaftReplica> replica, RaftTerm term)
         : host_(std::move(host)), replica_(std::move(replica)), term_(term) {}

@@ -188,6 +188,7 @@ void GroupLeader::refuse(const PendingCommitPtr& commit, GroupVote::Kind reason,
     DEBUG_ASSERT(!pending_.contains(commit->id.transaction));
     commit->staged = {};
     commit->keys.clear();
+    commit->records.clear();
     commit->time.timestamp = {UINT64_MAX};
     pending_.add(commit);
     // The time is at or above the resolved timestamp, which tells the gateway whether a vote may have been forgotten.
@@ -231,6 +232,8 @@ void GroupLeader::conclude(const PendingCommitPtr& commit, GroupVote vote, Group
         else
             holds_.add(*share.prepared_id, {commit->locks, commit->spilled_locks});
         if (!vote.is_refusal()) staged_.remove(commit->id.transaction, share.parts);
+        for (const JournalKind kind : commit->records)
+            if (!vote.is_refusal()) host_.recorded(kind, vote.time);
         pending_.erase(commit->id.transaction);
         if (vote.kind == GroupVote::Kind::kMoved &&
             locks_.holders().contains(commit->id.transaction))

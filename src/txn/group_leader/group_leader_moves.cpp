@@ -23,9 +23,12 @@ bool GroupLeader::owns(const PendingCommit& commit) const {
     const SpanSet& owned = ownership_.owned;
     for (const KeySpan& span : commit.reads)
         if (!owned.covers(span)) return false;
+    // IdleGroups may be about to delete a group without keys.
+    if (!commit.records.empty() && owned.empty() && group() != kFirstCommitGroup) return false;
     return !guards(GroupGuard::kOwnerCheck) ||
-           std::ranges::all_of(commit.keys,
-                               [&](std::string_view key) { return owned.contains(key); });
+           std::ranges::all_of(commit.keys, [&](std::string_view key) {
+               return owned.contains(key) || (is_journal_key(key) && !is_checked_);
+           });
 }
 
 bool GroupLeader::has_draining_lock(GlobalTransactionId id) const {

@@ -7,7 +7,10 @@ namespace aerolith {
 
 Result<StageWrites::Answer> GroupLeader::serve(const StageWrites& request, CancelToken& cancel) {
     using Answer = StageWrites::Answer;
-    const GroupOwnership seen = ownership();
+    GroupOwnership seen = ownership();
+    SpanSet journal;
+    if (!is_checked_) journal.add(journal_keys(group()));
+    seen.owned.add_all(journal);
     const std::shared_ptr<StagedPart> described = TRY(StagedPart::describe(request, seen.owned));
     Lock lock(mutex_);
     if (!is_current() || mode_change_ != ModeChange::kNone) return no_leader_error();
@@ -20,7 +23,9 @@ Result<StageWrites::Answer> GroupLeader::serve(const StageWrites& request, Cance
         // The members compute the part's spans too, and must start from the same keys.
         if (is_checked_ && (is_changing_ownership_ || ownership_.clock.counts != seen.clock.counts))
             return no_leader_error();
-        const auto is_owned = [&](const KeySpan& span) { return ownership_.owned.covers(span); };
+        const auto is_owned = [&](const KeySpan& span) {
+            return ownership_.owned.covers(span) || journal.covers(span);
+        };
         if (!described || !std::ranges::all_of(described->spans, is_owned)) return Answer::kMoved;
         part = described;
         staged_.add(part);
@@ -74,9 +79,7 @@ void GroupLeader::resolve_announced() {
 void GroupLeader::discard_parts(GlobalTransactionId id) {
     DEBUG_ASSERT(is_held(mutex_));
     if (pending_.contains(id)) return;
-    GroupCommit entry;
-    for (const auto& [number, part] : staged_.take(id)) part->erase_in(entry);
-    if (!entry.records.empty()) propose(entry, [] {});
+    if (const GroupCommit entry = staged_.erase(id); !entry.records.empty()) propose(entry, [] {});
 }
 
 }  // namespace aerolith

@@ -21,6 +21,7 @@ struct PendingCommit {
 
     Phase phase = Phase::kMarked;
     std::vector<std::string_view> keys;  ///< sorted views into share.writes
+    std::vector<JournalKind> records;    ///< the writes to the journal, which conflict with nothing
     SpanSet staged;  ///< covers the keys of share.parts; all of its keys count as written
     SpanSet reads;   ///< see CheckedShare
     LockEpoch epoch;
@@ -33,7 +34,10 @@ struct PendingCommit {
     Status index_keys() {
         TRY(for_each_write(share.writes,
                            [this](WriteEffect, std::string_view key, std::string_view) {
-                               keys.push_back(key);
+                               if (is_unstamped_journal_key(key))
+                                   records.push_back(journal_kind_of(key));
+                               else
+                                   keys.push_back(key);
                                return Status();
                            }));
         std::ranges::sort(keys);
@@ -64,6 +68,9 @@ struct PendingCommit {
         return std::ranges::any_of(others, [this](std::string_view key) { return writes(key); });
     }
     bool affects(const RowReadRequest& read) const {
+        if (read.kind == RowReadKind::kJournal)
+            return is_journal_key(read.span.start) &&
+                   std::ranges::count(records, journal_kind_of(read.span.start)) > 0;
         if (!read.has_keys()) return writes_in(read.span);
         return writes_any(read.keys) ||
                std::ranges::any_of(read.scans,

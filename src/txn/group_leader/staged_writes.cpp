@@ -23,11 +23,6 @@ GroupCommit StagedPart::store(std::string_view writes) const {
     return entry;
 }
 
-void StagedPart::erase_in(GroupCommit& entry) const {
-    for (const char* kind : {LoggedParts::kWritesRecord, LoggedParts::kHeadRecord})
-        entry.records.push_back({kind + encode_group_fields(transaction, number), {}});
-}
-
 Status StagedWrites::load(MvccStore& store, GroupId group) {
     const std::string prefix = state_names::group_record(group, LoggedParts::kHeadRecord);
     const auto records = store.iterate_state(prefix);
@@ -56,6 +51,14 @@ void StagedWrites::remove(GlobalTransactionId id, std::span<const std::uint32_t>
 StagedWrites::Parts StagedWrites::take(GlobalTransactionId id) {
     auto parts = parts_.extract(id);
     return parts ? std::move(parts.mapped()) : Parts();
+}
+
+GroupCommit StagedWrites::erase(GlobalTransactionId id) {
+    GroupCommit entry;
+    for (const auto& [number, part] : take(id))
+        for (const char* kind : {LoggedParts::kWritesRecord, LoggedParts::kHeadRecord})
+            entry.records.push_back({kind + encode_group_fields(id, number), {}});
+    return entry;
 }
 
 bool StagedWrites::collect_spans(GlobalTransactionId id, std::span<const std::uint32_t> numbers,

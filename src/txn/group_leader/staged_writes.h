@@ -41,11 +41,10 @@ struct StagedPart {
                                                         const SpanSet& owned);
     /// Returns the log entry that stores the part.
     GroupCommit store(std::string_view writes) const;
-    /// Makes `entry` erase the part.
-    void erase_in(GroupCommit& entry) const;
 };
 
-/// A leader's index of the parts that its group has neither applied nor erased. Not thread-safe.
+/// A leader's index of the parts that its group, which can be the system group, has neither applied nor erased.
+/// Not thread-safe.
 class StagedWrites {
   public:
     using Parts = std::map<std::uint32_t, std::shared_ptr<StagedPart>>;
@@ -61,6 +60,8 @@ class StagedWrites {
     void remove(GlobalTransactionId id, std::span<const std::uint32_t> numbers);
     /// Removes and returns all parts of the transaction.
     Parts take(GlobalTransactionId id);
+    /// Like take(), and returns the log entry that erases the parts.
+    GroupCommit erase(GlobalTransactionId id);
     /// Adds the spans of the numbered parts to `spans`. Returns whether all of these parts are logged.
     bool collect_spans(GlobalTransactionId id, std::span<const std::uint32_t> numbers,
                        SpanSet& spans) const;

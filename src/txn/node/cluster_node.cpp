@@ -148,6 +148,10 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
         digests_->on_snapshot_install();
         if (options_.before_install) options_.before_install();
     };
+    // Statements, TLS and compactions need cores too.
+    groups.threads = configured_raft_threads != 0
+                         ? configured_raft_threads
+                         : std::clamp(std::thread::hardware_concurrency() / 2, 1u, 32u);
     groups.others = [this] { return connected_peers(); };
     groups.on_map = [this](const std::vector<Shard>& map) {
         options_.map->replace(map);
@@ -155,7 +159,7 @@ Status ClusterNode::open_groups(MvccStore& store, LogStore& log, Runtime& runtim
     };
     groups.configure = [this](RaftReplica& replica) {
         replica.set_catalog_hooks(options_.catalog);
-        replica.set_notified(options_.notified);
+        if (replica.group() == kSystemGroup) replica.set_notified(options_.notified);
         replica.set_on_shard_map([this] { follow_shard_map(); });
         if (replica.group() == kSystemGroup) return replica.set_digest_hooks(digests_->hooks());
         replica.on_change([this](Leadership) {
@@ -255,6 +259,7 @@ Status ClusterNode::start(MvccStore& store, LogStore& log, Runtime& runtime) {
     transactions.commit_groups = configured_commit_groups;
     transactions.find_replica = [this](std::uint64_t group) { return groups_->find(group); };
     transactions.catalog = options_.catalog;
+    transactions.notified = options_.notified;
     transactions.spill = options_.spill;
     if (configuration_.replication.mode == ReplicationMode::kByzantine)
         transactions.byzantine = &replica();

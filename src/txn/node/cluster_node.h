@@ -104,10 +104,6 @@ class ClusterNode {
     Status change_replication(const Replication& next, Disk& disk);
     Status open_groups(MvccStore& store, LogStore& log, Runtime& runtime);
     Status start(MvccStore& store, LogStore& log, Runtime& runtime);
-    Result<std::string> writes_of_part(const PartRef& part, CancelToken& cancel);
-    /// Adds to `proof` the separately logged writes (transaction parts) that the commit `entry` refers to, up to the
-    /// part that contains the row.
-    Status add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel);
     Result<std::shared_ptr<NodeSignatures>> read_signatures(Disk& disk) const;
 
     ClusterNodeOptions options_;

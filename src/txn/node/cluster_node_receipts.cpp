@@ -186,28 +186,6 @@ Result<Receipt> ClusterNode::receipt(RaftIndex index, CancelToken& cancel) {
     return receipt_of_entry(replica(), index, cancel);
 }
 
-Result<std::string> ClusterNode::writes_of_part(const PartRef& part, CancelToken& cancel) {
-    const RaftBytes bytes = TRY(
-        await_answer<RaftBytes>([&](auto then) { replica().entry(part.index, std::move(then)); },
-                                Deadline::after(kReceiptLimit * failure_timeout_scale), cancel));
-    ByteReader reader(*bytes);
-    if (TRY(reader.get<CommandKind>()) != CommandKind::kStagePart)
-        return Error(SqlState::kDataCorrupted,
-                     "could not build the receipt: a log entry that should hold writes of the "
-                     "transaction has a different type");
-    return std::string(TRY(StagePart::decode(reader)).writes);
-}
-
-Status ClusterNode::add_parts(RowProof& proof, std::string_view entry, CancelToken& cancel) {
-    for (const PartRef& part : TRY(referenced_parts(entry))) {
-        proof.group = kSystemGroup;
-        proof.writes.append(TRY(writes_of_part(part, cancel)));
-        if (proof.writes.size() > kMaxParts) return too_large("its staged writes", kMaxParts);
-        if (proven_write(entry, proof).ok()) return {};
-    }
-    return {};
-}
-
 Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table,
                                          CancelToken& cancel) {
     if (GroupLayout::is_data(key)) {
@@ -224,8 +202,6 @@ Result<Receipt> ClusterNode::row_receipt(std::string_view key, std::string table
     if (!version.found) return no_row_for_receipt();
     Receipt receipt = TRY(receipt_of_commit(replica(), version.commit, cancel));
     receipt.row = RowProof{std::move(table), std::string(key), 0, {}};
-    if (!proven_write(receipt.data, *receipt.row).ok())
-        TRY(add_parts(*receipt.row, receipt.data, cancel));
     TRY(check_proven_row(receipt, version.deleted, row.view()));
     return receipt;
 }

@@ -33,7 +33,7 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
     : source_(source),
       runtime_(runtime),
       origins_(source.self()),
-      service_({source, replica, store, runtime.clock, *options.map, options.part_bytes,
+      service_({source, replica, store, runtime.clock, *options.map, piece_bytes(options),
                 options.shard_bytes, std::move(options.placement_members), options.rows,
                 options.byzantine, options.spill,
                 [&network](RaftNode node, const RecallMessage& recall) {
@@ -71,7 +71,8 @@ ClusterTransactions::ClusterTransactions(LeadershipSource& source, PeerNetwork& 
                                                                   options.shard_writes,
                                                                   byzantine_.get(),
                                                                   options.catalog,
-                                                                  options.calls_before_lease});
+                                                                  options.calls_before_lease,
+                                                                  options.notified});
         options.rows->groups = groups_.get();
     }
     replica.set_origins(&origins_);

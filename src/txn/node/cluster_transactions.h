@@ -22,7 +22,7 @@ struct ClusterTransactionsOptions {
     LeaderTimeouts timeouts;
     /// This node's applied copy of the shard map. Must outlive the ClusterTransactions.
     const ShardMap* map = nullptr;
-    /// The maximum size of the writes in one log entry. A gateway sends up to twice this much per message to the leader.
+    /// The size of the parts in which a transaction stages its writes to the system group, if they exceed twice this.
     std::size_t part_bytes = 4u << 20;
     std::uint64_t shard_bytes = 0;   ///< size at which a shard is split; 0 means never
     std::uint64_t shard_writes = 0;  ///< writes per second at which a shard is split; 0 means never
@@ -40,6 +40,7 @@ struct ClusterTransactionsOptions {
     std::uint32_t commit_groups = 1;
     FindReplica find_replica;
     CatalogHooks catalog;
+    OnNotified notified;
     GroupGuard disabled_guard = GroupGuard::kNone;
     SsiGuard disabled_ssi_guard = SsiGuard::kNone;
 };

@@ -174,7 +174,9 @@ Status CommitGroups::follow_leadership(GroupId group) {
     const auto next = std::make_shared<GroupLeader>(
         GroupLeader::Host{host_.store, host_.disabled, [this] { wake_service(kStampService); },
                           [this] { wake_service(kRecallService); }, host_.spill,
-                          host_.commits.large_commit_bytes()},
+                          host_.commits.large_commit_bytes(),
+                          std::bind_front(&JournalAnnouncer::note_record, &announcer_),
+                          [this] { return host_.system.applied(); }},
         replica, leadership.term);
     TRY(next->recover(stopping_));
     const std::uint64_t replacements = host_.store.replacements();
@@ -352,6 +354,18 @@ ListKeyLocks::Answer CommitGroups::list_locks(bool only_waiting, CancelToken& ca
     return lines;
 }
 
+void CommitGroups::announce_record(RaftNode to, const JournalGrew& message) {
+    if (to == host_.system.self()) return receive_announcement(message);
+    host_.network.send(to, PeerService::kGroups,
+                       encode_group_fields(JournalGrew::kKind, kSystemGroup, message));
+}
+
+void CommitGroups::receive_announcement(const JournalGrew& message) {
+    if (host_.byzantine || !host_.system.try_reach(message.time)) return;
+    if (message.kind == JournalKind::kChanges) journals_.note_changes(message.time.timestamp);
+    if (message.kind == JournalKind::kNotifications && host_.notified) host_.notified();
+}
+
 void CommitGroups::received(RaftNode from, std::string_view message) {
     FieldReader reader(message);
     GroupMessage kind{};
@@ -361,6 +375,10 @@ void CommitGroups::received(RaftNode from, std::string_view message) {
         ResolvedTimestamp resolved;
         reader(resolved);
         if (reader.finish().ok() && !host_.byzantine) rows_.note_resolved(group, resolved);
+    } else if (kind == GroupMessage::kJournalGrew) {
+        JournalGrew announcement;
+        reader(announcement);
+        if (reader.finish().ok()) receive_announcement(announcement);
     } else if (kind == GroupMessage::kShuttingDown) {
         const std::lock_guard lock(mutex_);
         shutting_down_[from] = Deadline::after(3 * host_.system.timeouts().next_leader);
@@ -371,7 +389,8 @@ void CommitGroups::received(RaftNode from, std::string_view message) {
     }
 }
 
-Result<std::string> CommitGroups::called(RaftNode, std::string_view request, CancelToken& cancel) {
+Result<std::string> CommitGroups::called(RaftNode from, std::string_view request,
+                                         CancelToken& cancel) {
     ByteReader reader(request);
     const auto kind = TRY(reader.get<GroupMessage>());
     const auto group = TRY(reader.get<GroupId>());
@@ -398,8 +417,17 @@ Result<std::string> CommitGroups::called(RaftNode, std::string_view request, Can
     switch (kind) {
         case GroupMessage::kLock:
             return serve_group_request<LockKeys>(*own, reader.rest(), cancel);
-        case GroupMessage::kRead:
-            return serve_group_request<ReadGroupRows>(*own, reader.rest(), cancel, load_);
+        case GroupMessage::kRead: {
+            const auto rows = TRY(decode_group_fields<ReadGroupRows>(reader.rest()));
+            if (rows.read.kind == RowReadKind::kJournal && is_journal_key(rows.read.span.start) &&
+                journal_kind_of(rows.read.span.start) != JournalKind::kChunks)
+                announcer_.note_read(from, journal_kind_of(rows.read.span.start), rows.read.at);
+            note_reads(rows, load_);
+            return encode_group_fields(TRY(own->serve(rows, cancel)));
+        }
+        case GroupMessage::kMeasureJournal:
+            return encode_group_fields(TRY(journals_.serve(
+                group, TRY(decode_group_fields<MeasureJournal>(reader.rest())), cancel)));
         case GroupMessage::kReadCurrent:
             return serve_group_request<ReadCurrentRow>(*own, reader.rest(), cancel, load_);
         case GroupMessage::kVote:

@@ -9,6 +9,8 @@
 #include "txn/group_leader/group_leader.h"
 #include "txn/group_leader/oracle_poller.h"
 #include "txn/group_leader/shard_mover.h"
+#include "txn/journal/journal_announcer.h"
+#include "txn/journal/journals.h"
 #include "txn/placement/write_load.h"
 
 namespace aerolith {
@@ -38,6 +40,7 @@ struct CommitGroupsHost {
         nullptr;  ///< replaces `commits` in byzantine mode, and is otherwise nullptr
     CatalogHooks catalog{};
     std::uint64_t calls_before_lease = 0;  ///< see ClusterTransactionsOptions
+    OnNotified notified{};
 
     CommitManager& system_commits() const { return byzantine ? *byzantine : commits; }
     /// Returns a timestamp that includes every acknowledged commit, and is visible on this node.
@@ -66,6 +69,7 @@ class CommitGroups final : public PeerHandler {
     MemberQuorum& quorum() { return quorum_; }
     CatalogLease& catalog_lease() { return catalog_lease_; }
     ReferenceGroups& references() { return references_; }
+    Journals& journals() { return journals_; }
     /// Counts the statements of this node that began without a snapshot from the oracle.
     std::atomic<std::uint64_t>& point_statements() { return point_statements_; }
     /// Counts those of them that had to run again; see Transaction::with_provisional_reads().
@@ -113,6 +117,8 @@ class CommitGroups final : public PeerHandler {
     void wake_service(std::size_t position);
     /// Returns whether to continue at once.
     bool move_shards();
+    void announce_record(RaftNode to, const JournalGrew& message);
+    void receive_announcement(const JournalGrew& message);
     /// Answers MeasureKeys (slice_loads.cpp).
     Result<std::string> serve_measurement(GroupLeader& leader, std::string_view body);
 
@@ -158,6 +164,8 @@ class CommitGroups final : public PeerHandler {
     GroupRows rows_;
     CatalogLease catalog_lease_;
     ReferenceGroups references_{host_};
+    Journals journals_{host_.store, this};
+    JournalAnnouncer announcer_{std::bind_front(&CommitGroups::announce_record, this)};
     std::atomic<std::uint64_t> point_statements_{0}, read_restarts_{0};
     std::atomic<std::int64_t> all_resolved_at_{0};  // wall microseconds
     // Used by publish_resolved()

@@ -16,7 +16,7 @@ using test_cluster::World;
 constexpr std::size_t kPartBytes = 100;
 constexpr std::uint32_t kRows = 40;
 
-/// Some are longer than a part, and than a piece.
+/// Some are longer than a part.
 std::string row(std::uint32_t number) {
     return std::string(number % 7 == 0 ? 5 * kPartBytes : 20, static_cast<char>('a' + number % 26));
 }
@@ -36,8 +36,9 @@ void check_written(Node& node) {
 
 std::size_t parts_at(Node& node) {
     std::size_t count = 0;
-    auto each = node.store.iterate_state(state_names::kPartPrefix);
-    for (each->seek(state_names::kPartPrefix); each->valid(); each->next()) ++count;
+    const std::string prefix = state_names::group_record(kSystemGroup, {});
+    auto each = node.store.iterate_state(prefix);
+    for (each->seek(prefix); each->valid(); each->next()) ++count;
     return count;
 }
 
@@ -58,7 +59,7 @@ TEST_CASE("large transactions: all of it is there at once, wherever it was writt
         write_much(writer);
         CHECK(reader.read(0) == "-");
         REQUIRE(writer.commit().ok());
-        CHECK(world[1].replica.parts > kRows / 7 * 5);
+        CHECK(world[1].replica.parts > 12);
         for (auto& each : world.nodes) check_written(*each);
         await_no_parts(world);
     }

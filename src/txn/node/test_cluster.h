@@ -123,7 +123,7 @@ class FakeReplica final : public Replica {
 
     void propose(std::string entry, ProposeOptions options, OnApplied on_applied) override {
         std::unique_lock lock(mutex_);
-        if (load_little<CommandKind>(entry.data()) == StagePart::kId) {
+        if (load_little<CommandKind>(entry.data()) == GroupCommit::kId && stores_part(entry)) {
             if (parts >= max_parts) return;
             ++parts;
         }
@@ -147,6 +147,11 @@ class FakeReplica final : public Replica {
     void set_origins(OriginRegistry* origins) override { machine_.set_origins(origins); }
 
   private:
+    static bool stores_part(std::string_view entry) {
+        ByteReader body(entry.substr(sizeof(CommandKind)));
+        const std::vector<GroupCommit::Record> records = GroupCommit::decode(body).value().records;
+        return !records.empty() && !records.front().value.empty();
+    }
     static Status lost() { return Error(SqlState::kConnectionFailure, "leadership was lost"); }
     void run() {
         while (auto entry = log_.next(applied_.load(), held_, stopped_)) {

@@ -208,8 +208,10 @@ Result<GroupDirectory> survey_groups(CommitGroups& groups, const GroupPlacement&
         } else if (spec.is_down) {
             spec.is_vacant = are_dropped(unclaimed) && !has_keys_in_use(placement, group, unused);
             if (spec.is_vacant && !has_majority_among(spec.voters, nodes) &&
-                !reviving.contains(group))
+                !reviving.contains(group)) {
                 spec.state = State::kLost;
+                spec.lost_at = groups.host().system.visible();
+            }
         }
     }
     if (lost == 0 || settled < directory.groups.size() || unclaimed.empty()) return directory;

@@ -1,5 +1,6 @@
 #include "txn/placement/idle_groups.h"
 
+#include "txn/cleanup/slot_holds.h"
 #include "txn/node/commit_groups.h"
 
 namespace aerolith {
@@ -31,6 +32,15 @@ void IdleGroups::mark_deleted(CommitGroups& groups, GroupDirectory& directory,
     if (!states.ok()) return;
     const Result<OracleTime> now = groups.host().now(cancel);
     if (!now.ok()) return;
+    const Result<std::vector<SlotHold>> slots = read_slot_holds(groups.host().store);
+    if (!slots.ok()) return;
+    const auto retains_changes = [&](const auto& each) {
+        const Timestamp last_commit = timestamp_after(each.second.since, kMinIdleTime);
+        return directory.find(each.first)->has_journal() &&
+               std::ranges::any_of(*slots, [&](const SlotHold& slot) {
+                   return slot.after && *slot.after < last_commit;
+               });
+    };
     for (auto& each : idle_) {
         const GroupOwnership& state = states->at(each.first);
         const bool is_recipient = std::ranges::any_of(*states, [&](const auto& other) {
@@ -39,7 +49,7 @@ void IdleGroups::mark_deleted(CommitGroups& groups, GroupDirectory& directory,
         if (each.second.since == Timestamp() || is_recipient || !state.held().empty() ||
             each.second.handovers != state.clock.counts) {
             each.second = {now->timestamp, state.clock.counts};
-        } else if (is_due(each)) {
+        } else if (is_due(each) && !retains_changes(each)) {
             GroupSpec& spec = directory.groups[each.first - kFirstCommitGroup];
             spec.state = GroupSpec::State::kDeleted;
             spec.is_vacant = true;

@@ -2,7 +2,7 @@
 #include "cluster/commands/write_transaction.h"
 #include "cluster/shards/shard_map.h"
 #include "storage/encoding/fields.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/read_spans.h"
@@ -145,7 +145,7 @@ Status Transaction::replay_writes(std::string_view entry) {
         drop_index_on_commit(load_little<std::uint32_t>(written.dropped_indexes.data() + at));
     for (ByteReader writes(written.writes); !writes.at_end();) {
         const auto [effect, replaces, key, row, bytes] = TRY(read_write(writes));
-        if (key == kUnstampedHeadKey) {
+        if (is_unstamped_journal_key(key)) {
             change_head_ = row;
         } else if (is_unstamped_ledger_head(key)) {
             ledger_head_ = row;

@@ -9,6 +9,8 @@ namespace aerolith {
 
 /// The value of --commit-groups. Set once, at startup.
 inline std::uint32_t configured_commit_groups = 1;
+/// The value of --raft-threads; 0 selects it by the number of cores. Set once, at startup.
+inline std::uint32_t configured_raft_threads = 0;
 /// The test option --scatter-keys: new tables start with small neighbouring integer keys in different shards.
 inline bool scatters_keys = false;
 

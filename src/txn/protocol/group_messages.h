@@ -39,6 +39,8 @@ enum class GroupMessage : std::uint8_t {
     kRecallLease = 47,   ///< from a leader to a gateway
     kShuttingDown = 32,  ///< one-way, to all nodes
     kReadCurrent = 18,
+    kJournalGrew = 19,  ///< one-way; see JournalAnnouncer
+    kMeasureJournal = 20,
     kReceipt = 40,
     // See group_repair.h
     kListReplicas = 42,

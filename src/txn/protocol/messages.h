@@ -7,6 +7,7 @@
 #include "cluster/raft/raft_types.h"
 #include "cluster/shards/shard_layout.h"
 #include "storage/encoding/fields.h"
+#include "txn/commit/commit_manager.h"
 #include "txn/commit/written_keys.h"
 #include "txn/commit/xid_source.h"
 #include "txn/locks/lock_manager.h"
@@ -14,7 +15,6 @@
 #include "txn/prepared/prepared_transaction.h"
 #include "txn/protocol/oracle_time.h"
 #include "txn/protocol/placement_change.h"
-#include "txn/protocol/write_stream.h"
 #include "txn/sequences/sequence_source.h"
 
 namespace aerolith {
@@ -358,22 +358,16 @@ struct ReadSpan {
     std::string_view end;
     void fields(auto& archive) { archive(start, end); }
 };
-/// Carries the next chunk of a large transaction's writes, before its commit.
+/// Logs a part of a large transaction's writes in the system group, before its commit; see StageWrites.
 struct StageRequest {
     static constexpr LeaderRequest kKind = LeaderRequest::kStage;
     RequestHead head;
     SessionHead session;
     std::uint64_t number = 0;  ///< request number, counted together with lock acquisitions
     std::uint64_t commit = 0;  ///< the commit number; see GatewayCommits::next_number()
-    bool sync = true;
-    WriteChunk piece;
-    void fields(auto& archive) {
-        archive(head, session, number, commit, sync, piece.offset, piece.order, piece.bytes);
-    }
-};
-struct StageAnswer {
-    std::uint64_t staged = 0;  ///< bytes received so far; the next offset to send
-    void fields(auto& archive) { archive(staged); }
+    std::uint32_t part = 0;    ///< counts from 1
+    std::string_view writes;
+    void fields(auto& archive) { archive(head, session, number, commit, part, writes); }
 };
 struct CommitMessage {
     static constexpr LeaderRequest kKind = LeaderRequest::kCommit;
@@ -384,8 +378,9 @@ struct CommitMessage {
     bool serializable = false;
     Timestamp snapshot;
     std::vector<ReadSpan> reads;
-    std::uint64_t staged = 0;  ///< bytes of writes already sent with StageRequest
-    std::string_view entry;    ///< a WriteTransaction or a Notify with the remaining writes
+    std::uint32_t staged = 0;  ///< the number of parts
+    bool is_sorted = false;    ///< the parts have only CommitRequest::large_writes
+    std::string_view entry;    ///< a WriteTransaction with the remaining writes
     // For two-phase commit; see the fields of the same names in CommitRequest.
     std::optional<PreparedHold> prepares;
     std::string_view ends_prepared;
@@ -394,7 +389,7 @@ struct CommitMessage {
     /// If not empty, the keys that the transaction writes in all groups; see CommitRequest::written.
     std::vector<WrittenKeys::Span> written;
     void fields(auto& archive) {
-        archive(head, session, number, sync, serializable, snapshot, reads, staged, entry, prepares,
+        archive(head, session, number, sync, serializable, snapshot, reads, staged, is_sorted, entry, prepares,
                 ends_prepared, conditions, written);
     }
 };

@@ -54,7 +54,7 @@ std::vector<std::string> sample_requests(const RequestHead& head) {
         encode_request(SequenceStateRequest{head, {SequenceId{9, 0}, SequenceOptions()}}),
         encode_request(PlaceShardsRequest{head, {{ShardStart::Group::kLike, "k", "l"}}}),
         encode_request(ReleaseRequest{head, {session_head(), 5, true}}),
-        encode_request(StageRequest{head, session_head(), 7, 8, true, {0, "writes"}}),
+        encode_request(StageRequest{head, session_head(), 7, 8, 1, "writes"}),
         encode_request(commit),
     };
 }

@@ -21,7 +21,8 @@ struct OracleTime {
 
 /// Returns the timestamp that is about `duration` after `timestamp`.
 inline Timestamp timestamp_after(Timestamp timestamp, std::chrono::microseconds duration) {
-    return Timestamp::start_of_millisecond(timestamp.wall_micros() + duration.count());
+    return Timestamp::start_of_millisecond(
+        std::max<std::int64_t>(timestamp.wall_micros() + duration.count(), 0));
 }
 
 /// States that a node's locks in the system group are intact. For a gateway they were so at log index `index`. For the

@@ -36,7 +36,8 @@ struct XidStateRequest {
 };
 struct XidStateAnswer {
     XidSource::State state = XidSource::State::kUnknown;
-    void fields(auto& archive) { archive(state); }
+    Timestamp at{};  ///< the snapshot that has this state
+    void fields(auto& archive) { archive(state, at); }
 };
 
 }  // namespace aerolith

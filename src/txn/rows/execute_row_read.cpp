@@ -120,6 +120,22 @@ Result<RowReadResponse> changes(MvccStore& store, const RowReadRequest& question
     return answer;
 }
 
+Result<RowReadResponse> journal_rows(MvccStore& store, const RowReadRequest& question) {
+    RowReadResponse answer;
+    const KeySpan& span = question.span;
+    const auto rows = store.engine().iterate(Family::kRows, span.start, span.end, Caching::kNoFill);
+    std::size_t bytes = 0;
+    for (rows->seek(span.start); rows->valid() && bytes < kPageBytes; rows->next()) {
+        const Timestamp commit = TRY(read_version_head(rows->value())).timestamp;
+        answer.lines.push_back({std::string(rows->key()),
+                                std::string(rows->value().substr(VersionHead::kBytes)), commit});
+        bytes += rows->key().size() + rows->value().size();
+    }
+    TRY(rows->status());
+    answer.more = rows->valid();
+    return answer;
+}
+
 }  // namespace
 
 Result<std::optional<PrefetchedVersions::Version>> read_newest_version(MvccStore& store,
@@ -172,6 +188,8 @@ Result<RowReadResponse> execute_row_read(MvccStore& store, const RowReadRequest&
             return answer;
         case RowReadKind::kChanges:
             return changes(store, question);
+        case RowReadKind::kJournal:
+            return journal_rows(store, question);
     }
     return FieldReader::corrupt();
 }

@@ -32,6 +32,8 @@ enum class RowReadKind : std::uint8_t {
     kNewestRows = 12,
     kFollow =
         13,  ///< the fate of the row that had the key in the snapshot; see MvccStore::follow()
+    /// The leading rows of a span within one journal. It is complete for the commits up to RowReadRequest::at.
+    kJournal = 14,
 };
 
 inline constexpr std::uint8_t kRowsVersion = 5;
@@ -78,7 +80,7 @@ struct RowReadRequest {
 struct RowReadEntry {
     std::string key;
     std::string row;
-    Timestamp commit;  ///< the commit timestamp; set for kChanges and kNewestRows
+    Timestamp commit;  ///< the commit timestamp; set for kChanges, kNewestRows and kJournal
     void fields(auto& archive) { archive(key, row, commit); }
 };
 

@@ -141,7 +141,13 @@ void LeaderSessions::end_transaction(LeaderSession& session) {
     locks_.release_after(session.owner, 0);
     session.owner.set_transaction_id(0);
     end_serializable(session);
-    session.staged.reset();
+    discard_parts(session);
+}
+
+// An entry that commits the parts precedes this one in the log. If this one fails, the next leader erases them.
+void LeaderSessions::discard_parts(LeaderSession& session) {
+    if (const GroupCommit entry = session.staged.erase(session.staging); !entry.records.empty())
+        replica_.propose(encode_entry(entry), {}, [](const Status&) {});
 }
 
 void LeaderSessions::end_serializable(LeaderSession& session) {

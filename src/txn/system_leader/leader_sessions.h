@@ -10,10 +10,10 @@
 #include "runtime/fiber_mutex.h"
 #include "txn/commit/commit_pipeline.h"
 #include "txn/commit/xid_registry.h"
+#include "txn/group_leader/staged_writes.h"
 #include "txn/locks/lock_table.h"
 #include "txn/protocol/acquisition_numbers.h"
 #include "txn/protocol/messages.h"
-#include "txn/system_leader/part_stager.h"
 #include "txn/system_leader/table_leases.h"
 
 namespace aerolith {
@@ -56,7 +56,8 @@ struct LeaderSession {
         bool is_certified = false;  ///< whatever the outcome was
     };
     std::unique_ptr<Ssi> ssi;  ///< null unless SSI tracks the serializable transaction
-    std::unique_ptr<PartStager::Staged> staged;  ///< writes of a large transaction received so far
+    StagedWrites staged;       ///< the parts of the commit `staging`
+    GlobalTransactionId staging;
     /// The number of the last request that set `serializable` or `staged`.
     std::uint64_t transaction_number = 0;
     /// The number of the last commit, used to deduplicate retried commit requests.
@@ -73,8 +74,12 @@ using LeaderSessionPtr = std::shared_ptr<LeaderSession>;
 class LeaderSessions {
   public:
     LeaderSessions(LockTable& locks, TableLeases& table_leases, CommitPipeline& commits,
-                   XidRegistry& xids)
-        : locks_(locks), table_leases_(table_leases), commits_(commits), xids_(xids) {}
+                   XidRegistry& xids, Replica& replica)
+        : locks_(locks),
+          table_leases_(table_leases),
+          commits_(commits),
+          xids_(xids),
+          replica_(replica) {}
     ~LeaderSessions();
 
     /// Returns the session, creating it if necessary. Does not lock its `busy` mutex.
@@ -93,6 +98,8 @@ class LeaderSessions {
     /// Applies a lock release that the session's node sent asynchronously. Duplicate and outdated releases are ignored.
     void release(RaftNode node, LeaderSession& session, const Release& release);
     void end_transaction(LeaderSession& session);
+    /// Logs the erasure of the parts that the session has staged.
+    void discard_parts(LeaderSession& session);
     /// Releases the session's serializable snapshot, if it has one.
     void end_serializable(LeaderSession& session);
     /// Removes the session and releases all its locks.
@@ -115,6 +122,7 @@ class LeaderSessions {
     TableLeases& table_leases_;
     CommitPipeline& commits_;
     XidRegistry& xids_;
+    Replica& replica_;
     std::mutex mutex_;
     std::map<std::pair<RaftNode, std::uint64_t>, LeaderSessionPtr> sessions_;
 };

@@ -37,10 +37,19 @@ Result<std::shared_ptr<LeaderTerm>> LeaderTerm::begin(RaftTerm term,
                                                             : CatalogLease::kGracePeriod);
     }
     begun->watch_group_waits();
+    // The gateways stage their writes again.
+    StagedWrites inherited;
+    TRY(inherited.load(parts.store, kSystemGroup));
+    while (!inherited.all().empty())
+        begun->replica_.propose(encode_entry(inherited.erase(inherited.all().begin()->first)), {},
+                                [](const Status&) {});
     TRY(begun->prepared_.recover(parts.store,
                                  uses_groups ? UserRowLocks::kEscalate : UserRowLocks::kKeep));
     if (begun->tracks_xids()) {
-        TRY(begun->xids_.recover(parts.store));
+        // A transaction that committed this long ago can still be registered as running.
+        const Timestamp complete_from = timestamp_after(recovered, -kCommitLifetime);
+        begun->xids_read_through_ = timestamp_after(complete_from, -kCommitLifetime);
+        TRY(begun->xids_.recover(parts.store, uses_groups ? complete_from : Timestamp()));
         begun->commits_.report_commits_to(begun->xids_);
     }
     return begun;
@@ -58,8 +67,7 @@ LeaderTerm::LeaderTerm(RaftTerm term, const LeaderComponents& parts, Timestamp r
       prepared_(locks_),
       sequences_(parts.store, replica_),
       commits_(replica_, parts.clock, recovered, locks_, prepared_),
-      stager_(term, replica_, parts.part_bytes),
-      sessions_(locks_, table_leases_, commits_, xids_) {
+      sessions_(locks_, table_leases_, commits_, xids_, replica_) {
     // Replicas could not verify the leader's decisions.
     if (!parts.byzantine) commits_.enable_ssi();
 }
@@ -259,7 +267,9 @@ void LeaderTerm::maintain() {
 void LeaderTerm::maintain_shards() {
     const std::int64_t now = parts_.clock.monotonic_nanos();
     if (now < maintain_shards_at_) return;
-    drop_dead_parts();
+    // The records must be read before they are collected.
+    if (CancelToken never; xids_.is_used())
+        (void)read_committed_xids(xids_.newest_snapshot(), Deadline{0}, never);
     if (CancelToken never; create_commit_groups(never).ok()) {
         merge_dropped_shards();
         if (uses_commit_groups()) maintain_commit_groups(now);

@@ -16,7 +16,6 @@
 #include "txn/rows/committed_rows.h"
 #include "txn/sequences/sequence_table.h"
 #include "txn/system_leader/leader_sessions.h"
-#include "txn/system_leader/part_stager.h"
 #include "txn/system_leader/registration_gate.h"
 #include "txn/system_leader/term_replica.h"
 
@@ -33,7 +32,7 @@ struct LeaderComponents {
     MvccStore& store;
     Clock& clock;
     const ShardMap& map;
-    std::size_t part_bytes;     ///< see ClusterTransactionsOptions
+    std::size_t min_ingested_bytes;  ///< staged writes of this size become table files
     std::uint64_t shard_bytes;  ///< size at which a shard is split; 0 means never
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;        ///< locates rows stored on other nodes
@@ -78,8 +77,8 @@ class LeaderTerm {
     static void propose_drop_locks(const std::shared_ptr<LeaderTerm>& self, RaftNode node);
     /// Runs periodic work: releases the locks of dropped nodes, and recalls expired leases.
     void maintain();
-    /// Runs periodic work: removes the logged writes (transaction parts) of transactions that will never commit, splits
-    /// and merges shards, and adjusts which nodes store which rows. Can block for seconds on an unreachable node.
+    /// Runs periodic work: splits and merges shards, adjusts which nodes store which rows, and reads the outcomes of
+    /// transaction IDs. Can block for seconds on an unreachable node.
     void maintain_shards();
     /// Ends the term because another node may be the leader. Waiting requests fail.
     void end();
@@ -143,6 +142,8 @@ class LeaderTerm {
     bool tracks_xids() const { return !parts_.byzantine; }
     /// Ensures that a transaction that has not registered with this term can never commit, even under a later leader.
     Status fence_unregistered(CancelToken& cancel);
+    /// Reports the transactions that the commit groups have committed up to `at` to xids_.
+    Status read_committed_xids(Timestamp at, Deadline deadline, CancelToken& cancel);
     /// Returns the reply that `read` encodes, once xids_ is complete and final for the commits up to `at`.
     std::string read_xids(Timestamp at, CancelToken& cancel,
                           const std::function<std::string()>& read);
@@ -159,14 +160,11 @@ class LeaderTerm {
     /// Returns a timestamp at or above every acknowledged commit. Without a lease, it waits for a quorum to confirm
     /// this node's leadership (Raft's ReadIndex). Returns nullopt if the leadership could not be confirmed.
     std::optional<Timestamp> latest(CancelToken& cancel);
-    /// Makes the replicas start writing table files for a large transaction, from those of its parts (batches of
-    /// writes) that are in key order, beginning with part number `first_new`. If `is_last`, waits until this node's
-    /// files are complete. Stops early if `go_on` returns false.
-    void prepare_replicas(const PartStager::Staged& staged, std::size_t first_new, bool is_last,
-                          const std::function<bool()>& go_on);
+    /// Returns the log entry that commits the request with its staged parts. Fails with 40001 if one is missing.
+    Result<std::string> entry_with_parts(RaftNode from, const LeaderSession& session,
+                                         const CommitMessage& request, CancelToken& cancel);
     /// Drops the expired sessions that are not executing a request. Returns whether none remains.
     bool drop_expired_sessions(RaftNode node);
-    void drop_dead_parts();
     /// Fails if the term has ended, or if the previous change of shards or row placement is still undecided.
     /// REQUIRES: changing_map_ is held.
     Status check_last_change() const;
@@ -228,13 +226,14 @@ class LeaderTerm {
     SequenceTable sequences_;
     XidRegistry xids_{sequences_, replica_};
     CommitPipeline commits_;
-    PartStager stager_;
     LeaderSessions sessions_;
     RegistrationGate gate_;
     std::atomic<bool> ended_{false};
     std::atomic<bool> lacks_groups_{false};  // until create_commit_groups() has succeeded
     std::atomic<bool> has_fenced_{false};
     FiberMutex registering_;
+    FiberMutex reading_xids_;
+    Timestamp xids_read_through_;  // under reading_xids_
     std::mutex mutex_;
     std::map<RaftNode, Registered> registered_;
     /// The nodes with an undecided DropLocks entry. Their requests are refused: a node can apply the entry before this
@@ -244,8 +243,6 @@ class LeaderTerm {
     std::map<RaftNode, RaftIndex> dropped_at_;  // the index of each node's last DropLocks
     // Used only by maintain_shards()
     std::int64_t maintain_shards_at_ = 0;
-    std::int64_t suspicious_until_ = 0;
-    std::int64_t look_for_parts_at_ = 0;
     std::int64_t rates_settle_at_ = 0, measure_sizes_at_ = 0;
     SliceLoads slice_loads_;
     IdleGroups idle_groups_;

@@ -1,4 +1,5 @@
 // The leader's handlers for snapshot, commit and sequence requests.
+#include "cluster/commands/commit_parts.h"
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
 #include "cluster/replica/raft_replica.h"
@@ -52,66 +53,75 @@ std::string LeaderTerm::take(RaftNode from, const CommitMessage& request, Cancel
         [&](LeaderSession& session) { return commit(from, session, request, cancel); });
 }
 
-/// The reply tells the gateway from which offset to continue, because a chunk may arrive twice and a new leader has
-/// none.
 std::string LeaderTerm::take(RaftNode from, const StageRequest& request, CancelToken& cancel) {
     return for_session(from, request.session, [&](LeaderSession& session) {
         session.transaction_number = request.number;
-        if (!session.staged || session.staged->number() != request.commit)
-            session.staged = std::make_unique<PartStager::Staged>(stager_, request.commit);
-        PartStager::Staged& staged = *session.staged;
-        if (request.piece.offset == staged.bytes()) {
-            const auto go_on = [&] { return !ended_.load() && !cancel.is_cancelled(); };
-            WriteChunk piece = request.piece;
-            // Replicas check every write when the commit is applied, so files cannot be written earlier.
-            if (parts_.byzantine) piece.order = WriteChunk::Order::kAny;
-            const std::size_t sorted_before = staged.sorted_parts();
-            Status added = stager_.add(staged, piece, request.sync, go_on);
-            if (added.ok() && staged.sorted_parts() > sorted_before)
-                prepare_replicas(staged, sorted_before,
-                                 piece.order == WriteChunk::Order::kLastSorted, go_on);
-            if (ended_.load()) return stale();
-            Status cancelled = cancel.check();
-            if (!cancelled.ok()) return failure(cancelled.error());
-            if (!added.ok()) return failure(added.error());
-        }
-        return done(StageAnswer{staged.bytes()});
+        const GlobalTransactionId id{from, request.commit};
+        if (session.staging != id) sessions_.discard_parts(session);
+        session.staging = id;
+        SpanSet keys;
+        keys.add({{}, std::string(8, '\xff')});
+        const auto part = StagedPart::describe({id, request.part, request.writes}, keys);
+        if (!part.ok() || !*part) return failure(FieldReader::corrupt());
+        session.staged.add(*part);
+        const Status logged =
+            replica_.propose_and_wait(encode_entry((*part)->store(request.writes)),
+                                      [&] { return !ended_ && !cancel.is_cancelled(); });
+        (*part)->is_logged = logged.ok();
+        if (ended_) return stale();
+        if (cancel.is_cancelled()) return failure(cancel.error());
+        return logged.ok() ? done() : failure(logged.error());
     });
 }
 
-void LeaderTerm::prepare_replicas(const PartStager::Staged& staged, std::size_t first_new,
-                                  bool is_last, const std::function<bool()>& go_on) {
-    const PrepareParts command = staged.announcement(first_new, is_last);
-    // If this fails, the commit writes the files.
-    if (!replica_.propose_and_wait(encode_entry(command), go_on).ok()) return;
-    while (is_last && replica_.is_preparing(command.first.stored().name) && go_on()) {
-        Event nothing;
-        (void)wait(nothing, Deadline::after(kLookAgain));
+Result<std::string> LeaderTerm::entry_with_parts(RaftNode from, const LeaderSession& session,
+                                                 const CommitMessage& request,
+                                                 CancelToken& cancel) {
+    if (request.staged == 0) return std::string(request.entry);
+    const GlobalTransactionId id{from, request.number};
+    std::vector<std::uint32_t> numbers;
+    while (numbers.size() < request.staged) {
+        numbers.push_back(static_cast<std::uint32_t>(numbers.size() + 1));
+        const auto part = session.staged.find(id, numbers.back());
+        // The locks stay: if this reply is lost, the gateway may repeat the commit under the next leader.
+        if (!part || !part->is_logged) return locks_lost_error();
     }
+    // In byzantine mode, the replicas check every write when they apply the commit.
+    const bool may_ingest = request.is_sorted && !parts_.byzantine;
+    const CommitParts command{
+        session.staged.to_commit(id, numbers, may_ingest ? parts_.min_ingested_bytes : UINT64_MAX),
+        request.entry};
+    if (command.staged.step == LoggedParts::Step::kIngest) {
+        // The replicas write the table files while other commits pass. If this fails, the commit writes them.
+        const auto go_on = [&] { return !ended_ && !cancel.is_cancelled(); };
+        const GroupCommit announcement{
+            .staged = {LoggedParts::Step::kAnnounce, command.staged.parts}};
+        const std::string first = command.staged.stored(kSystemGroup).front().name;
+        const bool is_announced = replica_.propose_and_wait(encode_entry(announcement), go_on).ok();
+        for (Event never; is_announced && replica_.is_preparing(first) && go_on();)
+            (void)wait(never, Deadline::after(kLookAgain));
+    }
+    if (ended_) return no_leader_error();
+    TRY(cancel.check());
+    return encode_entry(command);
 }
 
 std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const CommitMessage& request,
                                CancelToken& cancel) {
-    const Status sound = for_each_key(request.entry, [](std::string_view) {});
+    bool notifies = false;
+    const std::string notifications =
+        unstamped_journal_key(kSystemGroup, JournalKind::kNotifications);
+    const Status sound = for_each_key(
+        request.entry, [&](std::string_view key) { notifies |= key == notifications; });
     if (!sound.ok() || (request.prepares && !request.prepares->valid()) ||
         (request.conditions && (!parts_.byzantine || !request.conditions->valid())))
         return failure(FieldReader::corrupt());
     if (request.serializable && session.serializable != request.snapshot)
         return failure(locks_lost_error());  // this term has not tracked conflicts with its reads
-    PartStager::Staged alone(stager_, request.number);
-    const bool is_large = session.staged && session.staged->number() == request.number;
-    PartStager::Staged& staged = is_large ? *session.staged : alone;
-    // The locks stay: if this reply is lost, the gateway may repeat the commit under the next leader.
-    if (staged.bytes() != request.staged) return failure(locks_lost_error());
-    Result<std::string> entry = stager_.finish(staged, request.entry, request.sync, [&] {
-        return !ended_.load() && !cancel.is_cancelled();
-    });
+    Result<std::string> entry = entry_with_parts(from, session, request, cancel);
     if (!entry.ok()) {
-        if (ended_.load()) return stale();
-        if (cancel.is_cancelled()) {
-            session.staged.reset();  // a repeated request must not finish it a second time
-            return failure(cancel.error());
-        }
+        // A repeated request must not commit after this one has failed.
+        if (cancel.is_cancelled()) sessions_.discard_parts(session);
         return failure(entry.error());
     }
     session.commit_number = request.number;
@@ -122,14 +132,11 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
                                       : encode_entry(OriginatedCommand{origin, *entry});
     RaftIndex index = 0;
     if (request.conditions) commit.proposed_at = &index;
-    commit.effects = request.entry;
-    commit.written = staged.keys();
     if (!request.written.empty()) commit.written = std::make_shared<WrittenKeys>(request.written);
     commit.sync = request.sync;
     // Followers must learn of the commit at once if a session on another node waits for it, or if it carries
     // notifications. In byzantine mode every read on another node may wait for it.
-    commit.quiet = from == parts_.source.self() && !request.conditions &&
-                   load_little<CommandKind>(request.entry.data()) != CommandKind::kNotify;
+    commit.quiet = from == parts_.source.self() && !request.conditions && !notifies;
     commit.snapshot = request.snapshot;
     ReadSpans spans;
     for (const ReadSpan& span : request.reads) spans.add(span.start, span.end);
@@ -152,7 +159,7 @@ std::string LeaderTerm::commit(RaftNode from, LeaderSession& session, const Comm
         return stale();
     }
     if (committed.ok()) {
-        staged.committed();
+        (void)session.staged.take({from, request.number});
         session.xid = 0;
         sessions_.end_transaction(session);
         session.commit_answer =

@@ -168,7 +168,8 @@ Status LeaderTerm::advance_repairs() {
         for (const GroupRepair& repair : repairs) {
             if (repair.survivor != 0) continue;
             GroupSpec& spec = placement.directory.groups.at(repair.group - kFirstCommitGroup);
-            spec.state = GroupSpec::State::kLost;
+            if (std::exchange(spec.state, GroupSpec::State::kLost) != GroupSpec::State::kLost)
+                spec.lost_at = parts_.rows->groups->host().system.visible();
             spec.is_down = spec.is_vacant = true;
         }
         return Status();

@@ -17,12 +17,6 @@ namespace aerolith {
 
 namespace {
 
-/// How long an abandoned part may still be in transit to its group.
-constexpr std::int64_t kStrayNanos = 60'000'000'000;
-/// The search for orphaned parts may take 1/kRarely of the time. It is slow because it also reads the parts of running
-/// large transactions.
-constexpr std::int64_t kRarely = 20;
-
 /// Returns the ids of the dropped indexes that a snapshot may still read.
 std::set<std::uint32_t> dropped_indexes(MvccStore& store) {
     std::set<std::uint32_t> dropped;
@@ -84,16 +78,6 @@ Status keep_same_family(std::vector<std::string>& keys, const std::string& middl
 }
 
 }  // namespace
-
-void LeaderTerm::drop_dead_parts() {
-    const std::int64_t now = parts_.clock.monotonic_nanos();
-    if (stager_.suspects_dead_parts()) suspicious_until_ = now + kStrayNanos;
-    if (now >= suspicious_until_ || now < look_for_parts_at_) return;
-    Result<std::vector<PartRef>> dead = stager_.dead_parts(parts_.store);
-    look_for_parts_at_ = now + kRarely * (parts_.clock.monotonic_nanos() - now);
-    if (!dead.ok() || dead->empty()) return;
-    replica_.propose(encode_entry(DropParts{std::move(*dead)}), {}, [](const Status&) {});
-}
 
 /// A change whose wait was abandoned may still be applied, and the next change would then undo it.
 Status LeaderTerm::check_last_change() const {

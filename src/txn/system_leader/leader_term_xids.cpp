@@ -1,6 +1,7 @@
 // The leader's handlers for requests about transaction IDs.
 #include "cluster/commands/originated.h"
 #include "cluster/commands/write_transaction.h"
+#include "txn/node/commit_groups.h"
 #include "txn/system_leader/leader_term.h"
 #include "txn/system_leader/leader_term_reply.h"
 
@@ -36,6 +37,26 @@ Status LeaderTerm::fence_unregistered(CancelToken& cancel) {
     return {};
 }
 
+Status LeaderTerm::read_committed_xids(Timestamp at, Deadline deadline, CancelToken& cancel) {
+    // A gateway that registers later could resume an ID whose record was read.
+    if (!uses_commit_groups() || !gate_.is_open()) return {};
+    TRY(reading_xids_.lock(cancel));
+    const std::lock_guard lock(reading_xids_, std::adopt_lock);
+    Journals& journals = parts_.rows->groups->journals();
+    while (xids_read_through_ < at) {
+        Journals::Positions positions = TRY(journals.positions(xids_read_through_));
+        positions.erase(kSystemGroup);
+        const JournalPage page =
+            TRY(journals.read(JournalKind::kXids, positions, at, deadline, cancel));
+        std::vector<std::pair<Timestamp, Xid>> commits;
+        for (const JournalRecord& record : page.records)
+            commits.emplace_back(record.commit, TRY(ByteReader(record.value).get<Xid>()));
+        xids_.note_group_commits(commits);
+        xids_read_through_ = page.through;
+    }
+    return {};
+}
+
 std::string LeaderTerm::read_xids(Timestamp at, CancelToken& cancel,
                                   const std::function<std::string()>& read) {
     if (!tracks_xids()) return failure(FieldReader::corrupt());
@@ -46,6 +67,10 @@ std::string LeaderTerm::read_xids(Timestamp at, CancelToken& cancel,
         Event nothing;
         (void)wait(nothing, Deadline::after(std::chrono::milliseconds(1)), &cancel);
     }
+    // Snapshots in the future have the same IDs as the newest one.
+    const Timestamp until = std::min(at, xids_.newest_snapshot());
+    if (!read_committed_xids(until, Deadline::after(4 * kGroupWaitSlice), cancel).ok())
+        return stale();
     const std::string reply = read();
     // Checked last, because a commit that has failed with the leadership may still take effect.
     return latest(cancel) ? reply : stale();
@@ -62,7 +87,7 @@ std::string LeaderTerm::take(RaftNode, const XidStateRequest& request, CancelTok
     const Timestamp at = xids_.newest_snapshot();
     return read_xids(at, cancel, [&] {
         const auto state = xids_.state_at(request.id, at);
-        return state.ok() ? done(XidStateAnswer{*state}) : failure(state.error());
+        return state.ok() ? done(XidStateAnswer{*state, at}) : failure(state.error());
     });
 }
 

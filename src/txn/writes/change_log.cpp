@@ -2,7 +2,7 @@
 #include "txn/writes/change_log.h"
 
 #include "storage/encoding/fields.h"
-#include "storage/mvcc/change_keys.h"
+#include "storage/mvcc/journal_keys.h"
 #include "storage/mvcc/ledger_keys.h"
 #include "storage/mvcc/mvcc_store.h"
 #include "txn/cleanup/slot_holds.h"
@@ -11,6 +11,19 @@
 #include "txn/writes/write_set.h"
 
 namespace aerolith {
+
+Result<ChangeHead> ChangeHead::decode(std::string_view row) {
+    ChangeHead head;
+    FieldReader reader(row);
+    reader(head);
+    if (reader.finish().ok()) return head;
+    return Error(SqlState::kDataCorrupted, "transaction in the change stream is corrupt");
+}
+
+std::int64_t ChangeHead::bytes() const {
+    constexpr std::size_t kKeyAndFields = 48;
+    return static_cast<std::int64_t>(kKeyAndFields + tail.size() + chunks * ChangeLog::kChunkBytes);
+}
 
 Status ChangeLog::append(std::string_view bytes) {
     constexpr std::size_t kInitialBytes = 1000;
@@ -25,7 +38,7 @@ Status ChangeLog::append(std::string_view bytes) {
         if (bytes.empty()) return {};
         const Oid database = transaction_.session().locks().database;
         TRY(transaction_.put(target_ == Target::kLedger ? ledger_chunk_key(database, id(), chunks_)
-                                                        : change_chunk_key(id(), chunks_),
+                                                        : change_chunk_key(kSystemGroup, id(), chunks_),
                              *tail_, PutKind::kInsertNew));
         ++chunks_;
         tail_.reset();  // a savepoint may still need its bytes

@@ -29,6 +29,10 @@ struct ChangeHead {
     std::string_view tail;  ///< the bytes after the last chunk
 
     void fields(auto& archive) { archive(database, xid, flags, origin, chunks, id, tail); }
+    /// Fails with XX001 if the row is corrupt.
+    static Result<ChangeHead> decode(std::string_view row);
+    /// Returns the approximate size of the transaction's changes as stored, before compression.
+    std::int64_t bytes() const;
 };
 
 /// The logical changes of one transaction, as a byte sequence in execution order. Full chunks become ordinary writes of

@@ -27,7 +27,6 @@ std::string ReplicaNode::start() {
     options.raft.heartbeat = 50;
     options.founder = founder_;
     options.kept_bytes = kept_bytes;
-    options.large_bytes = large_bytes;
     groups_options.before_install = before_install;
     options.on_fatal = [this](const Error& error) {
         on_fatal(fmt::format("node {} stops: {}", id_, error.message()));

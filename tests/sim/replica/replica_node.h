@@ -42,7 +42,6 @@ class ReplicaNode {
     std::string content();
 
     std::size_t kept_bytes = 1u << 20;
-    std::uint64_t large_bytes = kLargeTransaction;
     Replication replication;
     SigningGuards signing_guards;
     /// For a Byzantine member, returns the frame to send instead of `frame`.

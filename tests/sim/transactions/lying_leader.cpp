@@ -157,10 +157,9 @@ std::optional<std::string> LyingLeader::invent_reply(RaftNode from, LeaderReques
         return last_values_;
     if (kind == LeaderRequest::kStage) {
         const auto stage = parse_request<StageRequest>(request);
-        if (stage.piece.offset == 0 && tells(LeaderLie::kDropStaged))
+        if (stage.part == 1 && tells(LeaderLie::kDropStaged))
             discarded_.insert({from, stage.commit});
-        if (discarded_.contains({from, stage.commit}))
-            return done_with(visible, StageAnswer{stage.piece.offset + stage.piece.bytes.size()});
+        if (discarded_.contains({from, stage.commit})) return encode_reply(Verdict::kDone, visible);
     }
     if (!tells(LeaderLie::kAnyReply, 40)) return std::nullopt;
     falsified_.insert(kind);
@@ -285,7 +284,7 @@ void LyingLeader::propose(std::string entry, ProposeOptions options, Replica::On
         return replica_->propose(std::move(entry), options, std::move(done));
     const Timestamp timestamp = commit_of(entry).value();
     // The parts of a commit that has failed are dropped, and an entry that names them stops all nodes.
-    const bool has_parts = !referenced_parts(entry).value().empty();
+    const bool has_parts = LoggedParts::step_of(entry) != LoggedParts::Step::kNone;
     if (!has_parts && tells(LeaderLie::kLateCommit)) {
         propose_later(std::move(entry), options);
         return done(locks_lost_error());

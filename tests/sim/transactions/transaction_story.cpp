@@ -35,7 +35,6 @@ std::unique_ptr<ReplicaNode> TransactionStory::make_node(RaftNode id) {
         });
     node->kept_bytes = kept_bytes_;
     node->part_bytes = part_bytes_;
-    node->large_bytes = 2 * part_bytes_;
     return node;
 }
 

@@ -1,4 +1,4 @@
-#include "cluster/state/snapshot_transfer.h"
+#include "cluster/snapshots/system_copy.h"
 
 #include <doctest/doctest.h>
 
@@ -27,17 +27,18 @@ bool takes_over(MvccStore& store, MvccStore& other, RaftIndex least) {
     SnapshotExports exports(system_clock());
     FetchState fetch = [&](RaftNode, const std::string& request, auto done) {
         exports.serve(
-            request,
+            std::string_view(request).substr(1 + sizeof kSystemGroup),
             [&](const MinAppliedIndexes&) { return std::make_unique<SnapshotExport>(other); },
-            std::move(done));
+            [&](Result<std::string> chunk) {
+                done(std::string(sizeof(Timestamp), '\0') + *chunk);
+            });
     };
-    std::optional<bool> taken;
-    std::make_shared<SnapshotImport>(
-        store, fetch, 2, MinAppliedIndexes{{kSystemGroup, least}},
-        [](const MinAppliedIndexes&) { return Status(); },
-        [&](const Status& outcome) { taken = outcome.ok(); })
-        ->start();
-    return taken.value();
+    bool has_resumed = false;
+    SystemCopy copy(store, {[] {}, [least] { return least; }, [&] { has_resumed = true; }});
+    SnapshotInstaller installer(kSystemGroup, copy, fetch);
+    REQUIRE(installer.start({2}, 0).ok());
+    while (installer.is_running()) (void)installer.step();
+    return has_resumed;
 }
 
 TEST_CASE("a node remembers how far it was while it takes over a state") {

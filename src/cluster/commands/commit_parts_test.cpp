@@ -27,122 +27,102 @@ std::string writes_of(std::string_view key, std::string_view row) {
     return builder.take().substr(head);
 }
 
-std::string commit_entry(std::vector<PartRef> parts, Timestamp commit) {
+std::string stage_entry(const std::string& name, std::string_view writes) {
+    return encode_entry(
+        GroupCommit{{{LoggedParts::kWritesRecord + name, ByteWriter().put(writes).take()}}});
+}
+
+LoggedParts::Part part(std::string name, std::string_view writes) {
+    return {std::move(name), LoggedWrites::hash(writes)};
+}
+
+std::string commit_entry(std::vector<LoggedParts::Part> parts, Timestamp commit) {
     WriteTransactionBuilder builder({});
     builder.add(WriteEffect::kInsertNew, "inline", "row");
     std::string inner = builder.take();
     WriteTransactionBuilder::set_timestamp(inner, commit);
-    const std::string named = encode_entry(CommitParts{std::move(parts), inner});
+    const std::string named =
+        encode_entry(CommitParts{{LoggedParts::Step::kWrite, std::move(parts)}, inner});
     return encode_entry(OriginatedCommand{{2, 3}, named});
 }
 
-bool has_part(MvccStore& store, std::uint64_t index) {
+bool has_part(MvccStore& store, const std::string& name) {
     std::string value;
-    return store.get_state(state_names::part(index), value).value();
+    return store
+        .get_state(state_names::group_record(kSystemGroup, LoggedParts::kWritesRecord + name),
+                   value)
+        .value();
 }
 
 TEST_CASE("parts take effect together with the entry that names them, at its timestamp") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string left = writes_of("left", "1"), right = writes_of("right", "2");
-    REQUIRE(apply_at(store, 7, encode_entry(StagePart{1, 1, left})).ok());
-    REQUIRE(apply_at(store, 4, encode_entry(StagePart{1, 2, right})).ok());
+    REQUIRE(apply_at(store, 7, stage_entry("a", left)).ok());
+    REQUIRE(apply_at(store, 8, stage_entry("b", right)).ok());
     RowBuffer row;
     CHECK_FALSE(store.get("left", {100}, row).value());
-    const std::vector<PartRef> names{{7, 0, digest_of(left)}, {4, 0, digest_of(right)}};
-    const std::string entry = commit_entry(names, {50});
-    CHECK(referenced_parts(entry).value() == names);
+    const std::string entry = commit_entry({part("a", left), part("b", right)}, {50});
+    CHECK(LoggedParts::step_of(entry) == LoggedParts::Step::kWrite);
     REQUIRE(apply_at(store, 9, entry).ok());
     for (std::string_view key : {"left", "right", "inline"}) {
         CHECK(store.get(key, {50}, row).value());
         CHECK_FALSE(store.get(key, {49}, row).value());
     }
-    CHECK_FALSE(has_part(store, 7));
-    CHECK_FALSE(has_part(store, 4));
+    CHECK_FALSE(has_part(store, "a"));
+    CHECK_FALSE(has_part(store, "b"));
 }
 
-TEST_CASE("a write that is larger than a part goes on in the next one") {
+TEST_CASE("a part that is missing, incomplete or not what was committed is never taken") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    const std::string writes =
-        writes_of("first", "1") + writes_of("large", std::string(1000, 'x')) + writes_of("z", "2");
-    std::vector<PartRef> names;
-    for (std::size_t at = 0; at < writes.size(); at += 300) {
-        const std::string slice = writes.substr(at, 300);
-        names.push_back({7 + at, 0, digest_of(slice)});
-        REQUIRE(apply_at(store, 7 + at, encode_entry(StagePart{1, at, slice})).ok());
-    }
-    REQUIRE(apply_at(store, 9, commit_entry(names, {50})).ok());
-    RowBuffer row;
-    for (std::string_view key : {"first", "z"}) CHECK(store.get(key, {50}, row).value());
-    REQUIRE(store.get("large", {50}, row).value());
-    CHECK(row.view() == std::string(1000, 'x'));
-
-    const std::string half = writes.substr(0, 300);
-    REQUIRE(apply_at(store, 8000, encode_entry(StagePart{1, 1, half})).ok());
-    CHECK_FALSE(apply_at(store, 10, commit_entry({{8000, 0, digest_of(half)}}, {60})).ok());
-}
-
-TEST_CASE("a part that is missing, or not what was committed, is never taken") {
-    MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    const std::string writes = writes_of("key", "row");
-    REQUIRE(apply_at(store, 7, encode_entry(StagePart{1, 1, writes})).ok());
-    CHECK_FALSE(apply_at(store, 1, commit_entry({{8, 0, digest_of(writes)}}, {50})).ok());
-    CHECK_FALSE(apply_at(store, 1, commit_entry({{7, 0, digest_of("other")}}, {50})).ok());
+    const std::string writes = writes_of("key", "row"), half = writes.substr(0, 9);
+    REQUIRE(apply_at(store, 7, stage_entry("a", writes)).ok());
+    REQUIRE(apply_at(store, 8, stage_entry("half", half)).ok());
+    CHECK_FALSE(apply_at(store, 9, commit_entry({part("b", writes)}, {50})).ok());
+    CHECK_FALSE(apply_at(store, 9, commit_entry({part("a", "other")}, {50})).ok());
+    CHECK_FALSE(apply_at(store, 9, commit_entry({part("half", half)}, {50})).ok());
     RowBuffer row;
     CHECK_FALSE(store.get("key", {100}, row).value());
-    CHECK(has_part(store, 7));
+    CHECK(has_part(store, "a"));
 }
 
 TEST_CASE("a large transaction that a crash has cut short is applied again to the same end") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string old = writes_of("key", "old");
-    REQUIRE(apply_at(store, 2, encode_entry(StagePart{1, 1, old})).ok());
-    REQUIRE(apply_at(store, 1, commit_entry({{2, 0, digest_of(old)}}, {40})).ok());
+    REQUIRE(apply_at(store, 1, stage_entry("old", old)).ok());
+    REQUIRE(apply_at(store, 2, commit_entry({part("old", old)}, {40})).ok());
     WriteTransactionBuilder builder({});
     const std::size_t head = builder.size();
-    builder.add(WriteEffect::kReplace, "key", std::string(kLargeTransaction, 'x'));
-    const std::string large = builder.take().substr(head);
-    const std::vector<PartRef> names{
-        {3, static_cast<std::uint32_t>(large.size()), digest_of(large)},
-        {4, 0, digest_of("missing")}};
-    REQUIRE(apply_at(store, 3, encode_entry(StagePart{1, 2, large})).ok());
+    builder.add(WriteEffect::kReplace, "key", "new");
+    const std::string update = builder.take().substr(head);
+    REQUIRE(apply_at(store, 3, stage_entry("a", update)).ok());
     // The second part is not there: the batch ends after the first has been written.
-    CHECK_FALSE(apply_at(store, 2, commit_entry(names, {50})).ok());
+    CHECK_FALSE(apply_at(store, 4, commit_entry({part("a", update), part("b", "")}, {50})).ok());
     RowBuffer row;
     CHECK(store.latest("key", row).value().commit == Timestamp{50});
-    REQUIRE(apply_at(store, 2, commit_entry({names[0]}, {50})).ok());
+    REQUIRE(apply_at(store, 4, commit_entry({part("a", update)}, {50})).ok());
     CHECK(store.get("key", {49}, row).value());
     CHECK(row.view() == "old");
     CHECK(store.get("key", {50}, row).value());
-    CHECK(row.view().size() == kLargeTransaction);
+    CHECK(row.view() == "new");
     auto history = store.engine().iterate(Family::kHistory, {}, {});
     std::size_t versions = 0;
     for (history->seek({}); history->valid(); history->next()) ++versions;
     CHECK(versions == 1);
 }
 
-TEST_CASE("parts that nobody commits are dropped") {
+TEST_CASE("a truncated commit of parts is rejected") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
-    REQUIRE(apply_at(store, 7, encode_entry(StagePart{1, 1, writes_of("key", "row")})).ok());
-    const std::string entry = encode_entry(DropParts{{{7}}});
-    CHECK(referenced_parts(entry).value().size() == 1);
-    REQUIRE(apply_at(store, 1, entry).ok());
-    CHECK_FALSE(has_part(store, 7));
-}
-
-TEST_CASE("entries that name no parts, and damaged ones that do") {
-    CHECK(referenced_parts(encode_entry(TimestampAdvance{{5}})).value().empty());
-    const std::string entry = commit_entry({{7}}, {50});
-    for (std::size_t size = 20; size < 20 + 4 + 44; ++size)
-        CHECK_FALSE(referenced_parts(std::string_view(entry).substr(0, size)).ok());
-    CHECK_FALSE(referenced_parts("").ok());
+    const std::string entry = commit_entry({}, {50});
+    for (std::size_t size = 0; size < entry.size(); ++size)
+        CHECK_FALSE(apply_at(store, 1, std::string_view(entry).substr(0, size)).ok());
 }
 
 TEST_CASE("a commit finds the parts that are applied together with it") {
     MvccStore store(std::make_unique<MemoryStore>(std::make_shared<MemoryStoreImage>()));
     const std::string writes = writes_of("key", "row");
-    const std::string part = encode_entry(StagePart{1, 1, writes}),
-                      commit = commit_entry({{1, 0, digest_of(writes)}}, {50});
-    const LogRecord entries[] = {{LogRecordKind::kEntry, 1, 1, 1, part},
+    const std::string stage = stage_entry("a", writes),
+                      commit = commit_entry({part("a", writes)}, {50});
+    const LogRecord entries[] = {{LogRecordKind::kEntry, 1, 1, 1, stage},
                                  {LogRecordKind::kEntry, 1, 2, 1, commit}};
     REQUIRE(StateMachine(1, store).apply(entries).ok());
     RowBuffer row;
