@@ -19,6 +19,7 @@ sys.path.insert(0, str(Path(__file__).resolve().parent.parent / "tests" / "repli
 import link_delay
 import servers
 from cluster_workloads import SCHEMA, SPLIT_TABLES, WORKLOADS
+from libpq_pipeline import run_pipeline
 from scale_out import cpu_micros
 
 ROUND_TRIP_SECONDS = 0.02
@@ -63,7 +64,10 @@ class Client:
         """Runs the workload once, and returns its duration in seconds."""
         statements, began = self.workload.statements(next(self.numbers)), time.monotonic()
         for statement in statements:
-            self.cursor.execute(statement)
+            if isinstance(statement, str):
+                self.cursor.execute(statement)
+            else:
+                assert len(outcomes := run_pipeline(self.cursor.connection, statement)) == len(statement), outcomes[-1]
         return time.monotonic() - began
 
     def repeat(self):

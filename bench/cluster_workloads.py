@@ -1,7 +1,8 @@
 """The application workloads of cluster.py.
 
 `needed` is a count of round trips on paper: the independent reads, locks and checks of one step travel together, writes
-are buffered, a sequence takes one trip, and a commit two. `statements` takes the number of the run and returns SQL.
+are buffered, a sequence takes one trip, and a commit two. `statements` takes the number of the run and returns SQL;
+a list in its result is a pipeline.
 """
 import collections
 import random
@@ -183,6 +184,17 @@ add("checkout", 13, "BEGIN", "SELECT * FROM accounts WHERE id = {a}", "SELECT * 
     "INSERT INTO items (order_id, product_id, qty) VALUES (currval('orders_id_seq'), {q}, 1)",
     "UPDATE products SET stock = stock - 1 WHERE id = {p}", "UPDATE products SET stock = stock - 1 WHERE id = {q}",
     "RELEASE step", "UPDATE accounts SET balance = balance - 5 WHERE id = {a}", "COMMIT")
+
+
+def add_pipeline(name, needed, statement, parameters):
+    """Adds 50 executions of a statement in one pipeline. `parameters` takes the run and the key of an account."""
+    WORKLOADS[name] = Workload(needed, lambda run: [
+        [(statement, parameters(run, key)) for key in some(50, ACCOUNTS).split(", ")]])
+
+
+add_pipeline("pipeline of reads", 2, "SELECT total FROM orders WHERE account_id = $1", lambda run, key: [key])
+add_pipeline("pipeline of updates", 3, "UPDATE accounts SET logins = logins + 1 WHERE id = $1", lambda run, key: [key])
+add_pipeline("pipeline of inserts", 4, "INSERT INTO orders (account_id, total) VALUES ($1, $2)", lambda run, key: [key, run])
 
 
 def some_district():

@@ -52,6 +52,12 @@ const RelationDescriptor* topmost_included(const PublicationDescriptor& publicat
     return found;
 }
 
+bool is_published(const RelationDescriptor& table, const Catalog& catalog) {
+    for (const auto& [oid, publication] : catalog.objects<PublicationDescriptor>())
+        if (topmost_included(*publication, table, catalog)) return true;
+    return false;
+}
+
 char published_identity(const RelationDescriptor& table) {
     const IndexDescriptor* index = identity_index_of(table);
     const ConstraintDescriptor* key = index ? table.constraint_of(*index) : nullptr;

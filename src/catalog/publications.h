@@ -16,6 +16,9 @@ std::shared_ptr<const PublicationTableDescriptor> find_publication_table(Oid pub
 const RelationDescriptor* topmost_included(const PublicationDescriptor& publication,
                                            const RelationDescriptor& table, const Catalog& catalog);
 
+/// Returns whether any publication includes the table.
+bool is_published(const RelationDescriptor& table, const Catalog& catalog);
+
 /// Returns the replica identity with which changes are published, encoded like RelationDescriptor::replica_identity. A
 /// temporal key counts as FULL, because it can have duplicates between two changes of one statement.
 char published_identity(const RelationDescriptor& table);

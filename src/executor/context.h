@@ -146,6 +146,8 @@ struct StatementState {
     /// The variables of the routine that runs the statement. If set, they replace `parameters`.
     const std::vector<Value>* variables = nullptr;
     RowSource* copy_source = nullptr;
+    /// Set for the inserts of a pipeline, of which the first takes the locks of all.
+    struct LaterRuns* pipeline = nullptr;
     /// In a plan fragment: the encoded build-side rows that the coordinator sent with it.
     const std::vector<std::string>* shipped = nullptr;
     /// The CTEs that the running operators may read, by id.
@@ -185,8 +187,11 @@ struct WorkerState {
     std::size_t partition = 0;
     ReadBatcher batcher;  // see ExecContext::reads()
     LockOnRead lock_on_read;
-    /// Set in the dry run of a CorrelatedLoop: the batcher of the tree that the loop belongs to.
+    ReadBatcher* shared_batcher = nullptr;  // replaces `batcher`; see LaterRunsLoop
+    /// Set in the dry run of a DryRunLoop: the batcher of the tree that the loop belongs to.
     ReadBatcher* dry_run_for = nullptr;
+    bool skips_volatile =
+        false;  // in a dry run, a volatile function yields NULL instead of an error
     /// While `takes_slices` is set, an expression whose values need too much memory for a whole chunk sets
     /// `needs_slices` and fails. The caller then evaluates it again on fewer rows.
     bool takes_slices = false;
@@ -208,7 +213,10 @@ struct ExecContext {
     WorkerState worker;
 
     /// Returns the batcher to pass to the transaction for reads at `snapshot`.
-    ReadBatcher& reads() { return worker.dry_run_for ? *worker.dry_run_for : worker.batcher; }
+    ReadBatcher& reads() {
+        if (worker.dry_run_for) return *worker.dry_run_for;
+        return worker.shared_batcher ? *worker.shared_batcher : worker.batcher;
+    }
     bool is_dry_run() const { return worker.dry_run_for != nullptr; }
 
     /// Sets the extra lines that EXPLAIN ANALYZE prints for `node`. REQUIRES: `worker.statistics` is not null.

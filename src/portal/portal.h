@@ -92,7 +92,8 @@ struct Portal {
     PreparedPtr statement;
     std::vector<Value> parameters;
     std::vector<ValueFormat> formats;
-    std::unique_ptr<CursorRun> run;  // for cursors and suspended portals
+    class Pipeline* pipeline = nullptr;  // set while the portal runs as a part of one
+    std::unique_ptr<CursorRun> run;      // for cursors and suspended portals
     std::unique_ptr<CursorRows>
         rows;  // the rows fetched so far, or without `run` the materialized result
     /// Creates another run at the cursor's snapshot. Set for CursorRewind::kRerun.

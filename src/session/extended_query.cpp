@@ -3,6 +3,7 @@
 #include "portal/delaying_client.h"
 #include "session/backend/traced_request.h"
 #include "session/monitor/measuring_client.h"
+#include "session/run/pipeline.h"
 #include "session/run/prepare.h"
 #include "session/run/queries.h"
 #include "session/run/utility.h"
@@ -364,6 +365,28 @@ Result<bool> SessionImpl::run_to_end(Portal& portal, std::uint64_t max_rows, boo
     return is_suspended;
 }
 
+void SessionImpl::expect_executions(std::string_view name,
+                                    std::span<const std::vector<ParameterValue>> later) {
+    pipeline_.reset();
+    const Result<PortalPtr> first = backend_.portals().find(name, "portal");
+    if (!first.ok() || !(*first)->statement->is_query) return;
+    const std::vector<Value>& current = (*first)->parameters;
+    // The input function of a user-defined type can have effects.
+    if (std::ranges::any_of(current,
+                            [](const Value& each) { return each.type().oid >= kFirstUserOid; }))
+        return;
+    std::vector<std::vector<Value>> all{current};
+    for (const std::vector<ParameterValue>& parameters : later) {
+        Portal portal;
+        portal.statement = (*first)->statement;
+        if (parameters.size() != current.size() || !decode_parameters(parameters, portal).ok())
+            break;
+        all.push_back(std::move(portal.parameters));
+    }
+    if (all.size() > 1)
+        pipeline_ = std::make_shared<Pipeline>(*(*first)->statement, std::move(all));
+}
+
 Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows, bool ends,
                                   Client& client) {
     Result<PortalPtr> found = backend_.portals().find(name, "portal");
@@ -395,7 +418,13 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
                            ends && is_first && transaction_.state() != TransactionState::kBlock});
     DelayingClient answer(client);
     const ScopedValue<Client*> hears(process_.client, &answer);
-    Result<bool> suspended = run_to_end(*portal, max_rows, ends, answer);
+    if (pipeline_ && !pipeline_->expects(*portal)) pipeline_.reset();
+    const std::shared_ptr<Pipeline> pipeline = std::exchange(pipeline_, nullptr);
+    Result<bool> suspended = [&] {
+        const ScopedValue in_pipeline(portal->pipeline, pipeline.get());
+        return run_to_end(*portal, max_rows, ends, answer);
+    }();
+    if (pipeline && suspended.ok() && pipeline->advance()) pipeline_ = pipeline;
     for (int runs = 1;
          !suspended.ok() && is_alone && can_retry_statement(suspended.error(), answer, runs);
          ++runs) {
@@ -418,6 +447,7 @@ Result<bool> SessionImpl::execute(std::string_view name, std::uint64_t max_rows,
 }
 
 Status SessionImpl::sync(bool failed, Client& client) {
+    pipeline_.reset();
     if (transaction_.state() != TransactionState::kImplicit) return {};
     const ScopedValue hears(process_.client, &client);  // to report reverted settings
     if (!failed) {

@@ -84,6 +84,12 @@ class Session {
     /// implicit transaction then commits here, before success is reported to the client.
     virtual Result<bool> execute(std::string_view portal, std::uint64_t max_rows, bool ends,
                                  Client& client) = 0;
+    /// Returns whether expect_executions() saves any time.
+    virtual bool batches_executions() { return false; }
+    /// Announces that the next execute() of `portal` is followed by executions of the same statement, with nothing but
+    /// Parse, Bind and Describe between them. `later` has their parameters.
+    virtual void expect_executions(std::string_view /*portal*/,
+                                   std::span<const std::vector<ParameterValue>> /*later*/) {}
     /// Handles FunctionCall: calls a function by OID, as if by SELECT, and returns its result. The implicit transaction
     /// around the call has ended when this returns.
     virtual Result<Value> call_function(Oid function, std::span<const ParameterValue> arguments,

@@ -50,7 +50,8 @@ Result<std::optional<std::int64_t>> next_of_batch(TriggerBatch& batch, SequenceI
         --block.left;
         block.last += block.increment;
     } else {
-        options.cache = std::max({std::min({block.used * kGrowth, batch.events_left, kMaxBlock}),
+        options.cache = std::max({std::min({batch.is_certain ? kMaxBlock : block.used * kGrowth,
+                                            batch.events_left, kMaxBlock}),
                                   static_cast<std::int64_t>(calls), std::int64_t{1}});
         const std::optional<SequenceValues> values = TRY(sequences.take(id, options));
         if (!values) return std::optional<std::int64_t>();
@@ -196,7 +197,7 @@ Result<std::int64_t> SessionEval::next_identity(Oid oid) {
     SequenceId id{oid, relation->sequence->generation};
     SequenceOptions options = options_of(*relation->sequence);
     if (TriggerBatch* batch = session_.constraints().trigger_batch;
-        batch && options.cache == 1 && !options.cycle) {
+        batch && session_.storage().cluster() && options.cache == 1 && !options.cycle) {
         if (const std::optional<std::int64_t> value = TRY(next_of_batch(
                 *batch, id, options, sequence_calls_, session_.storage().sequences()))) {
             if (sequence_calls_ > 1) --sequence_calls_;

@@ -145,7 +145,7 @@ Status Transaction::check_kept(const Snapshot& snapshot, std::string_view key) c
     if (reads_retained_ && snapshot.timestamp < manager_.store_.horizon_of(key)) [[unlikely]]
         return too_old();
     // Only the leaders of commit groups check reads.
-    if (is_provisional(snapshot) && !GroupLayout::is_data(key)) [[unlikely]]
+    if (is_provisional(snapshot) && key < GroupLayout::kFirstKey) [[unlikely]]
         return read_restart();
     return {};
 }
@@ -268,7 +268,8 @@ void Transaction::missed_segments(const SegmentRequest& request, const KeySpan& 
     if (!has_written_in(span)) manager_.rows_.missed_segments(request, span, rows);
 }
 
-Result<std::vector<KeySpan>> Transaction::divide(const KeySpan& span, std::size_t parts, Timestamp at) {
+Result<std::vector<KeySpan>> Transaction::divide(const KeySpan& span, std::size_t parts,
+                                                 Timestamp at) {
     return manager_.rows_.divide(span, parts, session_.cancel_, at);
 }
 
@@ -373,10 +374,14 @@ Timestamp Transaction::visible() const {
     return manager_.visible();
 }
 
-Result<bool> Transaction::untouched(std::string_view first, std::string_view last) {
-    KeySpan span{std::string(first), std::string(last) + '\0'};
-    if (has_written_in(span)) return false;
-    return manager_.rows_.untouched(span, session_.cancel_);
+Result<std::optional<LatestVersion>> Transaction::latest_if_cheap(std::string_view key,
+                                                                  RowBuffer& out) {
+    if (manager_.rows_.is_in_group(key)) return std::optional<LatestVersion>();
+    return std::optional(TRY(latest(key, out)));
+}
+
+std::size_t Transaction::rows_per_request() const {
+    return manager_.rows_.groups() ? 2048 : 64;
 }
 
 Result<bool> Transaction::changed_since(const Snapshot& snapshot, std::string_view key) {

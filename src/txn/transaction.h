@@ -74,6 +74,7 @@ struct LatestVersion {
 };
 
 class CommitBasis;
+struct CommitConditions;
 class CommitGroups;
 class GroupLocks;
 struct LockName;
@@ -138,7 +139,7 @@ class Transaction {
     Status with_provisional_reads(const std::function<Status()>& run);
     bool is_provisional(const Snapshot& snapshot) const { return read_time(snapshot).ticket != 0; }
     /// Returns, for another node, what it needs to read `spans` as this transaction does. Returns nullopt if the
-    /// transaction's writes in them are too large.
+    /// transaction's writes in them are too large, or if they belong to a temporary table.
     Result<std::optional<std::string>> export_view(const Snapshot& snapshot,
                                                    std::span<const KeySpan> spans);
     /// Makes this new, read-only transaction see what export_view() has returned, and returns the snapshot for that.
@@ -203,6 +204,10 @@ class Transaction {
     Result<LatestVersion> latest(std::string_view key, RowBuffer& out);
     /// Reads, in one batch, the newest versions of those of `keys` that are stored on other nodes. Best effort.
     PrefetchedVersions prefetch_latest(std::span<const std::string_view> keys);
+    /// Like latest(), but returns nullopt instead of asking another node.
+    Result<std::optional<LatestVersion>> latest_if_cheap(std::string_view key, RowBuffer& out);
+    /// Returns the number of rows that cost about as much to read as the request for them.
+    std::size_t rows_per_request() const;
     /// Like latest(), but ignores the commits since prefetch_latest() for the keys in `prefetched`.
     Result<LatestVersion> latest(std::string_view key, RowBuffer& out,
                                  const PrefetchedVersions& prefetched);
@@ -215,8 +220,6 @@ class Transaction {
     Result<Snapshot> snapshot_with(const LatestVersion& version);
     /// Returns the timestamp of the newest commit that is visible on this node.
     Timestamp visible() const;
-    /// Returns true if no key in [first, last] has any version, either committed or written by this transaction.
-    Result<bool> untouched(std::string_view first, std::string_view last);
     /// Returns whether another transaction committed a version of the key after the snapshot. A result of false stays
     /// valid only while the caller holds the row lock. Under FOR KEY SHARE, it may ignore updates since the lock.
     Result<bool> changed_since(const Snapshot& snapshot, std::string_view key);
@@ -282,6 +285,8 @@ class Transaction {
     /// all rows are needed, because the transaction may detach a partition, write it, and attach it again.
     /// REQUIRES: records_changes() has just returned true for the written table.
     bool records_rows_of(Oid table) const;
+    /// Returns whether a slot needs the rows of all tables in publications. REQUIRES: as for records_rows_of().
+    bool records_published_rows() const;
     ChangeLog& change_log();
     /// Returns the records that the commit appends to the database's ledger. Fails with 25006 if read-only.
     Result<ChangeLog*> ledger_log();
@@ -297,10 +302,8 @@ class Transaction {
         std::string_view key;
         RowLockMode mode;
     };
-    /// Returns whether this node is in a cluster, where any read or lock may need a round trip.
-    bool is_distributed() const;
     /// Locks, in one batch, rows for which lock_row() is about to be called. Does not wait: it stops at the first row
-    /// that is unavailable. Returns the number of rows locked, which is 0 on a standalone node. As with lock_row(), the
+    /// that is unavailable. Returns the number of rows locked. As with lock_row(), the
     /// reply of a commit group includes the rows, for get(), latest() and changed_since().
     /// REQUIRES: a lock on an index entry that turns out to exist is rolled back. Such an entry can be deleted by a
     /// transaction that locks only its row.
@@ -316,9 +319,11 @@ class Transaction {
     Result<std::vector<LockName>> held_locks();
     /// Returns whether the row is locked in `mode` or a stronger one. May be false for old locks of a large transaction.
     bool has_locked(std::string_view key, RowLockMode mode = RowLockMode::kKeyShare) const;
-    /// Takes FOR UPDATE locks on a batch of keys to be inserted, without waiting. Returns false if some keys were not
-    /// locked; the caller must then use lock_row().
-    bool claim_rows(std::span<const std::string_view> keys);
+    /// Takes FOR UPDATE locks on keys that are about to be inserted, and then FOR KEY SHARE locks on `referenced`, without
+    /// waiting. Returns true if `keys` are all locked and have no row. Otherwise the caller must lock and check each of
+    /// them, and no key that has a row is locked, which could deadlock with a writer of that row.
+    bool lock_absent(std::span<const std::string_view> keys,
+                     std::span<const std::string> referenced = {});
     Result<LockOutcome> lock_relation(Oid relation, RelationLockMode mode,
                                       WaitPolicy policy = WaitPolicy::kBlock);
     struct RelationToLock {
@@ -445,6 +450,12 @@ class Transaction {
     }
     bool is_deferrable() const { return stays_read_only() && options_.deferrable; }
     Status commit_reads();
+    /// Calls propose_writes(), and then stores the rows of temporary tables.
+    Status commit_writes(const CommitOptions& options);
+    /// Commits an empty transaction with the conditions, in a session of its own that holds no locks.
+    Status commit_barrier(CommitConditions conditions);
+    /// Implements lock_absent() for keys of one index that are locked on this node.
+    Result<bool> claim_absent(std::span<const std::string_view> keys);
     /// Returns the writes encoded as a WriteTransaction: all of them if `with_rows`, otherwise only the catalog writes.
     Result<std::string> effects(bool with_rows);
     Status propose_writes(const CommitOptions& options);

@@ -14,15 +14,17 @@
 #include "txn/node/commit_groups.h"
 #include "txn/transaction.h"
 #include "txn/transaction_manager.h"
+#include "txn/writes/local_commit.h"
 #include "txn/writes/write_set.h"
 
 namespace aerolith {
 namespace {
 
 Status for_each_committed(const WriteSet& writes, WriteSet::Part part, const CommitBasis* basis,
-                          const WriteVisitor& visit) {
+                          const CommittedRows& rows, const WriteVisitor& visit) {
     return writes.for_each_final(
         part, [&](WriteEffect effect, std::string_view key, std::string_view row) -> Status {
+            if (rows.is_local(key)) return {};
             EncodedWrite write{effect, std::nullopt, key, row, {}};
             if (basis) write.replaces = TRY(basis->replaced_by(effect, key));
             return visit(write);
@@ -38,11 +40,37 @@ Status Transaction::commit(const CommitOptions& options) {
         return no_serial_order();
     }
     const bool to_say = write_set_ || !dropped_indexes_.empty() || !options.notifications.empty();
-    Status result = to_say ? propose_writes(options) : commit_reads();
+    Status result = to_say ? commit_writes(options) : commit_reads();
     if (CommitGroups* groups = manager_.rows().groups(); groups && to_say)
         groups->rows().require_visible();
     finish();
     return result;
+}
+
+Status Transaction::commit_writes(const CommitOptions& options) {
+    CommitGroups* groups = manager_.rows_.groups();
+    bool has_local_rows = false;
+    // An index that is dropped needs no rows, which spares ON COMMIT DROP the request for a timestamp.
+    if (groups) {
+        SpanSet local;
+        local.add({std::string(kFirstLocalKey), keys_of_index(UINT32_MAX - 1).end});
+        for (const std::uint32_t index : dropped_indexes_) local.remove(keys_of_index(index));
+        has_local_rows =
+            std::ranges::any_of(local, [&](const KeySpan& span) { return has_written_in(span); });
+    }
+    if (!has_local_rows) return propose_writes(options);
+    // Byzantine mode has no oracle, and only a commit advances its time.
+    if (basis_) TRY(commit_barrier({}));
+    const Timestamp commit = TRY(manager_.commits_.snapshot(session_.cancel_));
+    TRY(propose_writes(options));
+    Status stored = commit_local_writes(*write_set_, dropped_indexes_, commit, manager_.store_);
+    if (stored.ok()) return {};
+    // The tables are now inconsistent, and end with the session.
+    return Error(stored.error().state(),
+                 "terminating connection because its temporary tables could not be written")
+        .detail(fmt::format("{}. The other changes of the transaction are committed.",
+                            stored.error().message()))
+        .severity(Severity::kFatal);
 }
 
 Status Transaction::commit_reads() {
@@ -93,14 +121,15 @@ Result<std::string> Transaction::effects(bool with_rows) {
     if (!write_set_) return builder.take();
     if (write_set_->has_spilled()) TRY(spill());
     const WriteSet::Part part = with_rows ? WriteSet::Part::kAll : WriteSet::Part::kCatalog;
-    if (with_rows)
-        builder.reserve(write_set_->count() + 2,
-                        write_set_->content_bytes(part) + kJournalPrefixBytes +
-                            change_head_.size() + kLedgerKeyPrefixBytes + ledger_head_.size());
-    TRY(for_each_committed(*write_set_, part, basis_.get(), [&](const EncodedWrite& write) {
-        builder.add(write);
-        return Status();
-    }));
+    if (with_rows && write_set_->content_bytes(part) <= manager_.commits_.large_commit_bytes())
+        builder.reserve(write_set_->count() + 2, write_set_->content_bytes(part) +
+                                                     kJournalPrefixBytes + change_head_.size() +
+                                                     kLedgerKeyPrefixBytes + ledger_head_.size());
+    TRY(for_each_committed(*write_set_, part, basis_.get(), manager_.rows_,
+                           [&](const EncodedWrite& write) {
+                               builder.add(write);
+                               return Status();
+                           }));
     // The head stays in the log entry of a large commit, because its key is completed when the entry is applied.
     if (!change_head_.empty())
         builder.add(WriteEffect::kInsertNew,
@@ -118,23 +147,40 @@ Status Transaction::propose_writes(const CommitOptions& options) {
     TRY(manager_.admit_commit(*this));
     TRY(seal_changes(options.synchronous));
     CommitRequest request;
-    const bool is_large = write_set_ && write_set_->content_bytes(WriteSet::Part::kRows) >
-                                            manager_.commits_.large_commit_bytes();
+    const bool is_large =
+        write_set_ &&
+        write_set_->content_bytes(WriteSet::Part::kRows) > manager_.commits_.large_commit_bytes() &&
+        (!manager_.rows_.groups() ||
+         has_written_in({keys_of_index(kPreparedIndexId).start, std::string(kFirstLocalKey)}));
     request.entry = TRY(effects(!is_large));
-    const bool has_effects =
-        is_large || request.entry.size() != WriteTransactionBuilder::kEmptyBytes;
+    // Without a change of the catalog, such an index was created by this transaction, and has no rows anywhere.
+    const auto is_local = [&](std::uint32_t index) {
+        return manager_.rows_.is_local(keys_of_index(index).start);
+    };
+    const bool has_effects = is_large || !TRY(writes_of(request.entry)).empty() ||
+                             !std::ranges::all_of(dropped_indexes_, is_local);
     if (is_large) {
         request.large_writes = [this](const WriteVisitor& visit) {
-            return for_each_committed(*write_set_, WriteSet::Part::kRows, basis_.get(), visit);
+            return for_each_committed(*write_set_, WriteSet::Part::kRows, basis_.get(),
+                                      manager_.rows_, visit);
         };
     } else if (!has_effects && options.notifications.empty()) {
         return commit_reads();
     }
     TRY(manager_.store_.engine().health());
+    // They are one write, which must fit into a message.
+    constexpr std::size_t kMaxNotificationBytes = 64u << 20;
+    if (manager_.rows_.groups() && options.notifications.size() > kMaxNotificationBytes)
+        return Error(SqlState::kProgramLimitExceeded, "too many notifications in one transaction")
+            .detail("In a cluster, the notifications of a transaction cannot exceed 64 MB.")
+            .hint("Send them in several transactions.");
     if (!options.notifications.empty())
-        append_write(request.entry, {WriteEffect::kInsertNew, std::nullopt,
-                                     unstamped_journal_key(kSystemGroup, JournalKind::kNotifications),
-                                     options.notifications, {}});
+        append_write(request.entry,
+                     {WriteEffect::kInsertNew,
+                      std::nullopt,
+                      unstamped_journal_key(kSystemGroup, JournalKind::kNotifications),
+                      options.notifications,
+                      {}});
     // Notifications need not survive a crash, which also ends the sessions that listen.
     request.sync = options.synchronous && has_effects;
     request.lends_thread = options.lends_thread && !is_large;

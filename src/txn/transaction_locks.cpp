@@ -1,4 +1,5 @@
 #include "cluster/commands/write_transaction.h"
+#include "storage/cache/index_summary.h"
 #include "txn/commit/commit_basis.h"
 #include "txn/commit/commit_manager.h"
 #include "txn/gateway/group_locks.h"
@@ -10,26 +11,21 @@
 
 namespace aerolith {
 
-namespace {
-
-/// Commits an empty transaction with the conditions, in a session of its own that holds no locks.
-Status commit_barrier(CommitConditions conditions, LockManager& locks, CommitManager& commits,
-                      SessionSlot& session) {
+Status Transaction::commit_barrier(CommitConditions conditions) {
+    LockManager& locks = manager_.locks_;
     CommitRequest request;
     request.entry = WriteTransactionBuilder({}).take();
-    request.cancel = &session.cancel();
+    request.cancel = &session_.cancel();
     request.conditions = &conditions;
-    LockOwner owner(session.process_id());
+    LockOwner owner(session_.process_id());
     locks.attach(owner);
-    Status committed = commits.commit(owner, std::move(request));
+    Status committed = manager_.commits_.commit(owner, std::move(request));
     locks.detach(owner);
     // The client's own transaction is not in doubt.
     if (!committed.ok() && committed.error().state() == SqlState::kStatementCompletionUnknown)
-        return session.cancel().is_cancelled() ? session.cancel().error() : no_leader_error();
+        return session_.cancel().is_cancelled() ? session_.cancel().error() : no_leader_error();
     return committed;
 }
-
-}  // namespace
 
 GroupLocks& Transaction::group_locks() {
     if (!group_locks_)
@@ -48,6 +44,7 @@ Status Transaction::before_row_locks() {
 
 Result<LockOutcome> Transaction::lock_row(std::string_view key, RowLockMode mode,
                                           WaitPolicy policy) {
+    if (manager_.rows_.is_local(key)) return LockOutcome::kAcquired;
     TRY(before_row_locks());
     const auto noted = [&](LockOutcome outcome) -> Result<LockOutcome> {
         if (basis_ && mode >= RowLockMode::kShare && outcome != LockOutcome::kNotAvailable)
@@ -87,10 +84,6 @@ Result<std::vector<LockName>> Transaction::held_locks() {
     return manager_.locks_.held(session_.locks_);
 }
 
-bool Transaction::is_distributed() const {
-    return manager_.locks_.is_remote();
-}
-
 void Transaction::lock_if_unchanged(const Snapshot& snapshot,
                                     std::span<const std::string_view> keys, RowLockMode mode) {
     if (basis_ || keys.empty() || !manager_.rows_.is_in_group(keys.front()) ||
@@ -105,7 +98,8 @@ void Transaction::lock_if_unchanged(const Snapshot& snapshot,
 }
 
 std::size_t Transaction::lock_ahead(std::span<const RowToLock> rows) {
-    if (!is_distributed() || rows.empty() || !before_row_locks().ok()) return 0;
+    if (rows.empty() || !before_row_locks().ok()) return 0;
+    if (manager_.rows_.is_local(rows.front().key)) return rows.size();
     if (!manager_.rows_.is_in_group(rows.front().key)) {
         std::vector<LockManager::Wanted> locks;
         locks.reserve(rows.size());
@@ -142,19 +136,54 @@ void Transaction::cache_locked_rows(std::span<const RowToLock> rows) {
                 key, *version, mode == RowLockMode::kKeyShare ? before : LockedRowCache::kForever);
 }
 
-bool Transaction::claim_rows(std::span<const std::string_view> keys) {
-    if (!before_row_locks().ok()) return false;
-    if (keys.empty()) return true;
-    if (!manager_.rows_.is_in_group(keys.front())) {
-        std::vector<LockTag> tags;
-        tags.reserve(keys.size());
-        for (std::string_view key : keys) tags.push_back(LockManager::row_tag(key));
-        return manager_.locks_.claim_rows(session_.locks_, tags);
+// For ascending keys one range check suffices, and bulk loads mostly append.
+Result<bool> Transaction::claim_absent(std::span<const std::string_view> keys) {
+    constexpr std::size_t kMinClaims = 8;
+    std::vector<LockTag> tags;
+    tags.reserve(keys.size());
+    for (const std::string_view key : keys) tags.push_back(LockManager::row_tag(key));
+    if (!manager_.rows_.is_local(keys.front()) &&
+        !manager_.locks_.claim_rows(session_.locks_, tags))
+        return false;
+    if (keys.size() >= kMinClaims && std::ranges::is_sorted(keys)) {
+        const KeySpan span{std::string(keys.front()), std::string(keys.back()) + '\0'};
+        if (!has_written_in(span) && TRY(manager_.rows_.untouched(span, session_.cancel_)))
+            return true;
     }
-    std::vector<KeyLock> wanted;
+    RowBuffer row;
     for (const std::string_view key : keys)
-        wanted.push_back({std::string(key), RowLockMode::kUpdate, {}});
-    return group_locks().acquire_available(wanted, history_needed()) == keys.size();
+        if (TRY(latest(key, row)).exists()) return false;
+    return true;
+}
+
+bool Transaction::lock_absent(std::span<const std::string_view> keys,
+                              std::span<const std::string> referenced) {
+    if ((keys.empty() && referenced.empty()) || !before_row_locks().ok()) return false;
+    const SavepointId before = savepoint();
+    bool keeps_locks = false;  // of the leading keys, up to one that is unavailable
+    const auto lock = [&]() -> Result<bool> {
+        if (!manager_.rows_.is_in_group(keys.empty() ? referenced.front() : keys.front())) {
+            std::map<std::uint32_t, std::vector<std::string_view>> by_index;
+            for (const std::string_view key : keys) by_index[index_of_key(key)].push_back(key);
+            for (const auto& [index, own] : by_index)
+                if (!TRY(claim_absent(own))) return false;
+            return true;  // the checks lock the referenced rows just as cheaply
+        }
+        std::vector<RowToLock> locks;
+        for (const std::string_view key : keys) locks.push_back({key, RowLockMode::kUpdate});
+        for (const std::string_view key : referenced)
+            locks.push_back({key, RowLockMode::kKeyShare});
+        const std::size_t locked = std::min(lock_ahead(locks), keys.size());
+        RowBuffer row;
+        for (const std::string_view key : keys.first(locked))
+            if (TRY(latest(key, row)).exists()) return false;
+        if (locked < keys.size()) keeps_locks = true;
+        return locked == keys.size();
+    };
+    const Result<bool> are_absent = lock();
+    if ((!are_absent.ok() || !*are_absent) && !keeps_locks) rollback_to(before);
+    release(before);
+    return are_absent.ok() && *are_absent;
 }
 
 Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mode,
@@ -169,8 +198,7 @@ Result<LockOutcome> Transaction::lock_relation(Oid relation, RelationLockMode mo
     if (basis_ && policy == WaitPolicy::kOutwait) {
         // Only the leader's reply shows that the holders have ended. The barrier ensures that any remaining holder can
         // never commit.
-        TRY(commit_barrier(basis_->barrier(relation, mode, began), manager_.locks_,
-                           manager_.commits_, session_));
+        TRY(commit_barrier(basis_->barrier(relation, mode, began)));
         basis_->pass_barrier(relation, began);
     }
     return outcome;
@@ -211,6 +239,7 @@ Result<LockOutcome> Transaction::lock_object(LockClass lock_class, std::uint32_t
 }
 
 bool Transaction::has_locked(std::string_view key, RowLockMode mode) const {
+    if (manager_.rows_.is_local(key)) return true;
     if (manager_.rows_.is_in_group(key)) return group_locks_ && group_locks_->holds(key, mode);
     const LockTag row = LockManager::row_tag(key);
     for (const RowLockMode held : {RowLockMode::kUpdate, RowLockMode::kNoKeyUpdate,

@@ -164,13 +164,16 @@ Timestamp TransactionManager::advance_horizon(bool keep_history) {
         Timestamp& held = earlier.try_emplace(index, to).first->second;
         held = std::min(held, to);
     };
+    Timestamp consumed = newest;
+    for (const SlotHold& slot : *slots) consumed = std::min(consumed, slot.after.value_or(newest));
     for (const Retention& retention : *retentions) {
-        const Timestamp own = std::min(candidate, retention.horizon(newest));
+        Timestamp own = candidate;
+        if (retention.slots_of == kInvalidOid) own = std::min(own, retention.horizon(newest));
+        for (const SlotHold& slot : *slots)
+            if (slot.database == retention.slots_of) own = std::min(own, slot.after.value_or(own));
         hold_back(retention.index, own);
         for (const std::uint32_t index : kCatalogIndexIds) hold_back(index, own);
     }
-    Timestamp consumed = newest;
-    for (const SlotHold& slot : *slots) consumed = std::min(consumed, slot.after.value_or(newest));
     for (const std::uint32_t index : kCatalogIndexIds)
         if (!slots->empty()) hold_back(index, std::min(candidate, consumed));
     // A reader below the default horizon must be able to continue after the retention has been removed.

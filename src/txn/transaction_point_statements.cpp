@@ -75,6 +75,7 @@ Result<Timestamp> Transaction::current_timestamp() {
 Result<std::optional<Timestamp>> Transaction::point_snapshot(std::string_view key,
                                                              std::optional<RowLockMode> lock) {
     const std::optional<Timestamp> none;
+    if (manager_.rows_.is_local(key)) return std::optional(visible());
     if (!GroupLayout::is_data(key)) return none;
     // A grant raises visible() above the row's newest version.
     if (lock && !has_locked(key)) {

@@ -24,6 +24,9 @@ struct ExportedView {
 Result<std::optional<std::string>> Transaction::export_view(const Snapshot& snapshot,
                                                             std::span<const KeySpan> spans) {
     constexpr std::size_t kMaxBytes = 1u << 20;
+    if (std::ranges::any_of(
+            spans, [&](const KeySpan& span) { return manager_.rows_.is_local(span.start); }))
+        return std::optional<std::string>();
     const CommitGroups* groups = manager_.rows_.groups();
     ExportedView view{{snapshot.timestamp, groups ? groups->host().system.applied() : Timestamp()},
                       is_provisional(snapshot)};

@@ -34,8 +34,8 @@ class Channel {
     virtual Result<std::optional<Frame>> wait_frame(CancelToken* token) = 0;
     /// Returns the next message if it has already arrived, and `nullopt` otherwise.
     virtual Result<std::optional<Frame>> buffered_frame() = 0;
-    /// Returns the type of the message after the current one, if it has already arrived.
-    virtual std::optional<char> next_type() = 0;
+    /// Returns the bytes after the current message that have already arrived, valid as long as that message.
+    virtual std::string_view buffered_input() = 0;
     /// If `keep` is true, the current message stays valid while further messages are read, until keep_frame(false) is
     /// called.
     virtual void keep_frame(bool keep) = 0;

@@ -7,6 +7,7 @@
 #include "wire/channel.h"
 #include "wire/connection_client.h"
 #include "wire/messages/message.h"
+#include "wire/pipeline_scanner.h"
 
 namespace aerolith {
 
@@ -37,6 +38,7 @@ class Conversation {
     ConnectionClient& client() { return client_; }
     std::string& output() { return channel_.output(); }
     Channel& channel() { return channel_; }
+    PipelineScanner& pipeline() { return pipeline_; }
     /// Returns nullptr unless this is a replication connection.
     ReplicationCommands* replication() { return replication_.get(); }
     /// Sets the SQL text to which error positions of the current message refer.
@@ -56,6 +58,7 @@ class Conversation {
     Session& session_;
     Channel& channel_;
     ConnectionClient client_;
+    PipelineScanner pipeline_;
     std::string_view statement_text_;
     bool skipping_ = false;
     bool ended_ = false;

@@ -33,9 +33,7 @@ class MemoryChannel final : public Channel {
         input_.remove_prefix(*size);
         return std::optional(frame);
     }
-    std::optional<char> next_type() override {
-        return input_.empty() ? std::nullopt : std::optional(input_.front());
-    }
+    std::string_view buffered_input() override { return input_; }
     void keep_frame(bool) override {}
     void return_to_io_thread() override {}
     Result<bool> flush(CancelToken* token, Deadline) override { return send(token).ok(); }

@@ -77,23 +77,7 @@ c_fail: ERROR 22012 division by zero
 b_bill: INSERT 0 1
 b_commit: COMMIT
 
-# A reader that may still write counts even with an older snapshot, but only while it runs.
-permutation b_bill c_count a_raise b_commit c_commit
-----
-b_bill: INSERT 0 1
-c_count: (0)
-a_raise: COMMIT
-b_commit: ERROR 40001 could not serialize access due to read/write dependencies among transactions
-c_commit: COMMIT
-
-permutation b_bill c_count a_raise c_commit b_commit
-----
-b_bill: INSERT 0 1
-c_count: (0)
-a_raise: COMMIT
-c_commit: COMMIT
-b_commit: ERROR 40001 could not serialize access due to read/write dependencies among transactions
-
+# A reader that may still write counts only while it runs; see lone_node/safe_readers.spec.
 permutation b_bill c_count c_commit a_raise b_commit
 ----
 b_bill: INSERT 0 1

@@ -5,6 +5,7 @@ import threading
 import psycopg2
 
 from servers import BINARY, WORK, Cluster, Node, equal, is_failover_error, run, run_tests, wait_until
+from temporary_tables import check_temporary_tables
 
 PLACED = "WITH (placement = 'region=east')"  # on all nodes but the last
 
@@ -99,6 +100,10 @@ def test_write_skew_fails(cluster):
     with contextlib.suppress(psycopg2.errors.SerializationFailure):
         second.execute("COMMIT")
     equal(cluster.sql("SELECT n FROM account WHERE id IN (1, 2) ORDER BY id"), [(1,), (0,)])
+
+
+def test_temporary_tables(cluster):
+    check_temporary_tables(cluster.nodes[4])
 
 
 def test_a_large_transaction_and_the_archive(cluster):

@@ -69,7 +69,7 @@ def test_ledger_history_has_the_placement(cluster):
     for statement in ["INSERT INTO entry VALUES (1) ON CONFLICT DO NOTHING", "DELETE FROM entry",
                       "SELECT aerolith.ledger_checkpoint()"]:
         retry(cluster, statement)
-    cluster.wait_for("SELECT node FROM aerolith.row_places WHERE start_key::text LIKE '_xfffffff0%' ORDER BY 1",
+    cluster.wait_for("SELECT node FROM aerolith.row_places WHERE start_key::text LIKE '_xdffffff0%' ORDER BY 1",
                      [(2,), (3,), (4,)])
     equal(retry(cluster, "SELECT id FROM entry FOR SYSTEM_TIME ALL"), [(1,)])
     retry(cluster, "SELECT aerolith.scrub()")

@@ -3,9 +3,11 @@ import itertools
 import json
 import re
 
-from pushdown import *  # the tests of these two modules run first
+from pipelines import *  # the tests of these four modules run first
+from pushdown import *
 from round_trips import *
 from servers import BINARY, WORK, Cluster, Node, equal, run, run_tests, wait_until
+from temporary_tables import *
 
 ROWS = 1200
 CONTENTS = "SELECT count(*), md5(string_agg(item::text, '' ORDER BY id)) FROM item"
@@ -84,6 +86,23 @@ def test_statements_make_no_call_for_each_row(cluster, member, outsider):
             if frames < ROWS * 0.8:
                 break
             assert attempt < 100, f"{frames} frames for {statement}"
+
+
+def test_reads_at_a_safe_snapshot_are_reported_with_the_first_write(cluster, member, outsider):
+    outsider.sql("CREATE TABLE rate AS SELECT 1 n", "CREATE TABLE bill (n int)")
+    begin = "BEGIN ISOLATION LEVEL SERIALIZABLE; "
+    for last in "COMMIT", "INSERT INTO rate VALUES (3); COMMIT":
+        biller, reader = member.connect().cursor(), outsider.connect().cursor()
+        biller.execute(begin + "INSERT INTO bill TABLE rate")
+        reader.execute(begin + "TABLE bill")
+        member.sql(begin + "UPDATE rate SET n = 2; COMMIT")
+        biller.execute("COMMIT")
+        try:
+            reader.execute(last)
+            equal(last, "COMMIT")
+        except reader.connection.OperationalError as error:
+            equal((error.pgcode, "INSERT" in last), ("40001", True))
+        reader.connection.close()
 
 
 def test_a_scan_runs_on_the_members(cluster, member, outsider):

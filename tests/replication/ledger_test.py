@@ -420,7 +420,7 @@ def test_placement(*_):
     cluster = Cluster(3)
     first, second = cluster.nodes[:2]
     ca, db = first.data / "cluster/ca.crt", first.create_database("placed")
-    holders = "SELECT node FROM aerolith.row_places WHERE start_key::text LIKE '_xfffffff0%' AND placement <> ''"
+    holders = "SELECT node FROM aerolith.row_places WHERE start_key::text LIKE '_xdffffff0%' AND placement <> ''"
     db.sql("ALTER NODE 2 SET (region = 'eu')", "ALTER NODE 3 SET (region = 'us')")
 
     def create():

@@ -21,6 +21,10 @@ SCHEMA = [
     "CREATE INDEX ON accounts (org_id); CREATE INDEX ON accounts (boss); CREATE INDEX ON orders (account_id, created)",
     "CREATE INDEX ON orders (created, id); CREATE INDEX ON items (order_id); CREATE INDEX ON notes (item_id)",
     "CREATE FUNCTION is_odd(n numeric) RETURNS boolean STABLE LANGUAGE plpgsql AS 'BEGIN RETURN n % 2 = 1; END'",
+    "CREATE FUNCTION org_name(int) RETURNS text STABLE LANGUAGE sql AS 'SELECT name FROM orgs WHERE id = $1'",
+    """CREATE FUNCTION spent(account bigint) RETURNS numeric STABLE LANGUAGE plpgsql AS 'DECLARE own int; BEGIN
+       SELECT org_id INTO own FROM accounts WHERE id = account;
+       RETURN own + (SELECT sum(total) FROM orders WHERE account_id = account); END'""",
     "ANALYZE",
 ]
 LOOPS = "SET enable_hashjoin = off; SET enable_mergejoin = off; SET enable_seqscan = off"
@@ -46,6 +50,8 @@ STATEMENTS = [
            JOIN orgs g ON g.id = a.org_id WHERE created < 3000 ORDER BY created DESC, o.id DESC LIMIT {n} / 4"""),
     (7, """WITH RECURSIVE staff AS (SELECT id FROM accounts WHERE id BETWEEN 30 AND 30 + {n}
            UNION SELECT a.id FROM staff s JOIN accounts a ON a.boss = s.id) SELECT count(*) FROM staff"""),
+    (2, "SELECT org_name(id::int) FROM accounts WHERE id <= {n}"),
+    (4, "SELECT id, spent(id) FROM accounts WHERE id <= {n}"),
     (2, "UPDATE orders SET total = total + 1 WHERE account_id IN ({ids}) RETURNING id, total"),
     (3, "UPDATE accounts SET email = 'new' || email WHERE id <= {n} RETURNING email"),
     (2, "SELECT id FROM orders WHERE account_id IN ({ids}) FOR UPDATE"),

@@ -4,7 +4,7 @@ import os
 import re
 from concurrent.futures import ThreadPoolExecutor
 
-from servers import WORK, Cluster, Node, Postgres, equal, run_tests
+from servers import WORK, Cluster, Node, Postgres, equal, run_tests, wait_until
 
 CREATE = "SELECT pg_create_logical_replication_slot('s', 'test_decoding')"
 DROP = "SELECT pg_drop_replication_slot('s')"
@@ -88,6 +88,42 @@ def test_out_of_line_values_are_complete(node):
         change = f"UPDATE: old-key: {old} new-tuple: {new}" if new else f"DELETE: {old}"
         assert changes(node) == ["BEGIN", f"table public.big: {change}", "COMMIT"], statement
     node.sql(DROP)
+
+
+def recorded_bytes(node, slot, statement):
+    """Returns the bytes that the statement adds to the stream."""
+    retained = f"SELECT sum(value) FROM aerolith.node_metrics WHERE name = 'slot_retained_bytes' AND label = 'slot {slot}'"
+    node.sql(f"SELECT pg_replication_slot_advance('{slot}', pg_current_wal_lsn())")
+    node.wait_for(retained, 0)
+    node.sql(statement + "; SELECT pg_logical_emit_message(true, 'p', 'end')")
+    return wait_until(lambda: node.value(retained))
+
+
+def test_unchanged_large_values_are_not_copied(node):
+    body = "SELECT string_agg(md5(i::text), '') FROM generate_series(1, 9000) i"
+    node.sql("CREATE TABLE page (id int PRIMARY KEY, n int, body text)", f"INSERT INTO page VALUES (1, 0, ({body}))", CREATE)
+    assert recorded_bytes(node, "s", "UPDATE page SET n = 1") < 1000
+    # The slot keeps the values that it refers to.
+    node.sql("UPDATE page SET n = 2", "UPDATE page SET body = 'short'", "VACUUM page", "VACUUM FULL", "DROP TABLE page")
+    node.kill()
+    node.start()
+    node.sql("VACUUM FULL")
+    values = [match[1] for data in changes(node) if (match := re.search(r"body\[text\]:'(.*)'", data))]
+    assert values == [node.value(body)] * 2 + ["short"]
+    node.sql(DROP)
+
+
+def test_a_slot_for_pgoutput_records_only_published_tables(node):
+    inserts = """SELECT count(*) FROM pg_logical_slot_get_binary_changes('s', NULL, NULL, 'proto_version', '1',
+                 'publication_names', 'some') WHERE get_byte(data, 0) = ascii('I')"""
+    fill = "INSERT INTO {} SELECT generate_series(1, 1000)"
+    node.sql("CREATE TABLE shown (id int); CREATE TABLE other (id int); CREATE PUBLICATION \"some\" FOR TABLE shown",
+             CREATE.replace("test_decoding", "pgoutput"))
+    assert recorded_bytes(node, "s", fill.format("other")) < 1000 < recorded_bytes(node, "s", fill.format("shown"))
+    node.sql('ALTER PUBLICATION "some" ADD TABLE other', fill.format("other"))
+    equal(node.value(inserts), 2000)
+    node.fails("0A000", "SELECT pg_copy_logical_replication_slot('s', 'copy', false, 'test_decoding')")
+    node.sql(DROP, 'DROP PUBLICATION "some"; DROP TABLE shown, other')
 
 
 def test_concurrent_ddl_during_a_transaction_with_ddl(node):

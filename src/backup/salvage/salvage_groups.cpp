@@ -108,7 +108,7 @@ Result<std::set<Timestamp>> find_commits_after(Timestamp point, const Recoverabl
                                                OrderedStore& engine) {
     SpanSet keys;
     keys.add({{}, data_keys().start});
-    keys.remove(keys_of_commit_groups());
+    keys.remove(keys_outside_system_group());
     keys.remove(KeySpan::of_prefix(system_vote_key({})));
     for (const auto& [group, each] : groups) keys.add_all(each.state.owned);
     std::set<Timestamp> commits;
@@ -155,29 +155,40 @@ Result<SpanSet> settle_log_tail(MvccStore& store, const std::map<std::uint64_t, 
     return keys_complete_at(end, groups, store);
 }
 
+Result<bool> has_all_journals(MvccStore& store, const RecoverableGroups& recoverable) {
+    const GroupDirectory directory = TRY(GroupDirectory::read(store));
+    for (GroupId group = kFirstCommitGroup; const GroupSpec* spec = directory.find(group);
+         ++group) {
+        if (!spec->has_journal() || spec->has_ended() || recoverable.contains(group)) continue;
+        if (!TRY(stores_group_rows(store, group)) ||
+            !TRY(GroupOwnership::read(store, group)).held().empty())
+            return false;
+    }
+    return true;
+}
+
 /// Moves the journals of the commit groups into that of the system group, which a standalone node reads. Drops the slots
 /// if a journal is missing, because their consumers would miss transactions.
-Status merge_journals(MvccStore& store) {
+Status merge_journals(MvccStore& store, bool are_complete) {
     constexpr std::size_t kBatchBytes = 1u << 20;
     OrderedStore& engine = store.engine();
-    const KeySpan journals = *keys_of_commit_groups().begin();
+    const KeySpan journals = *keys_outside_system_group().begin();
     const std::string prefix = journal_prefix(kSystemGroup);
     auto batch = engine.new_batch();
     std::size_t bytes = 0;
     const auto each = engine.iterate(Family::kRows, journals.start, journals.end, Caching::kNoFill);
     for (each->seek(journals.start); each->valid(); each->next()) {
-        batch->put(Family::kRows, prefix + std::string(each->key().substr(prefix.size())), each->value());
+        batch->put(Family::kRows, prefix + std::string(each->key().substr(prefix.size())),
+                   each->value());
         if ((bytes += each->value().size()) < kBatchBytes) continue;
         TRY(engine.write(*std::exchange(batch, engine.new_batch())));
         bytes = 0;
     }
     TRY(each->status());
     batch->erase_range(Family::kRows, journals.start, journals.end);
-    const GroupDirectory directory = TRY(GroupDirectory::read(store));
-    for (GroupId group = kFirstCommitGroup; const GroupSpec* spec = directory.find(group); ++group)
-        if (spec->has_journal() && !spec->has_ended() && !TRY(stores_group_rows(store, group)))
-            for (const Family family : {Family::kRows, Family::kHistory})
-                batch->erase_range(family, kSlotIndexPrefix, prefix_end(kSlotIndexPrefix));
+    if (!are_complete)
+        for (const Family family : {Family::kRows, Family::kHistory})
+            batch->erase_range(family, kSlotIndexPrefix, prefix_end(kSlotIndexPrefix));
     return engine.write(*batch);
 }
 
@@ -195,13 +206,16 @@ Status salvage_commit_groups(MvccStore& store, const std::map<std::uint64_t, Rec
                              SalvagedLog& salvaged) {
     SpanSet missing;
     missing.add(data_keys());
+    bool has_journals = false;
     if (point && point->system <= salvaged.commit) {
+        has_journals =
+            TRY(has_all_journals(store, TRY(find_recoverable_groups(store, logs, *point))));
         missing.remove(TRY(settle_log_tail(store, logs, *point, keeps_uncertain, salvaged)));
     } else {
         salvaged.commit = TRY(newest_commit_of_any_group(store));
     }
     TRY(sweep_erased_indexes(store));
-    TRY(merge_journals(store));
+    TRY(merge_journals(store, has_journals));
     for (const KeySpan& span : missing) salvaged.missing.push_back(span);
     std::string prepared_index;
     append_big(prepared_index, kPreparedIndexId);

@@ -2,6 +2,7 @@
 
 #include "cluster/commands/command.h"
 #include "cluster/state/state_names.h"
+#include "storage/mvcc/local_index_ids.h"
 
 namespace aerolith {
 
@@ -40,7 +41,8 @@ struct DropIndex {
             std::max(dropped_at, TRY(read_newest_purge(context.batch().store())));
         context.put_state(state_names::kIndexesDropped,
                           ByteWriter().put(context.index()).put(newest.value).take());
-        if (TRY(context.read_state(state_names::kCommitGroups)))
+        // No snapshot or move brings the rows of a temporary table back, and its id is reused.
+        if (index_id < kFirstLocalIndex && TRY(context.read_state(state_names::kCommitGroups)))
             context.put_state(state_names::erased_index(index_id), here);
         context.erase_state(state_names::index_rule(index_id));
         return {};

@@ -2,6 +2,7 @@
 
 #include "common/assert.h"
 #include "storage/mvcc/journal_keys.h"
+#include "storage/mvcc/local_index_ids.h"
 #include "storage/mvcc/mvcc_format.h"
 
 namespace aerolith {
@@ -19,13 +20,14 @@ DigestScan::DigestScan(DigestPlan plan, std::unique_ptr<StoreIterator> rows,
 Result<bool> DigestScan::advance(std::size_t rows, std::size_t bytes) {
     if (!std::exchange(started_, true)) iterator_->seek({});
     std::size_t read = 0;
-    for (; iterator_->valid() && rows > 0 && read < bytes; --rows, iterator_->next()) {
+    const auto has_row = [&] { return iterator_->valid() && iterator_->key() < kFirstLocalKey; };
+    for (; has_row() && rows > 0 && read < bytes; --rows, iterator_->next()) {
         while (bucket_ + 1 < plan_.size() && iterator_->key() >= plan_[bucket_ + 1].start)
             finish_bucket();
         read += iterator_->key().size() + iterator_->value().size();
         TRY(add_current());
     }
-    if (iterator_->valid()) return true;
+    if (has_row()) return true;
     TRY(iterator_->status());
     while (bucket_ < plan_.size()) finish_bucket();
     return false;

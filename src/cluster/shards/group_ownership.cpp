@@ -29,10 +29,10 @@ KeySpan journal_keys(std::uint64_t group) {
     return {journal_prefix(group), journal_prefix(group + 1)};
 }
 
-SpanSet keys_of_commit_groups() {
+SpanSet keys_outside_system_group() {
     SpanSet keys;
     keys.add({journal_prefix(kFirstCommitGroup), prefix_end(kJournalIndexPrefix)});
-    keys.add(data_keys());
+    keys.add({data_keys().start, std::string(16, '\xff')});
     return keys;
 }
 

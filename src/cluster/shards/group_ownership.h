@@ -15,8 +15,8 @@ inline constexpr std::uint64_t kFirstCommitGroup = kSystemGroup + 1;
 KeySpan data_keys();
 /// Returns the keys of the group's journal.
 KeySpan journal_keys(std::uint64_t group);
-/// Returns data_keys() and the journals of all commit groups.
-SpanSet keys_of_commit_groups();
+/// Returns the journals of all commit groups, data_keys(), and the keys of temporary tables.
+SpanSet keys_outside_system_group();
 
 /// A vector clock: for each commit group, the number of its handovers of keys that precede a state.
 struct HandoverClock {

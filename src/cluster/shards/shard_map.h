@@ -11,6 +11,7 @@
 
 #include "common/result.h"
 #include "storage/encoding/key_value.h"
+#include "storage/mvcc/local_index_ids.h"
 
 namespace aerolith {
 
@@ -69,7 +70,7 @@ class ShardMap {
 
 /// Returns the shard's key range, with an unbounded end replaced by a key above all row keys.
 inline KeySpan rows_of(const Shard& shard) {
-    return {shard.start, shard.end.empty() ? std::string(8, '\xff') : shard.end};
+    return {shard.start, shard.end.empty() ? std::string(kFirstLocalKey) : shard.end};
 }
 
 /// The maximum number of shards. Each takes about 100 bytes of memory in every copy of the map.

@@ -30,7 +30,7 @@ class GroupCopy final : private SnapshotTarget {
     /// Does a limited amount of work without waiting for other nodes. Returns whether more can be done at once.
     bool step();
     /// Returns whether step() has nothing to do but periodic checks.
-    bool is_idle() const { 
+    bool is_idle() const {
         return !installer_.is_running() && !position_ && !*is_resuming_ && !replica_->needs_state();
     }
     /// Returns whether step() has seen that the directory marks the group as deleted.
@@ -84,7 +84,7 @@ class GroupCopy final : private SnapshotTarget {
     bool is_planned_ = false;         // whether the directory makes this node a member
     RaftIndex idle_index_ = 0;
     std::int64_t idle_since_ = 0;
-    std::vector<RaftNode> successors_;  // voters that have yet to confirm their copy
+    std::vector<RaftNode> successors_;       // voters that have yet to confirm their copy
     std::optional<StateResponse> position_;  // of the last of them
 };
 

@@ -33,8 +33,8 @@ bool conflicts(const TableLockCondition& lock, const CommitChecker::LastHolders&
 }
 
 /// Returns the keys that belong to commit groups. A faulty leader can log a commit that writes them here.
-Result<SpanSet> keys_outside_system_group(MvccStore& store) {
-    return TRY(stored_commit_groups(store)) > 0 ? keys_of_commit_groups() : SpanSet();
+Result<SpanSet> forbidden_keys(MvccStore& store) {
+    return TRY(stored_commit_groups(store)) > 0 ? keys_outside_system_group() : SpanSet();
 }
 
 }  // namespace
@@ -64,7 +64,8 @@ Result<CommitChecker::Content> CommitChecker::content_of(std::string_view inner)
     ByteReader outer(inner);
     if (TRY(outer.get<CommandKind>()) == CommitParts::kId)
         content.parts = TRY(CommitParts::decode(outer));
-    content.parts.staged.step = LoggedParts::Step::kWrite;  // ingestion would skip the checks of keys
+    content.parts.staged.step =
+        LoggedParts::Step::kWrite;  // ingestion would skip the checks of keys
     content.writes = TRY(writes_of(content.parts.inner));
     content.commit = TRY(commit_timestamp_of(content.parts.inner));
     return content;
@@ -143,7 +144,7 @@ Result<bool> CommitChecker::is_in_order(Timestamp commit) {
 // A live row that is no newer than the snapshot was in the snapshot. If all rows are, and they are
 // as many, the range is unchanged.
 Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot) {
-    if (TRY(keys_outside_system_group(store_)).first_within({read.start, read.end})) return false;
+    if (TRY(forbidden_keys(store_)).first_within({read.start, read.end})) return false;
     std::uint64_t count = 0;
     const auto rows = store_.engine().iterate(Family::kRows, read.start, read.end);
     for (rows->seek(read.start); rows->valid(); rows->next()) {
@@ -155,7 +156,7 @@ Result<bool> CommitChecker::holds(const ReadCondition& read, Timestamp snapshot)
 }
 
 Result<bool> CommitChecker::versions_hold(std::string_view writes) {
-    const SpanSet foreign = TRY(keys_outside_system_group(store_));
+    const SpanSet foreign = TRY(forbidden_keys(store_));
     for (ByteReader reader(writes); !reader.at_end();) {
         const EncodedWrite write = TRY(read_write(reader));
         if (foreign.contains(write.key)) return false;

@@ -40,8 +40,7 @@ SpanSet system_snapshot_keys(Family family, bool has_commit_groups) {
         keys.remove(KeySpan::of_prefix(state_names::kGroupPrefix));
         keys.add(KeySpan::of_prefix(state_names::group_record(kSystemGroup, {})));
     } else {
-        keys.remove(keys_of_commit_groups());
-        keys.remove({data_keys().end, kAboveAllKeys});
+        keys.remove(keys_outside_system_group());
     }
     return keys;
 }

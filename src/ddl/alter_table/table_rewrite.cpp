@@ -135,22 +135,23 @@ Result<bool> ensure_overflow_storage(RelationDescriptor& table, StatementContext
     if (table.overflow != 0 || !table.has_rows() || table.partition_key ||
         std::ranges::none_of(table.columns, is_large))
         return false;
-    table.overflow = TRY(new_storage_id(context));
+    table.overflow = TRY(new_storage_id(table, context));
     return true;
 }
 
 Status allocate_new_storage(RelationDescriptor& table, StatementContext& context) {
     IndexId old = table.storage;
-    table.storage = TRY(new_storage_id(context));
+    table.storage = TRY(new_storage_id(table, context));
     for (IndexDescriptor& index : table.indexes) {
-        index.storage = index.storage == old ? table.storage : TRY(new_storage_id(context));
+        index.storage = index.storage == old ? table.storage : TRY(new_storage_id(table, context));
         refresh_collation_versions(index);
     }
     for (ColumnDescriptor& column : table.columns)
         if (column.dropped) column.storage = 'p';  // the new rows have NULL there
     table.overflow = 0;
     TRY(ensure_overflow_storage(table, context));
-    if (view_state_storage(table) != 0) set_view_state_storage(table, TRY(new_storage_id(context)));
+    if (view_state_storage(table) != 0)
+        set_view_state_storage(table, TRY(new_storage_id(table, context)));
     table.copy.reset();
     table.was_copied = false;
     return shard_rewritten_table(table, old, context);

@@ -60,7 +60,7 @@ class ConcurrentBuild {
 
   private:
     /// Rows locked per transaction. Batches are smaller with remote locks, which take longer to acquire.
-    static constexpr std::size_t kBatch = 2000, kRemoteBatch = 500;
+    static constexpr std::size_t kBatch = 1000;
 
     Status fill_inverted() {
         for (;;) {
@@ -194,7 +194,7 @@ class ConcurrentBuild {
         Transaction& transaction = context_.transaction();
         auto cursor = TRY(transaction.scan(transaction.snapshot(), std::move(span)));
         KeyValueBatch batch;
-        TRY(cursor->next(batch, transaction.is_distributed() ? kRemoteBatch : kBatch));
+        TRY(cursor->next(batch, kBatch));
         Keys keys;
         for (std::size_t i = 0; i < batch.size(); ++i) keys.emplace_back(batch.key(i));
         return keys;

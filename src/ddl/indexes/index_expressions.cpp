@@ -190,7 +190,8 @@ Status TableBuilder::retype_indexes(std::span<const std::int16_t> columns, bool 
         TRY(choose_forms(index, exclusion_operators(index)));
         if (keyed_rows == can_key_rows(index)) continue;
         if (keyed_rows) {
-            if (index.storage == table_.storage) index.storage = TRY(new_storage_id(context_));
+            if (index.storage == table_.storage)
+                index.storage = TRY(new_storage_id(table_, context_));
             table_.key_columns.clear();
         } else {
             context_.transaction().drop_index_on_commit(index.storage);

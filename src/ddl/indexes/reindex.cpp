@@ -302,7 +302,7 @@ Status rebuild_index(Oid table, Oid index, StatementContext& context) {
     TRY(require_unused(changed, "REINDEX INDEX", context));
     IndexDescriptor& built = index_of(changed, index);
     context.transaction().drop_index_on_commit(built.storage);
-    built.storage = TRY(new_storage_id(context));
+    built.storage = TRY(new_storage_id(changed, context));
     built.valid = true;
     refresh_collation_versions(built);
     TRY(context.store().put(changed));

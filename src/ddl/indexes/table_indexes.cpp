@@ -185,7 +185,7 @@ Status TableBuilder::add_key(const ast::Constraint& syntax, std::string_view col
     for (const ast::Identifier& name : syntax.columns) names.emplace_back(name.name);
     IndexDescriptor index;
     index.oid = TRY(context_.new_oid());
-    index.storage = TRY(new_storage_id(context_));
+    index.storage = TRY(new_storage_id(table_, context_));
     // A deferrable key may be violated temporarily, so it is checked later, like a foreign key.
     index.unique = !syntax.deferrable;
     index.primary = primary;
@@ -290,7 +290,7 @@ Status TableBuilder::add_exclusion(const ast::Constraint& syntax) {
         return error(SqlState::kFeatureNotSupported,
                      "access method \"{}\" does not support exclusion constraints", index.method);
     index.oid = TRY(context_.new_oid());
-    index.storage = TRY(new_storage_id(context_));
+    index.storage = TRY(new_storage_id(table_, context_));
     ConstraintDescriptor constraint;
     constraint.deferrable = syntax.deferrable || syntax.initially_deferred;
     constraint.deferred = syntax.initially_deferred;
@@ -465,7 +465,7 @@ Result<IndexDescriptor> TableBuilder::make_index(const ast::CreateIndexStatement
     }
     index.options = TRY(index_storage({syntax.options, syntax.tablespace, index.method}, context_));
     index.oid = TRY(context_.new_oid());
-    index.storage = TRY(new_storage_id(context_));
+    index.storage = TRY(new_storage_id(table_, context_));
     index.unique = syntax.unique;
     index.tablespace =
         TRY(initial_tablespace(syntax.tablespace, table_.partition_key.has_value(), context_));

@@ -58,7 +58,7 @@ Status choose_row_key(RelationDescriptor& table, const IndexDescriptor& order,
                       StatementContext& context) {
     table.key_columns.clear();
     for (IndexDescriptor& index : table.indexes)
-        if (index.storage == table.storage) index.storage = TRY(new_storage_id(context));
+        if (index.storage == table.storage) index.storage = TRY(new_storage_id(table, context));
     if (can_key_rows(order)) TableBuilder(table, context).place_rows();
     return allocate_new_storage(table, context);
 }

@@ -23,4 +23,9 @@ Result<IndexId> new_storage_id(StatementContext& context) {
     return is_down(oid) && !is_down(*spare) ? *spare : oid;
 }
 
+Result<IndexId> new_storage_id(const RelationDescriptor& table, StatementContext& context) {
+    if (!table.temporary || !context.storage().cluster()) return new_storage_id(context);
+    return local_index(TRY(context.new_oid()));
+}
+
 }  // namespace aerolith

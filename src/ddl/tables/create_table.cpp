@@ -41,9 +41,7 @@ Status refuse_unsupported(const ast::CreateTableStatement& statement) {
 }
 
 Status set_persistence(RelationDescriptor& table, ast::Persistence persistence,
-                       ast::OnCommit on_commit, StatementContext& context) {
-    const SchemaDescriptor* schema = context.catalog().schema(table.schema);
-    table.temporary = schema && schema->name == context.temporary_schema_name();
+                       ast::OnCommit on_commit) {
     if (table.temporary && persistence == ast::Persistence::kUnlogged)
         return Error(SqlState::kInvalidTableDefinition,
                      "only temporary relations may be created in temporary schemas");
@@ -60,11 +58,13 @@ Result<RelationDescriptor> new_table(const ast::RelationName& name, Oid schema,
                                      StatementContext& context) {
     RelationDescriptor table;
     table.schema = schema;
+    const SchemaDescriptor* home = context.catalog().schema(schema);
+    table.temporary = home && home->name == context.temporary_schema_name();
     table.name = name.name;
     table.owner = context.current_role();
     table.acl = initial_acl(AclKind::kTable, table.owner, table.schema, context);
     TRY(allocate_relation_oids(table, context));
-    table.storage = TRY(new_storage_id(context));
+    table.storage = TRY(new_storage_id(table, context));
     return table;
 }
 
@@ -100,7 +100,7 @@ Result<std::string> execute_create_table(const ast::Statement& syntax, Statement
     if (TRY(exists_already(statement.relation, schema, statement.if_not_exists, context)))
         return tag;
     RelationDescriptor table = TRY(new_table(statement.relation, schema, context));
-    TRY(set_persistence(table, statement.persistence, statement.on_commit, context));
+    TRY(set_persistence(table, statement.persistence, statement.on_commit));
     if (is_foreign) table.kind = RelationKind::kForeignTable;
     table.sharding = TRY(table_sharding(statement.options, table.temporary, context));
     TRY(choose_replica_placement(statement.options, table, context));
@@ -185,7 +185,7 @@ Result<std::string> execute_create_table_as(const ast::Statement& syntax,
     BoundStatement bound =
         TRY(into.with_data ? prepare_query(bind, context) : bind_and_lock(bind, context));
     RelationDescriptor table = TRY(new_table(into.relation, schema, context));
-    TRY(set_persistence(table, into.persistence, into.on_commit, context));
+    TRY(set_persistence(table, into.persistence, into.on_commit));
     table.tablespace = TRY(choose_tablespace(into.tablespace, context));
     table.access_method = TRY(table_access_method(into.access_method, context));
     table.sharding = TRY(table_sharding(into.options, table.temporary, context));

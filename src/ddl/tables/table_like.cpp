@@ -143,7 +143,7 @@ Status TableLike::add_index(IndexDescriptor index, TableBuilder& builder) {
         return error(SqlState::kInvalidTableDefinition,
                      "multiple primary keys for table \"{}\" are not allowed", table_.name);
     index.oid = TRY(context_.new_oid());
-    index.storage = TRY(new_storage_id(context_));
+    index.storage = TRY(new_storage_id(table_, context_));
     index.valid = true;
     index.clustered = false;
     refresh_collation_versions(index);

@@ -152,16 +152,14 @@ class BitmapScan final : public Operator {
                             node_.types, chunk));
         const std::optional<Timestamp> exact_through = rows_->exact_through();
         if (exact_through == kAlways) return sure_.rows.push(chunk, target);
-        if (!exact_through || !rows_->is_costly() ||
-            context_.transaction.is_distributed())
-            return unsure_.rows.push(chunk, target);
+        if (!exact_through || !rows_->is_costly()) return unsure_.rows.push(chunk, target);
         // Rows not modified since the posting runs were written need no recheck.
         const Timestamp through = std::min(*exact_through, context_.snapshot.timestamp);
         std::vector<bool> is_sure;
         for (std::size_t i = 0; i < batch_.size(); ++i) {
-            const LatestVersion latest = TRY(context_.transaction.latest(batch_.key(i), row_));
-            is_sure.push_back(latest.source == LatestVersion::Source::kCommitted &&
-                              latest.commit <= through);
+            const auto latest = TRY(context_.transaction.latest_if_cheap(batch_.key(i), row_));
+            is_sure.push_back(latest && latest->source == LatestVersion::Source::kCommitted &&
+                              latest->commit <= through);
         }
         for (std::uint32_t at = 0; at < is_sure.size();) {
             const bool are_sure = is_sure[at];

@@ -42,7 +42,10 @@ class FunctionNode final : public Evaluator {
 
   private:
     Result<Vector> evaluate_whole(const Chunk& chunk) {
-        if (volatile_ && context_.is_dry_run()) return not_in_dry_run();
+        if (volatile_ && context_.is_dry_run()) {
+            if (context_.worker.skips_volatile) return Vector::constant(Value::null(type_));
+            return not_in_dry_run();
+        }
         bool all_constant = !volatile_;
         for (std::size_t i = 0; i < children_.size(); ++i) {
             arguments_[i] = TRY(children_[i]->evaluate(chunk));

@@ -48,15 +48,17 @@ class HeldKeys {
     std::map<Oid, std::optional<ForeignKeyUse>> held_;
 };
 
-/// Returns the number of events of each trigger.
-Result<std::map<Oid, std::int64_t>> count_trigger_events(const EventQueue& events) {
+/// Returns the number of events of each trigger in `first` and `rest`.
+Result<std::map<Oid, std::int64_t>> count_trigger_events(std::span<const DeferredEvent> first,
+                                                         const EventQueue& rest) {
     std::map<Oid, std::int64_t> counts;
-    for (std::size_t next = 0; next < events.size();) {
-        for (const DeferredEvent& event : TRY(events.read_batch(next))) {
+    const auto add = [&](std::span<const DeferredEvent> events) {
+        for (const DeferredEvent& event : events)
             if (const TriggerEvent* trigger = as_trigger(event)) ++counts[trigger_of(*trigger).oid];
-            ++next;
-        }
-    }
+        return events.size();
+    };
+    add(first);
+    for (std::size_t next = 0; next < rest.size();) next += add(TRY(rest.read_batch(next)));
     return counts;
 }
 
@@ -137,16 +139,19 @@ Status process_statement_events(ExecContext& context) {
     HeldKeys held(*context.session.internal);
     TriggerBatch batch;
     std::map<Oid, std::int64_t> queued;  // events by trigger
-    if (!context.session.internal->trigger_batch && context.transaction.is_distributed())
-        queued = TRY(count_trigger_events(events));
-    const ScopedValue batching(context.session.internal->trigger_batch,
-                               queued.empty() ? context.session.internal->trigger_batch : &batch);
+    TriggerBatch*& current_batch = context.session.internal->trigger_batch;
+    const ScopedValue restores_batch(current_batch, current_batch);
     while (!events.empty()) {
         std::vector<DeferredEvent> next = TRY(events.pop_batch());
         TRY(process_deletions_together(next, held, context));
         TRY(events.append(context.session.internal->take_events(), context.temp,
                           context.settings.work_mem_bytes));
-        if (context.transaction.is_distributed()) TRY(lock_referenced_rows(next, held, context));
+        TRY(lock_referenced_rows(next, held, context));
+        if (!current_batch &&
+            std::ranges::any_of(next, [](auto& each) { return as_trigger(each); })) {
+            queued = TRY(count_trigger_events(next, events));
+            current_batch = &batch;
+        }
         for (DeferredEvent& event : next) {
             TRY(context.eval.check_interrupts());
             if (const TriggerEvent* trigger = as_trigger(event); trigger && !queued.empty())

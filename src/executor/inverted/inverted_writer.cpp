@@ -20,7 +20,6 @@ class InvertedWriter final : public IndexWriter {
         : context_(table.context),
           index_(index),
           table_(table.format.table()),
-          is_away_(table.context.transaction.is_distributed()),
           terms_(table, index),
           tail_(index.storage, table.context.transaction) {}
 
@@ -35,10 +34,10 @@ class InvertedWriter final : public IndexWriter {
         const Terms had = old_terms_.sorted(), has = new_terms_.sorted();
         // Postings that are only in a run are not erased. Checking the tail is cheaper than erasing, unless the table
         // is remote. A row with one posting in the tail usually has all of them there.
-        bool erases_all = is_away_;
+        bool erases_all = false;
         for (std::string_view term : had) {
             if (stays && std::ranges::binary_search(has, term)) continue;
-            erases_all = erases_all || TRY(tail_.has(term, posted_row(before->key)));
+            erases_all = erases_all || TRY(tail_.may_have(term, posted_row(before->key)));
             if (erases_all) TRY(tail_.erase(term, posted_row(before->key)));
         }
         for (std::string_view term : has) {
@@ -120,7 +119,6 @@ class InvertedWriter final : public IndexWriter {
     ExecContext& context_;
     const IndexDescriptor& index_;
     const RelationDescriptor& table_;
-    const bool is_away_;
     RowTerms terms_;
     TailWriter tail_;
     TermList old_terms_, new_terms_;

@@ -108,8 +108,9 @@ Status TailWriter::erase(std::string_view term, std::string_view row) {
     return transaction_.erase(key_of(term, row));
 }
 
-Result<bool> TailWriter::has(std::string_view term, std::string_view row) {
-    return TRY(transaction_.latest(key_of(term, row), value_)).exists();
+Result<bool> TailWriter::may_have(std::string_view term, std::string_view row) {
+    const auto latest = TRY(transaction_.latest_if_cheap(key_of(term, row), value_));
+    return !latest || latest->exists();
 }
 
 }  // namespace aerolith

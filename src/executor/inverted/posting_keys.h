@@ -73,7 +73,7 @@ class TailWriter {
     Status erase(std::string_view term, std::string_view row);
     /// Returns true if the posting's key exists in its latest version, regardless of the snapshot. REQUIRES: the row is
     /// locked.
-    Result<bool> has(std::string_view term, std::string_view row);
+    Result<bool> may_have(std::string_view term, std::string_view row);
 
   private:
     std::string_view key_of(std::string_view term, std::string_view row);

@@ -55,44 +55,55 @@ Error not_in_dry_run() {
     return Error(SqlState::kFeatureNotSupported, "cannot perform this operation in a dry run");
 }
 
-// The statement raises the errors of the rows that it really reaches.
-Status CorrelatedLoop::dry_run() {
-    if (values_.empty() || next_ >= rows_) return {};
+Status with_dry_run_context(ExecContext& context, ReadBatcher& batcher,
+                            const std::function<Status(ExecContext&)>& work) {
+    DryRunEval eval(context.eval, batcher);
+    ExecContext dry{
+        context.transaction, context.snapshot, eval, context.temp, {context.node.row_ids}};
+    dry.session.catalog = context.session.catalog;
+    dry.settings = context.settings;
+    dry.statement.variables =
+        context.statement.variables ? context.statement.variables : &context.statement.parameters;
+    dry.worker.correlations = context.worker.correlations;
+    dry.worker.dry_run_for = &batcher;
     bool threw = false;
-    Status status = guarded(threw, [this] { return dry_run_later_rows(); });
-    if (!status.ok() && status.error().state() == SqlState::kInternalError) return status;
-    if (threw) next_ = rows_;
+    return guarded(threw, [&] { return work(dry); });
+}
+
+// The statement raises the errors of the rows that it really reaches.
+Status DryRunLoop::dry_run() {
+    if (next_ >= iterations_) return {};
+    Status status = with_dry_run_context(
+        context_, batcher_, [this](ExecContext& dry) { return dry_run_later_iterations(dry); });
+    if (status.ok() || status.error().state() == SqlState::kInternalError) return status;
+    next_ = iterations_;
     return {};
 }
 
-Status CorrelatedLoop::dry_run_later_rows() {
-    if (std::exchange(evictions_, batcher_.evictions()) != batcher_.evictions())
-        is_predicted_.clear();
-    is_predicted_.resize(rows_);
-    DryRunEval eval(context_.eval, batcher_);
-    ExecContext dry{
-        context_.transaction, context_.snapshot, eval, context_.temp, {context_.node.row_ids}};
-    dry.session.catalog = context_.session.catalog;
-    dry.settings = context_.settings;
-    dry.statement.variables = context_.statement.variables ? context_.statement.variables
-                                                           : &context_.statement.parameters;
-    dry.worker.correlations = context_.worker.correlations;
-    dry.worker.dry_run_for = &batcher_;
+Status DryRunLoop::dry_run_later_iterations(ExecContext& dry) {
+    std::vector<bool>& is_predicted = progress_.is_predicted;
+    if (std::exchange(progress_.evictions, batcher_.evictions()) != batcher_.evictions())
+        is_predicted.clear();
+    is_predicted.resize(iterations_);
+    auto& eval = static_cast<DryRunEval&>(dry.eval);
+    if (dry.worker.correlations.size() < correlation_count_)
+        dry.worker.correlations.resize(correlation_count_);
     // Operators keep results between runs. A tree that has seen incomplete data is therefore used for one pass only.
     OperatorPtr tree;
     DryRunTarget target(stops_early_);
-    for (std::size_t row = next_; row < rows_ && !batcher_.is_full(); ++row) {
-        if (is_predicted_[row]) continue;
-        if (!tree) tree = make_operator_tree(inner_, dry);
+    for (std::size_t row = next_; row < iterations_ && !batcher_.is_full(); ++row) {
+        if (is_predicted[row]) continue;
         const std::uint64_t misses = batcher_.misses();
         assign(row, dry);
+        // Operators may keep what they have computed from the statement's parameters.
+        if (!tree || varies_parameters_) tree = make_operator_tree(plan_, dry);
         eval.begin_row();
         if (Status status = tree->run(target); !status.ok()) {
             if (status.error().state() == SqlState::kInternalError) return status;
             TRY(context_.eval.check_interrupts());
             tree.reset();  // an operator need not be able to run again after an error
         }
-        is_predicted_[row] = misses == batcher_.misses() && !batcher_.is_full();
+        is_predicted[row] = misses == batcher_.misses() && !batcher_.is_full();
         if (eval.is_exhausted()) break;
     }
     return {};

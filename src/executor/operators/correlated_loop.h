@@ -4,23 +4,57 @@
 
 namespace aerolith {
 
-/// A loop that runs an inner plan once for each row of a chunk. When one of its reads needs the network, the loop dry-runs
-/// the plan for the later rows, so that their reads travel in the same request. The round trips of a chunk then depend
-/// on the depth of the plan, not on its rows. See docs/internals/batched-reads.md.
-class CorrelatedLoop final : ReadBatcher::Loop {
+/// A loop that runs a plan many times. When one of its reads needs the network, the loop dry-runs the plan for the later
+/// iterations, so that their reads travel in the same request. The round trips then depend on the depth of the plan, not
+/// on the iterations. See docs/internals/batched-reads.md.
+class DryRunLoop : ReadBatcher::Loop {
   public:
-    /// `values` has the value of each of `correlations` for `rows` rows. If `stops_early`, the caller expects to need
-    /// only the first rows of each run. All arguments must outlive the loop.
+    struct Progress {
+        std::vector<bool>
+            is_predicted;  ///< for each iteration: another dry run would find no further read
+        std::uint64_t evictions = 0;  ///< ReadBatcher::evictions() for which `is_predicted` holds
+    };
+
+  protected:
+    /// If `stops_early`, the caller expects to need only the first rows of each run. All arguments must outlive the loop.
+    DryRunLoop(const PhysicalNode& plan, Progress& progress, std::size_t iterations,
+               bool stops_early, ExecContext& context)
+        : Loop(context.reads()),
+          context_(context),
+          plan_(plan),
+          progress_(progress),
+          iterations_(iterations),
+          stops_early_(stops_early) {}
+    ~DryRunLoop() = default;
+
+    /// Gives the context the inputs of an iteration.
+    virtual void assign(std::size_t iteration, ExecContext& context) = 0;
+
+    ExecContext& context_;
+    std::size_t next_ = 0;  // the first of the later iterations
+    bool varies_parameters_ = false;
+    std::size_t correlation_count_ = 0;  // if the plan is not a part of the running one
+
+  private:
+    Status dry_run() override;
+    Status dry_run_later_iterations(ExecContext& dry);
+
+    const PhysicalNode& plan_;
+    Progress& progress_;
+    const std::size_t iterations_;
+    const bool stops_early_;
+};
+
+/// The DryRunLoop that runs an inner plan once for each row of a chunk.
+class CorrelatedLoop final : DryRunLoop {
+  public:
+    /// `values` has the value of each of `correlations` for `rows` rows.
     CorrelatedLoop(const PhysicalNode& inner, const std::vector<Correlation>& correlations,
                    const std::vector<Vector>& values, std::size_t rows, bool stops_early,
                    ExecContext& context)
-        : Loop(context.reads()),
-          inner_(inner),
+        : DryRunLoop(inner, progress_, values.empty() ? 0 : rows, stops_early, context),
           correlations_(correlations),
-          values_(values),
-          rows_(rows),
-          stops_early_(stops_early),
-          context_(context) {}
+          values_(values) {}
 
     /// Assigns the values of `row` to the correlation parameters. REQUIRES: the rows ascend.
     void begin_row(std::size_t row) {
@@ -29,25 +63,20 @@ class CorrelatedLoop final : ReadBatcher::Loop {
     }
 
   private:
-    void assign(std::size_t row, ExecContext& context) const {
+    void assign(std::size_t row, ExecContext& context) override {
         for (std::size_t i = 0; i < values_.size(); ++i)
             context.worker.correlations[correlations_[i].parameter - kFirstCorrelation] =
                 values_[i].value(row);
     }
-    Status dry_run() override;
-    Status dry_run_later_rows();
 
-    const PhysicalNode& inner_;
     const std::vector<Correlation>& correlations_;
     const std::vector<Vector>& values_;
-    const std::size_t rows_;
-    const bool stops_early_;
-    ExecContext& context_;
-    std::size_t next_ = 0;
-    std::vector<bool> is_predicted_;  // for each row: another dry run would find no further read
-    std::uint64_t evictions_ = 0;     // ReadBatcher::evictions() for which `is_predicted_` holds
+    Progress progress_;
 };
 
+/// Calls `work` with a context for dry runs of the statement, whose reads go to `batcher`.
+Status with_dry_run_context(ExecContext& context, ReadBatcher& batcher,
+                            const std::function<Status(ExecContext&)>& work);
 /// Returns the error that ends a dry run at an operation which it must not perform.
 Error not_in_dry_run();
 

@@ -252,13 +252,13 @@ Status ModifyBase::check_rows(Triggers::Operation operation, Chunk& rows) {
 
 void ModifyBase::prelock_index_entries(const Chunk& old_rows, const Chunk& new_rows,
                                        const Vector& keys) {
-    if (!context_.transaction.is_distributed()) return;
+    if (!writer_->has_unique_entries()) return;
     const VectorView view = keys.view();
     std::vector<std::string_view> row_keys;
     row_keys.reserve(new_rows.size);
     for (std::size_t row = 0; row < new_rows.size; ++row)
         row_keys.push_back(view.get<std::string_view>(row));
-    writer_->prelock_new_keys(new_rows, row_keys, false, &old_rows);
+    writer_->lock_new_keys(new_rows, row_keys, false, &old_rows);
 }
 
 Status ModifyBase::update_row(std::string_view key, const Chunk& old_rows, const Chunk& new_rows,

@@ -1,6 +1,7 @@
 #include "executor/operators/row_inserter.h"
 
 #include "executor/foreign_keys/exclusion.h"
+#include "executor/operators/later_runs.h"
 #include "executor/operators/partition_router.h"
 #include "executor/overflow/overflow_reader.h"
 
@@ -29,8 +30,32 @@ void RowInserter::end_statement() {
     touched_.clear();
 }
 
+/// Returns whether the plan yields at most one chunk.
+static bool is_short_list(const PhysicalNode& source) {
+    if (source.kind == PlanKind::kProject) return is_short_list(source.child());
+    if (source.kind != PlanKind::kValues) return source.kind == PlanKind::kEmpty;
+    const auto& values = static_cast<const PhysicalValues&>(source);
+    return !values.from_copy && !values.past && values.tuples.size() <= kVectorSize;
+}
+
+Status RowInserter::lock_expected_rows(LaterRuns& runs) {
+    const Chunk rows = expected_rows(node_, runs, context_);
+    if (rows.size < 2) return {};
+    if (node_.conflict != ConflictClause::Action::kNone) {
+        runs.conflicts = writer_->prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
+        return {};
+    }
+    writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_row_keys(rows)));
+    writer_->lock_expected_rows(rows);
+    return {};
+}
+
 Status RowInserter::insert(Chunk rows, PushTarget& target) {
     if (router_) return router_->insert(rows, target);
+    if (LaterRuns* runs = context_.statement.pipeline; runs && runs->current == 0 &&
+                                                       rows.size == 1 && !node_.children.empty() &&
+                                                       is_short_list(node_.child()))
+        TRY(lock_expected_rows(*runs));
     if (node_.conflict != ConflictClause::Action::kNone) {
         TRY(insert_or_resolve(rows, target));
     } else if (!triggers_.fires_before(Change::kInsert)) {
@@ -59,19 +84,10 @@ Result<std::size_t> RowInserter::insert_batched(const Chunk& proposed, PushTarge
     return rows.size;
 }
 
-/// Returns whether the plan yields at most one chunk.
-static bool is_short_list(const PhysicalNode& source) {
-    if (source.kind == PlanKind::kProject) return is_short_list(source.child());
-    if (source.kind != PlanKind::kValues) return source.kind == PlanKind::kEmpty;
-    const auto& values = static_cast<const PhysicalValues&>(source);
-    return !values.from_copy && !values.past && values.tuples.size() <= kVectorSize;
-}
-
 Result<bool> RowInserter::write(const Chunk& rows, PushTarget& target) {
     // The checks take these locks after all others, so the statement must have no more rows to wait for.
-    if (context_.transaction.is_distributed() && !node_.children.empty() && triggers_.empty() &&
-        !context_.statement.in_turn && context_.statement.ctes.empty() &&
-        is_short_list(node_.child()))
+    if (!node_.children.empty() && triggers_.empty() && !context_.statement.in_turn &&
+        context_.statement.ctes.empty() && is_short_list(node_.child()))
         writer_->lock_with_next_insert(TRY(foreign_keys_.referenced_row_keys(rows)));
     TRY(writer_->insert(rows));
     TRY(note(Change::kInsert, nullptr, &rows));
@@ -82,7 +98,12 @@ Result<bool> RowInserter::insert_or_resolve(Chunk& rows, PushTarget& target) {
     const bool by_row = triggers_.fires_before(Change::kInsert);
     if (!by_row) TRY(check_rows(Change::kInsert, rows));
     const bool locks_others = node_.conflict == ConflictClause::Action::kUpdate;
-    writer_->prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
+    if (by_row)  // a trigger can change the keys
+        writer_->use_conflicts(nullptr);
+    else if (const LaterRuns* runs = context_.statement.pipeline; runs && runs->conflicts)
+        writer_->use_conflicts(runs->conflicts);
+    else
+        writer_->prelock_conflicts(rows, node_.arbiters, lock_of_conflicts());
     for (std::size_t row = 0; row < rows.size; ++row) {
         TRY(context_.eval.check_interrupts());
         Chunk one = row_at(rows, row);

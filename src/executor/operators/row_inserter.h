@@ -19,6 +19,8 @@ class RowInserter : protected ModifyBase {
     void end_statement();
 
   private:
+    /// Takes the locks of rows that the later statements of a pipeline insert.
+    Status lock_expected_rows(LaterRuns& runs);
     Result<bool> admit_and_write(Chunk& rows, PushTarget& target);
     /// Inserts the leading rows whose BEFORE triggers can run in a batch (Triggers::before_rows_batched()), and returns
     /// their number.

@@ -127,8 +127,7 @@ class RowScan final : public BatchSource {
     /// Returns the first batch size of the scan. Each index entry costs a row lookup.
     std::size_t first_batch_rows(const PushTarget& target) const {
         // Each batch can cost round trips, in this scan and in its parents.
-        const std::size_t max_rows =
-            context_.transaction.is_distributed() ? kVectorSize : kFirstBatch;
+        const std::size_t max_rows = std::min(context_.transaction.rows_per_request(), kVectorSize);
         if (scan_.expected_rows == 0) return max_rows;
         const double rows = target.wanted() > 1 && scan_.filter.empty()
                                 ? static_cast<double>(target.wanted())

@@ -37,13 +37,14 @@ class OverflowReader {
     /// Loads the out-of-line values of all rows at once. `versions` holds the result of Transaction::latest() for each
     /// row.
     Status read_latest(Chunk& rows, std::span<const LatestVersion> versions);
+    /// Loads one value, or the wanted parts of it if it belongs to the chunk column `slot`.
+    Status read_value(const ValueReference& reference, std::size_t slot, const Snapshot& snapshot,
+                      std::string& out);
 
   private:
     using SnapshotOf = std::function<Result<Snapshot>(std::size_t row)>;
     Result<Chunk> read_from(const Chunk& rows, std::size_t first, std::size_t max_bytes,
                             const SnapshotOf& snapshot_of);
-    Status read_value(const ValueReference& reference, std::size_t slot, const Snapshot& snapshot,
-                      std::string& out);
 
     const RelationDescriptor& table_;
     Transaction& transaction_;

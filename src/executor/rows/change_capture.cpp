@@ -2,8 +2,11 @@
 
 #include "catalog/descriptor_codec.h"
 #include "catalog/inheritance.h"
+#include "catalog/publications.h"
 #include "executor/foreign_keys/foreign_keys.h"
 #include "executor/overflow/overflow_reader.h"
+#include "storage/segments/row_shape.h"
+#include "txn/cleanup/retention.h"
 #include "txn/session_slot.h"
 #include "types/type_info.h"
 
@@ -101,12 +104,86 @@ Status log_patch(std::string_view before, std::string_view after, ChangeLog& log
     return log_string(after.substr(leading, after.size() - leading - trailing), log);
 }
 
+/// A copy of a changed row in which some out-of-line values are replaced by their references.
+struct RowWithReferences {
+    const IndexedRow* original;
+    std::vector<std::int16_t> unread;  // the other columns that may hold references
+    Chunk row{};
+    std::string numbers{};  // as in a kReferences record
+
+    bool is_unread(std::int16_t number) const { return std::ranges::count(unread, number) > 0; }
+    Value value(std::size_t position) const {
+        return original->rows.columns[position].value(original->row);
+    }
+    void replace(const TableFormat::LargeColumn& column, std::string_view reference) {
+        if (numbers.empty())
+            (row = original->rows)
+                .select(std::make_shared<Selection>(1, static_cast<std::uint32_t>(original->row)));
+        row.columns[*column.position] =
+            Vector::constant(Value::of<std::string_view>({type_oid::kBytea}, reference));
+        std::erase(unread, column.number);
+        append_little(numbers, column.number);
+    }
+    /// Returns whether `out` is the result of TableFormat::encode_row() for the original.
+    Result<bool> encode(const TableFormat& format, Transaction& transaction,
+                        std::string& out) const {
+        if (numbers.empty())
+            return encode_captured_row(format, *original, unread, transaction, out);
+        TRY(encode_captured_row(format, {row, 0, original->key}, unread, transaction, out));
+        return false;
+    }
+};
+
+/// Replaces the out-of-line values that other transactions have written. Readers find them in the table's history.
+Status keep_references(const TableFormat& format, RowWithReferences& before,
+                       RowWithReferences& after, Oid database, Transaction& transaction) {
+    const auto may_be_reference = [&](const TableFormat::LargeColumn& column) {
+        if (!column.position) return false;
+        const Vector& values = before.original->rows.columns[*column.position];
+        if (values.decimal_form() || values.wide_form() || values.is_null(before.original->row))
+            return false;
+        const auto bytes = values.at(before.original->row).as<std::string_view>();
+        return bytes.size() >= kLargeValueBytes || ValueReference::matches(bytes);
+    };
+    RowBuffer stored;
+    if (std::ranges::none_of(format.large_columns(), may_be_reference) ||
+        !TRY(transaction.latest(before.original->key, stored)).exists())
+        return {};
+    TRY(format.shape()->check(stored.view()));
+    for (const TableFormat::LargeColumn& column : format.large_columns()) {
+        if (!may_be_reference(column)) continue;
+        const RowValue value =
+            format.shape()->value(stored.view(), static_cast<std::size_t>(column.number) - 1);
+        if (value.is_null || !ValueReference::matches(value.bytes)) continue;
+        const StoredPieces pieces(format.table(), ValueReference::decode(value.bytes).number,
+                                  transaction, {});
+        if (transaction.has_written_in(KeySpan::of_prefix(pieces.key_of({}))) ||
+            !TRY(retain_for_slots(transaction, database, format.table().overflow)))
+            continue;
+        if (after.original && after.is_unread(column.number) == before.is_unread(column.number)) {
+            const Value old_value = before.value(*column.position),
+                        new_value = after.value(*column.position);
+            if (!new_value.is_null() &&
+                new_value.as<std::string_view>() == old_value.as<std::string_view>())
+                after.replace(column, value.bytes);
+        }
+        before.replace(column, value.bytes);
+    }
+    return {};
+}
+
 }  // namespace
 
 Result<bool> captures_rows(const RelationDescriptor& table, ExecContext& context) {
     Transaction& transaction = context.transaction;
     if (!is_streamed(table) || !TRY(transaction.records_changes(table.oid))) return false;
-    if (transaction.records_rows_of(table.oid)) return true;
+    if (transaction.records_rows_of(table.oid) ||
+        (transaction.records_published_rows() &&
+         is_published(table, context.session.internal->catalog())))
+        return true;
+    // The slots hold back its old large values, and only recorded changes count towards their limit.
+    if (table.overflow != 0 && TRY(has_retention(transaction, kInvalidOid, table.overflow)))
+        return true;
     return !table.parents.empty() &&
            std::ranges::any_of(all_ancestors(table, context.session.internal->catalog()),
                                [&](const RelationPtr& ancestor) {
@@ -143,18 +220,24 @@ Result<bool> capture_row(const TableFormat& format, const IndexedRow* before,
     ChangeLog& log = transaction.change_log();
     if (log.needs_definition(format.table().oid))
         TRY(log_definition(format.table(), context.session.internal->catalog(), log));
+    RowWithReferences old_row{before, {}}, new_row{after, {}};
+    if (before && !format.large_columns().empty()) {
+        old_row.unread = unread.in_old_rows;
+        new_row.unread = unread.in_new_rows;
+        TRY(keep_references(format, old_row, new_row, context.session.database, transaction));
+    }
+    if (!old_row.numbers.empty()) {
+        TRY(log_record(kReferences, 0, log));
+        TRY(log_string(old_row.numbers, log));
+        TRY(log_string(new_row.numbers, log));
+    }
     TRY(log_record(!before ? kInsert : after ? kPatch : kDelete, format.table().oid, log));
-    std::span<const std::int16_t> unread_after;
     if (before) {
-        // A new row can only have references that the old row has.
-        if (!TRY(
-                encode_captured_row(format, *before, unread.in_old_rows, transaction, log.scratch)))
-            unread_after = unread.in_new_rows;
+        TRY(old_row.encode(format, transaction, log.scratch));
         TRY(log_string(log.scratch, log));
     }
     if (!after) return false;
-    const bool is_plain =
-        TRY(encode_captured_row(format, *after, unread_after, transaction, encoded));
+    const bool is_plain = TRY(new_row.encode(format, transaction, encoded));
     TRY(before ? log_patch(log.scratch, encoded, log) : log_string(encoded, log));
     return is_plain;
 }

@@ -9,14 +9,17 @@
 //   record = kind (u8) number (u32) string*         string = length (u32) bytes
 namespace aerolith {
 
-/// The kind of a record. Rows have the stored format, with all values inline.
+/// The kind of a record. Rows have the stored format, with all values inline unless a kReferences record precedes them.
 enum class ChangeRecordKind : char {
     kInsert = 'I',  ///< table OID; the new row
     kUpdate = 'U',  ///< table OID; the old row, the new row
     /// Table OID; the old row, the middle of the new row. Before the second string come the numbers of leading and
     /// trailing bytes (u32 each) that the rows share.
     kPatch = 'V',
-    kDelete = 'D',      ///< table OID; the old row
+    kDelete = 'D',  ///< table OID; the old row
+    /// 0; the numbers (i16 each) of the columns in which the next old row has a ValueReference, and the same for the next
+    /// new row. The values are those before the transaction's commit.
+    kReferences = 'L',
     kTruncate = 'T',    ///< kTruncate* flags; the table OIDs (u32 each)
     kMessage = 'M',     ///< 0; the prefix, the content
     kDefinition = 'R',  ///< table OID; the descriptor that applies to the following records

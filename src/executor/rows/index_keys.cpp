@@ -131,6 +131,12 @@ bool IndexKeys::is_parallel_safe(const IndexDescriptor& index) {
     return prepared.ok() && all_parallel_safe((*prepared)->exprs);
 }
 
+bool IndexKeys::is_pure(const IndexDescriptor& index) {
+    if (!has_expressions(index)) return true;
+    const Result<Index*> prepared = prepare(index);
+    return prepared.ok() && !(*prepared)->calls_routines;
+}
+
 Result<IndexKeys::Values> IndexKeys::compute(const IndexDescriptor& index, const Chunk& rows,
                                              std::size_t row) {
     Values out;

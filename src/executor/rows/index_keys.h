@@ -24,6 +24,8 @@ class IndexKeys {
     Result<Values> compute(const IndexDescriptor& index, const Chunk& rows, std::size_t row);
     /// Returns true if compute() no longer needs the session for this index, so that it can run on any thread.
     bool is_parallel_safe(const IndexDescriptor& index);
+    /// Returns true if compute() calls no user-defined code for this index, so that calling it early has no effect.
+    bool is_pure(const IndexDescriptor& index);
     /// While the returned guard exists, compute() does not check the EXECUTE privilege. Use it only to locate the index
     /// entries of a deleted row, for which PostgreSQL would call no function.
     [[nodiscard]] ScopedValue<bool> for_deleted_row() { return {is_deleted_, true}; }

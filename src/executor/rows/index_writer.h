@@ -12,6 +12,7 @@ struct IndexedRow {
     const Chunk& rows;
     std::size_t row;
     std::string_view key;
+    bool has_free_keys = false;  ///< its unique entries are locked, and no other row has them
 };
 
 /// State shared by the index writers of one table. The referenced objects must outlive the writers.

@@ -110,7 +110,7 @@ Status OrderedWriter::claim_opaque_key(const Entry& entry, const IndexedRow& row
 
 Status OrderedWriter::add(const Entry& entry, const IndexedRow& row) {
     if (opaque_keys_) TRY(claim_opaque_key(entry, row));
-    if (entry.unique && TRY(claims_.is_duplicate_entry(entry.key)))
+    if (entry.unique && !row.has_free_keys && TRY(claims_.is_duplicate_entry(entry.key)))
         return duplicate(row, entry.computed);
     const TemporaryWrites allowed(table_.context.transaction, table_.format.table());
     return table_.context.transaction.put(entry.key, entry.value, PutKind::kInsertNew);
@@ -159,18 +159,17 @@ Result<std::vector<std::string_view>> OrderedWriter::add_missing(std::span<const
 
 void OrderedWriter::prepare_missing(std::span<const Entry> entries) {
     Transaction& transaction = table_.context.transaction;
-    if (!transaction.is_distributed()) return;
     std::vector<std::string_view> keys;
     for (const Entry& entry : entries)
         if (!entry.key.empty()) keys.push_back(entry.key);
     prepared_ = transaction.prefetch_latest(keys);
-    std::vector<std::string> absent;
+    std::vector<std::string_view> absent;
     for (const Entry& entry : entries) {
         if (entry.key.empty() || !entry.unique) continue;
         const Result<LatestVersion> latest = transaction.latest(entry.key, buffer_, prepared_);
         if (latest.ok() && !latest->exists()) absent.push_back(entry.key);
     }
-    prelock_absent_keys(absent, {}, transaction);
+    (void)transaction.lock_absent(absent);
 }
 
 Result<bool> OrderedWriter::add_if_missing(const Entry& entry, const IndexedRow& row,

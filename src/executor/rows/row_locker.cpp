@@ -136,7 +136,7 @@ Result<std::vector<RowLocker::Fate>> RowLocker::lock_all(Chunk& chunk, bool once
     std::vector<Fate> fates(chunk.size, Fate::kSame);
     std::vector<Fresh> changed;
     VectorView keys = chunk.columns[mark_.row_key_slot].view();
-    std::size_t asked = context_.transaction.is_distributed() ? 0 : chunk.size;
+    std::size_t asked = chunk.size > 1 ? 0 : chunk.size;
     for (std::size_t row = 0; row < chunk.size; ++row) {
         TRY(context_.eval.check_interrupts());
         if (keys.is_null(row)) continue;  // the missing side of an outer join

@@ -91,8 +91,9 @@ TableWriter::TableWriter(const RelationPtr& table, ExecContext& context)
       claims_(*format_, context.transaction),
       overflow_(*format_, context) {
     for (const IndexDescriptor& index : format_->table().indexes) {
-        if (index.storage != table->storage)
-            indexes_.push_back(make_index_writer(indexed(), index));
+        if (index.storage == table->storage) continue;
+        indexes_.push_back(make_index_writer(indexed(), index));
+        if (index.unique) unique_.push_back(&index);
     }
 }
 
@@ -121,11 +122,10 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
         if (index.storage == format_->table().storage) {
             format_->encode_key(rows, row, 0, conflict.row_key);
             // The key is needed whether or not it has a row, so one request suffices.
-            if (others && locks_ahead(2))
-                TRY(context_.transaction.lock_row(conflict.row_key, *others));
+            if (others) TRY(context_.transaction.lock_row(conflict.row_key, *others));
             // A trigger may have deleted the row since prelock_conflicts().
             const bool is_known =
-                taken_.contains(conflict.row_key) &&
+                known_ && known_->rows.contains(conflict.row_key) &&
                 !context_.transaction.has_written_in(KeySpan::of_key(conflict.row_key));
             if (is_known || TRY(claims_.row_taken(conflict.row_key)))
                 return std::optional(std::move(conflict));
@@ -140,9 +140,8 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
         }
         if (!entry.unique) continue;
         conflict.entry_key = std::move(entry.key);
-        if (const auto known = taken_entries_.find(conflict.entry_key);
-            known != taken_entries_.end()) {
-            conflict.row_key = known->second;
+        if (known_ && known_->entries.contains(conflict.entry_key)) {
+            conflict.row_key = known_->entries[conflict.entry_key];
             if (TRY(persists(conflict))) return std::optional(std::move(conflict));
         }
         if (TRY(claims_.entry_taken(conflict.entry_key, conflict.row_key)))
@@ -154,11 +153,10 @@ Result<std::optional<TableWriter::Conflict>> TableWriter::find_conflict(
 Result<bool> TableWriter::persists(const Conflict& conflict) {
     const std::string& key = conflict.entry_key.empty() ? conflict.row_key : conflict.entry_key;
     Transaction& transaction = context_.transaction;
-    const auto known = taken_entries_.find(key);
-    const LatestVersion latest =
-        TRY(known != taken_entries_.end() && known->second == conflict.row_key
-                ? transaction.latest(key, buffer_, taken_versions_)
-                : transaction.latest(key, buffer_));
+    const bool is_known =
+        known_ && known_->entries.contains(key) && known_->entries[key] == conflict.row_key;
+    const LatestVersion latest = TRY(is_known ? transaction.latest(key, buffer_, known_->versions)
+                                              : transaction.latest(key, buffer_));
     if (!latest.exists()) return false;
     return conflict.entry_key.empty() ||
            TRY(format_->row_key_of(key, buffer_.view())) == conflict.row_key;
@@ -185,34 +183,6 @@ Result<std::vector<std::string_view>> TableWriter::new_keys(const Chunk& rows) {
     return keys;
 }
 
-/// Claims the keys at once and returns true if they are distinct and all new. For ascending keys one range check
-/// suffices, and bulk loads mostly append.
-Result<bool> TableWriter::all_new(const std::vector<std::string_view>& keys) {
-    constexpr std::size_t kWorthwhile = 8;
-    if (keys.size() < kWorthwhile) return false;
-    Transaction& transaction = context_.transaction;
-    const bool ascend = are_ascending(keys);
-    if ((!ascend && !are_distinct(keys)) || !transaction.claim_rows(keys)) return false;
-    if (ascend) return transaction.untouched(keys.front(), keys.back());
-    for (std::string_view key : keys)
-        if (TRY(transaction.latest(key, buffer_)).exists()) return false;
-    return true;
-}
-
-Result<bool> TableWriter::lock_new_rows(const Chunk& rows,
-                                        const std::vector<std::string_view>& keys) {
-    // A commit group grants the locks of all indexes in one request, and checks the keys with it.
-    const bool is_fresh =
-        format_->has_hidden_key() || (!context_.transaction.is_distributed() && TRY(all_new(keys)));
-    if (rows.size == 1 && locks_ahead(2)) lock_reserved_keys(rows, keys[0]);
-    const bool are_absent = prelock_new_keys(rows, keys, !is_fresh);
-    return is_fresh || (are_absent && (are_ascending(keys) || are_distinct(keys)));
-}
-
-bool TableWriter::locks_ahead(std::size_t rows) const {
-    return rows > 1 && context_.transaction.is_distributed();
-}
-
 void TableWriter::while_shared(const std::vector<std::string_view>& keys,
                                const std::function<void(std::size_t)>& inspect) {
     Transaction& transaction = context_.transaction;
@@ -230,7 +200,7 @@ void TableWriter::find_taken(const std::vector<std::string_view>& keys) {
     while_shared(keys, [&](std::size_t locked) {
         for (std::string_view key : std::span(keys).first(locked)) {
             const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_);
-            if (latest.ok() && latest->exists()) taken_.emplace(key);
+            if (latest.ok() && latest->exists()) known_->rows.emplace(key);
         }
     });
 }
@@ -254,12 +224,23 @@ Result<std::vector<TableWriter::Conflict>> TableWriter::proposed_keys(
     return proposed;
 }
 
-Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
-                                            std::optional<RowLockMode> others) {
+/// Returns whether the rows have their primary keys, which a trigger or a sequence may have yet to supply.
+static bool have_keys(const Chunk& rows, const TableFormat& format) {
+    const std::vector<std::int16_t>& live = format.live_columns();
+    for (const std::int16_t number : format.table().key_columns) {
+        const Vector& column = rows.columns.begin()[std::ranges::find(live, number) - live.begin()];
+        for (std::size_t row = 0; row < rows.size; ++row)
+            if (column.is_null(row)) return false;
+    }
+    return !format.has_hidden_key();
+}
+
+Result<bool> TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
+                                                  std::optional<RowLockMode> others) {
     Transaction& transaction = context_.transaction;
     std::vector<Conflict> proposed = TRY(proposed_keys(rows, index));  // the locks point into it
-    const PrefetchedVersions versions =
-        prefetch_proposed(proposed, !format_->has_hidden_key(), transaction);
+    const bool has_keys = have_keys(rows, *format_);
+    const PrefetchedVersions versions = prefetch_proposed(proposed, has_keys, transaction);
     std::vector<Transaction::RowToLock> locks;
     std::vector<std::pair<const Conflict*, std::size_t>>
         found;  // with the positions of their locks
@@ -277,53 +258,62 @@ Status TableWriter::prelock_entry_conflicts(const Chunk& rows, const IndexDescri
         }
         if (!keys.entry_key.empty())
             locks.push_back({new_entries.emplace_back(keys.entry_key), RowLockMode::kUpdate});
-        if (!format_->has_hidden_key() &&
-            !TRY(transaction.latest(keys.row_key, buffer_, versions)).exists())
+        if (has_keys && !TRY(transaction.latest(keys.row_key, buffer_, versions)).exists())
             locks.push_back({keys.row_key, RowLockMode::kUpdate});
         new_keys.push_back(keys.row_key);
         fresh->push_back(row);
     }
     const auto note_taken = [&](std::size_t locked) {
-        taken_entries_.clear();
-        taken_versions_ = transaction.prefetch_latest(old_entries);
+        known_->entries.clear();
+        known_->versions = transaction.prefetch_latest(old_entries);
         for (const auto& [conflict, position] : found) {
             if (position >= locked) break;
-            taken_entries_.emplace(conflict->entry_key, conflict->row_key);
+            known_->entries.emplace(conflict->entry_key, conflict->row_key);
             if (const Result<bool> taken = persists(*conflict); !taken.ok() || !*taken)
-                taken_entries_.erase(conflict->entry_key);
+                known_->entries.erase(conflict->entry_key);
         }
     };
     if (!others) while_shared(old_keys, note_taken);
     const std::size_t locked = TRY(lock_while_absent(locks, new_entries, transaction));
     if (others) note_taken(locked);
-    if (locked < locks.size()) return {};
+    if (locked < locks.size()) return false;
     Chunk chosen = rows;
     chosen.select(fresh);
-    prelock_new_keys(chosen, new_keys, false);
-    return {};
+    lock_new_keys(chosen, new_keys, false);
+    return true;
 }
 
-void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& indexes,
-                                    std::optional<RowLockMode> others) {
-    taken_.clear();
-    taken_entries_.clear();
-    if (!locks_ahead(rows.size)) return;
+std::shared_ptr<KnownConflicts> TableWriter::prelock_conflicts(const Chunk& rows,
+                                                               const std::vector<Oid>& indexes,
+                                                               std::optional<RowLockMode> others) {
+    known_ = rows.size < 2 ? nullptr : std::make_shared<KnownConflicts>();
+    // A transaction that the statement has to wait for can delete the existing rows meanwhile.
+    if (known_ && !prelock_arbiter(rows, indexes, others)) known_ = nullptr;
+    return known_;
+}
+
+bool TableWriter::prelock_arbiter(const Chunk& rows, const std::vector<Oid>& indexes,
+                                  std::optional<RowLockMode> others) {
     // Locks on later keys could deadlock with a transaction that holds the group of an opaque key.
-    if (std::ranges::any_of(format_->table().indexes, has_opaque_unique_key)) return;
+    if (std::ranges::any_of(format_->table().indexes, has_opaque_unique_key) ||
+        !std::ranges::all_of(unique_,
+                             [&](const auto* index) { return index_keys_.is_pure(*index); }))
+        return false;
     for (const IndexDescriptor& index : format_->table().indexes) {
         if (indexes.size() != 1 || index.oid != indexes[0] || &index == key_index()) continue;
         // Retry once after a concurrent insert. find_conflict() raises any other error when it reaches the row.
-        const Status first = prelock_entry_conflicts(rows, index, others);
-        if (!first.ok() && first.error().state() == SqlState::kSerializationFailure)
-            std::ignore = prelock_entry_conflicts(rows, index, others);
-        return;
+        Result<bool> has_all = prelock_entry_conflicts(rows, index, others);
+        if (!has_all.ok() && has_all.error().state() == SqlState::kSerializationFailure)
+            has_all = prelock_entry_conflicts(rows, index, others);
+        return has_all.ok() && *has_all;
     }
-    if (format_->has_hidden_key()) return;
+    if (!have_keys(rows, *format_)) return false;
     // If the primary key is not an arbiter, it is locked only when the row is inserted.
     const IndexDescriptor* own = key_index();
-    if (!own || (!indexes.empty() && std::ranges::find(indexes, own->oid) == indexes.end())) return;
+    if (!own || (!indexes.empty() && std::ranges::find(indexes, own->oid) == indexes.end()))
+        return false;
     const Result<std::vector<std::string_view>> keys = new_keys(rows);
-    if (!keys.ok()) return;
+    if (!keys.ok()) return false;
     std::vector<Transaction::RowToLock> locks;
     std::vector<std::string_view> new_ones, old_ones;
     auto fresh = std::make_shared<Selection>();
@@ -331,7 +321,7 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
     for (std::uint32_t row = 0; row < rows.size; ++row) {
         const std::string_view key = (*keys)[row];
         const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_, versions);
-        if (!latest.ok()) return;
+        if (!latest.ok()) return false;
         if (!latest->exists()) {
             locks.push_back({key, RowLockMode::kUpdate});
             new_ones.push_back(key);
@@ -344,41 +334,28 @@ void TableWriter::prelock_conflicts(const Chunk& rows, const std::vector<Oid>& i
     }
     find_taken(old_ones);
     const Result<std::size_t> locked = lock_while_absent(locks, new_ones, context_.transaction);
-    if (!locked.ok() || *locked < locks.size()) return;
+    if (!locked.ok() || *locked < locks.size()) return false;
     Chunk chosen = rows;
     chosen.select(fresh);
-    prelock_new_keys(chosen, new_ones, false);
-}
-
-std::vector<Transaction::RowToLock> TableWriter::locks_of_new_keys(
-    const std::vector<std::string>& keys) {
-    const std::vector<std::string_view> views(keys.begin(), keys.end());
-    const PrefetchedVersions versions = context_.transaction.prefetch_latest(views);
-    std::vector<Transaction::RowToLock> locks;
-    for (const std::string_view key : views) {
-        const Result<LatestVersion> latest = context_.transaction.latest(key, buffer_, versions);
-        if (!latest.ok() || latest->exists()) break;
-        locks.push_back({key, RowLockMode::kUpdate});
-    }
-    return locks;
+    lock_new_keys(chosen, new_ones, false);
+    return true;
 }
 
 // The locks are in the order in which the rows are written, and the batch stops at the first that would block. It
 // therefore causes no deadlock with a transaction that writes the same rows in the same order.
-bool TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
-                                   bool locks_rows, const Chunk* old_rows) {
-    const RelationDescriptor& table = format_->table();
-    if (!context_.transaction.is_distributed() ||
-        std::ranges::any_of(table.indexes, has_opaque_unique_key))
-        return false;
+bool TableWriter::lock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
+                                bool locks_rows, const Chunk* old_rows) {
     const std::vector<std::string> referenced = std::exchange(referenced_, {});
-    std::vector<const IndexDescriptor*> unique;
-    for (const IndexDescriptor& index : table.indexes)
-        if (index.unique && index.storage != table.storage) unique.push_back(&index);
-    if (rows.size * (unique.size() + locks_rows) + referenced.size() < 2) return false;
-    std::vector<std::string> wanted;
+    if (rows.size * (unique_.size() + locks_rows) + referenced.size() < 2 ||
+        std::ranges::any_of(format_->table().indexes, has_opaque_unique_key) ||
+        !std::ranges::all_of(unique_,
+                             [&](const auto* index) { return index_keys_.is_pure(*index); }))
+        return false;
+    std::vector<const IndexDescriptor*> unique = unique_;
+    std::deque<std::string> entries;
+    std::vector<std::string_view> wanted;
     for (std::size_t row = 0; row < rows.size; ++row) {
-        if (locks_rows) wanted.emplace_back(keys[row]);
+        if (locks_rows) wanted.push_back(keys[row]);
         for (const IndexDescriptor*& index : unique) {
             if (!index) continue;
             Result<std::string> key = unique_entry_key(*index, {rows, row, keys[row]});
@@ -387,12 +364,21 @@ bool TableWriter::prelock_new_keys(const Chunk& rows, const std::vector<std::str
             if (!key.ok() || !old_key.ok()) return false;  // the index writer raises the error
             if (key->empty()) continue;
             if (*key != *old_key)
-                wanted.push_back(std::move(*key));
+                wanted.push_back(entries.emplace_back(std::move(*key)));
             else if (row == 0)
                 index = nullptr;  // most updates keep their entries, and the first row shows that
         }
     }
-    return prelock_absent_keys(wanted, referenced, context_.transaction);
+    return context_.transaction.lock_absent(wanted, referenced) &&
+           (are_ascending(wanted) || are_distinct(wanted));
+}
+
+void TableWriter::lock_expected_rows(const Chunk& rows) {
+    const std::string any_key = index_prefix(0);
+    if (!have_keys(rows, *format_))
+        (void)lock_new_keys(rows, std::vector<std::string_view>(rows.size, any_key), false);
+    else if (const auto keys = new_keys(rows); keys.ok())
+        (void)lock_new_keys(rows, *keys, true);
 }
 
 /// The journal value differs for every change: of two transactions that change the same row, the second has another
@@ -419,11 +405,12 @@ Result<bool> TableWriter::capture(const IndexedRow* before, const IndexedRow* af
     return capture_row(*format_, before, after, *unread, context_, row_bytes_);
 }
 
-void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
+void TableWriter::lock_reserved_keys(const Chunk& rows, std::string_view key) {
     const RelationDescriptor& table = format_->table();
     const TriggerBatch* batch =
         context_.session.internal ? context_.session.internal->trigger_batch : nullptr;
     if (!batch || table.key_columns.size() != 1 || context_.transaction.has_locked(key)) return;
+    Chunk row = rows;
     const std::vector<std::int16_t>& live = format_->live_columns();
     Vector& column =
         row.columns.begin()[std::ranges::find(live, table.key_columns[0]) - live.begin()];
@@ -441,10 +428,9 @@ void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
             column = Vector::constant(is_wide ? Value::int8(next)
                                               : Value::int4(static_cast<std::int32_t>(next)));
             format_->encode_key(row, 0, 0, keys.emplace_back());
-            // If the key exists, the sequence values are not meant for this table.
-            if (i == 0 && locks_of_new_keys(keys).empty()) return;
         }
-        context_.transaction.lock_ahead(locks_of_new_keys(keys));
+        (void)context_.transaction.lock_absent(
+            std::vector<std::string_view>(keys.begin(), keys.end()));
         return;
     }
 }
@@ -452,9 +438,11 @@ void TableWriter::lock_reserved_keys(Chunk row, std::string_view key) {
 Status TableWriter::insert(const Chunk& rows, std::vector<std::string_view>* inserted) {
     Transaction& transaction = context_.transaction;
     std::vector<std::string_view> keys = TRY(new_keys(rows));
-    const bool fresh = TRY(lock_new_rows(rows, keys));
+    if (rows.size == 1) lock_reserved_keys(rows, keys[0]);
+    const bool are_free = lock_new_keys(rows, keys, !format_->has_hidden_key());
+    const bool fresh = are_free || format_->has_hidden_key();
     for (std::size_t row = 0; row < rows.size; ++row) {
-        const IndexedRow after{rows, row, keys[row]};
+        const IndexedRow after{rows, row, keys[row], are_free};
         if (!fresh && TRY(claims_.is_duplicate_row(keys[row]))) return duplicate_row(after);
         TRY(check_composite_columns(*format_, after));
         const bool is_encoded = TRY(capture(nullptr, &after));

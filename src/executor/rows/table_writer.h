@@ -14,6 +14,14 @@ struct WrittenRow {
     std::string key, bytes;
 };
 
+/// The existing rows that an INSERT ... ON CONFLICT has found for a batch of proposed rows.
+struct KnownConflicts {
+    std::set<std::string, std::less<>> rows;  ///< by primary key
+    std::map<std::string, std::string, std::less<>>
+        entries;                  ///< from the key of a unique entry to that of its row
+    PrefetchedVersions versions;  ///< of `entries`, read while their rows were locked
+};
+
 /// Writes rows of one table with their index entries, and enforces uniqueness. Chunks hold the live
 /// columns.
 class TableWriter {
@@ -41,15 +49,22 @@ class TableWriter {
     Result<std::optional<Conflict>> find_conflict(const Chunk& rows, std::size_t row,
                                                   const std::vector<Oid>& indexes,
                                                   std::optional<RowLockMode> others);
-    /// If locks are managed by another node, acquires in one batch the locks that the new unique index entries of `rows`
-    /// would otherwise take one by one, and with `locks_rows` those of `keys` too. `keys` has the storage key of each
-    /// row. For an update, `old_rows` has the rows that are replaced. Returns true if all are locked and absent.
-    bool prelock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
-                          bool locks_rows, const Chunk* old_rows = nullptr);
-    /// Like prelock_new_keys(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
-    /// unless that is nullopt.
-    void prelock_conflicts(const Chunk& rows, const std::vector<Oid>& indexes,
-                           std::optional<RowLockMode> others);
+    /// Returns whether the table has a unique index other than the one that its rows are keyed by.
+    bool has_unique_entries() const { return !unique_.empty(); }
+    /// Acquires in one batch the locks that the new unique index entries of `rows` would otherwise take one by one, and
+    /// with `locks_rows` those of `keys` too. `keys` has the storage key of each row. For an update, `old_rows` has the
+    /// rows that are replaced. Returns true if all are locked, absent and distinct.
+    bool lock_new_keys(const Chunk& rows, const std::vector<std::string_view>& keys,
+                       bool locks_rows, const Chunk* old_rows = nullptr);
+    /// Calls lock_new_keys() for rows that later statements insert. A value that is not known yet is NULL.
+    void lock_expected_rows(const Chunk& rows);
+    /// Like lock_new_keys(), for the locks of find_conflict(). Also locks the conflicting rows in mode `others`,
+    /// unless that is nullopt. Returns the conflicts that find_conflict() need not check again, or nullptr.
+    std::shared_ptr<KnownConflicts> prelock_conflicts(const Chunk& rows,
+                                                      const std::vector<Oid>& indexes,
+                                                      std::optional<RowLockMode> others);
+    /// Replaces a call of prelock_conflicts() by the result of an earlier one, which included these rows.
+    void use_conflicts(std::shared_ptr<KnownConflicts> known) { known_ = std::move(known); }
     /// Makes the next insert() lock these rows FOR KEY SHARE in the request for its own locks, if there is one.
     void lock_with_next_insert(std::vector<std::string> keys) { referenced_ = std::move(keys); }
     /// Returns true if the conflict still exists. Call after locking the conflicting row.
@@ -69,6 +84,9 @@ class TableWriter {
     Status end_load();
 
   private:
+    /// Implements prelock_conflicts(). Returns whether it has all the locks.
+    bool prelock_arbiter(const Chunk& rows, const std::vector<Oid>& indexes,
+                         std::optional<RowLockMode> others);
     IndexedTable indexed() { return {*format_, index_keys_, context_}; }
     /// Records the change in the journal of an online table copy, if one is running.
     Status note_change(std::string_view row_key);
@@ -77,28 +95,21 @@ class TableWriter {
     Result<bool> capture(const IndexedRow* before, const IndexedRow* after);
     /// Returns the storage keys of new rows, as views into key_bytes_.
     Result<std::vector<std::string_view>> new_keys(const Chunk& rows);
-    Result<bool> all_new(const std::vector<std::string_view>& keys);
-    /// Takes the locks of the new rows in batches. Returns true if no key needs a check of its own.
-    Result<bool> lock_new_rows(const Chunk& rows, const std::vector<std::string_view>& keys);
     /// If the row's key comes from a block of sequence values that the TriggerBatch has reserved, locks the keys of the
     /// whole block at once.
-    void lock_reserved_keys(Chunk row, std::string_view key);
-    /// Returns true if it pays to lock this many rows in one batch.
-    bool locks_ahead(std::size_t rows) const;
+    void lock_reserved_keys(const Chunk& rows, std::string_view key);
     /// Temporarily takes share locks on the leading `keys` that can be locked without waiting, and calls `inspect` with
     /// their number.
     void while_shared(const std::vector<std::string_view>& keys,
                       const std::function<void(std::size_t)>& inspect);
     void find_taken(const std::vector<std::string_view>& keys);
-    /// Returns FOR UPDATE locks, pointing into `keys`, for the leading keys that do not exist.
-    std::vector<Transaction::RowToLock> locks_of_new_keys(const std::vector<std::string>& keys);
     /// Returns the key of the row's entry in `index`, or an empty string unless the entry must be unique.
     Result<std::string> unique_entry_key(const IndexDescriptor& index, const IndexedRow& row);
     /// Returns the key of each row, and that of its entry in `index` if the entry must be unique.
     Result<std::vector<Conflict>> proposed_keys(const Chunk& rows, const IndexDescriptor& index);
     /// Implements prelock_conflicts() for a unique index other than the one that the rows are keyed by.
-    Status prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
-                                   std::optional<RowLockMode> others);
+    Result<bool> prelock_entry_conflicts(const Chunk& rows, const IndexDescriptor& index,
+                                         std::optional<RowLockMode> others);
     Status change_entries(const IndexedRow* before, const IndexedRow* after);
     const IndexDescriptor* key_index() const;
     Error duplicate_row(const IndexedRow& row);
@@ -113,11 +124,9 @@ class TableWriter {
     std::string key_, key_bytes_, row_bytes_, noted_;
     std::vector<WrittenRow>* written_ = nullptr;
     TransactionCounts* counts_ = nullptr;
-    std::vector<std::string> referenced_;       // see lock_with_next_insert()
-    std::set<std::string, std::less<>> taken_;  // keys of rows known to conflict
-    /// Keys of unique index entries known to conflict, mapped to the keys of their rows.
-    std::map<std::string, std::string, std::less<>> taken_entries_;
-    PrefetchedVersions taken_versions_;  // of taken_entries_, read while their rows were locked
+    std::vector<std::string> referenced_;         // see lock_with_next_insert()
+    std::vector<const IndexDescriptor*> unique_;  // see has_unique_entries()
+    std::shared_ptr<KnownConflicts> known_;       // nullptr if there are none
 };
 
 /// Formats a row as "(1, null, abc)" for the detail of a constraint error. Long values are truncated.

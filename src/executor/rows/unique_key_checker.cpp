@@ -14,7 +14,7 @@ Result<bool> UniqueKeyChecker::exists(std::string_view key) {
 
 Result<bool> UniqueKeyChecker::row_taken(std::string_view key) {
     // No other transaction can delete a row that this one has locked, so skip the round trip.
-    if (transaction_.is_distributed() && transaction_.has_locked(key)) {
+    if (transaction_.has_locked(key)) {
         if (TRY(exists(key))) return true;
         // This mode already makes a second inserter wait.
         if (transaction_.has_locked(key, RowLockMode::kNoKeyUpdate)) return false;
@@ -86,17 +86,6 @@ Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> lo
     transaction.release(before);
     if (is_stale) return Error(SqlState::kSerializationFailure, "a key was inserted concurrently");
     return locked;
-}
-
-bool prelock_absent_keys(std::span<const std::string> keys, std::span<const std::string> referenced,
-                         Transaction& transaction) {
-    if (keys.empty() || keys.size() + referenced.size() < 2) return false;
-    const std::vector<std::string_view> views(keys.begin(), keys.end());
-    std::vector<Transaction::RowToLock> locks;
-    for (const std::string_view key : views) locks.push_back({key, RowLockMode::kUpdate});
-    for (const std::string_view key : referenced) locks.push_back({key, RowLockMode::kKeyShare});
-    const Result<std::size_t> locked = lock_while_absent(locks, views, transaction);
-    return locked.ok() && *locked >= keys.size();
 }
 
 }  // namespace aerolith

@@ -36,9 +36,5 @@ class UniqueKeyChecker {
 Result<std::size_t> lock_while_absent(std::span<const Transaction::RowToLock> locks,
                                       std::span<const std::string_view> absent,
                                       Transaction& transaction);
-/// Calls lock_while_absent() for FOR UPDATE locks on `keys`, followed by FOR KEY SHARE locks on `referenced`. Returns true
-/// if all of `keys` are locked and absent. Otherwise the caller must still lock and check each key.
-bool prelock_absent_keys(std::span<const std::string> keys, std::span<const std::string> referenced,
-                         Transaction& transaction);
 
 }  // namespace aerolith

@@ -6,7 +6,7 @@
 
 namespace aerolith {
 
-/// Batching state for the queued AFTER triggers of one statement on a node that is not the leader. A trigger that
+/// Batching state for the queued AFTER triggers of one statement, or for the statements of a pipeline. A trigger that
 /// inserts a row typically needs the leader for a sequence value and for the lock on the new key. Both are fetched in
 /// growing blocks, of at most one value per event still queued.
 struct TriggerBatch {
@@ -20,6 +20,7 @@ struct TriggerBatch {
 
     /// The number of queued events that remain for the trigger being fired, including the current one.
     std::int64_t events_left = 0;
+    bool is_certain = false;  ///< every event takes a value, so the first block covers all
     std::map<SequenceId, Block> blocks;
 };
 

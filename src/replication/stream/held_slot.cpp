@@ -1,6 +1,7 @@
 #include "replication/stream/held_slot.h"
 
 #include "catalog/inheritance.h"
+#include "catalog/publications.h"
 #include "executor/rows/change_capture.h"
 #include "replication/stream/slot_rows.h"
 
@@ -10,9 +11,12 @@ namespace aerolith {
 Status HeldSlot::await_unrecorded_writers() {
     TransactionManager& transactions = host_.transactions;
     const Oid database = state_.definition.database;
+    const RecordedTables& tables = state_.definition.tables;
+    // A writer may have begun before its table was published.
     for (const SlotState& other : TRY(read_slots(transactions.store())))
         if (other.definition.database == database && other.consistent != Timestamp() &&
-            !other.invalidated && other.definition.tables.includes(state_.definition.tables))
+            !other.invalidated &&
+            other.definition.tables.includes(tables.published ? RecordedTables() : tables))
             return {};
     SessionSlot& session = lock_->session();
     // The deadlock detector does not know that the caller's transaction waits for this one.
@@ -35,7 +39,7 @@ Status HeldSlot::await_unrecorded_writers() {
     TRY(transactions.catch_up(session.cancel()));
     const CatalogPtr catalog = TRY(host_.catalog(database));
     const auto is_named = [&](const RelationPtr& table) {
-        return state_.definition.tables.contains(table->oid);
+        return tables.contains(table->oid) || (tables.published && is_published(*table, *catalog));
     };
     // ATTACH PARTITION and INHERIT wait for the writers of a table that becomes a descendant later.
     for (const auto& [oid, table] : catalog->relations())
@@ -76,9 +80,8 @@ Result<std::unique_ptr<ChangeReader>> HeldSlot::read(Lsn start) {
     TRY(check_slot_valid(state_));
     TRY(host_.transactions.catch_up(cancel));
     // A start in the future must not skip the transactions until then.
-    progress_->resolved =
-        std::max(timestamp_before(state_.confirmed),
-                 std::min(timestamp_before(start), host_.transactions.visible()));
+    progress_->resolved = std::max(timestamp_before(state_.confirmed),
+                                   std::min(timestamp_before(start), host_.transactions.visible()));
     return open_slot_reader(host_.transactions, state_, progress_, cancel);
 }
 

@@ -1,5 +1,6 @@
 #include "replication/stream/slot_reader.h"
 
+#include "executor/overflow/overflow_reader.h"
 #include "executor/rows/change_capture.h"
 #include "replication/stream/catalog_history.h"
 #include "replication/stream/row_decoder.h"
@@ -46,6 +47,8 @@ class SlotReader final : public ChangeReader {
     /// Reads one record, and returns whether it has filled change_.
     Result<bool> read_record();
     Result<bool> read_rows(StreamChange::Kind kind, Oid table, bool is_patch = false);
+    /// Replaces the references in the rows of change_ by their values.
+    Status load_references(std::string_view old_columns);
     /// Turns the old row in `patched_` into the new one, and returns it.
     Result<std::string_view> take_patch();
     Result<bool> read_truncate(std::uint32_t flags);
@@ -67,6 +70,7 @@ class SlotReader final : public ChangeReader {
     CancelToken& cancel_;
     const Pause pause_ = yielding_pause(&cancel_);
     CatalogHistory catalogs_;
+    std::unique_ptr<SessionSlot> session_;  // reads large values
     std::map<Oid, ChangeRowDecoder> decoders_;
 
     std::vector<JournalRecord> heads_;
@@ -84,6 +88,7 @@ class SlotReader final : public ChangeReader {
     std::vector<RowReadEntry> chunks_;                 // the last ones that were read
     std::uint32_t first_chunk_ = 0;                    // the number of chunks_[0]
     std::string joined_, patched_;
+    std::string old_references_, new_references_;  // of the last kReferences record
     std::string_view rest_;
     StreamChange change_;
 };
@@ -158,6 +163,7 @@ Status SlotReader::begin(Timestamp commit) {
     is_open_ = true;
     next_chunk_ = first_chunk_ = 0;
     chunks_.clear();
+    old_references_.clear();
     rest_ = {};
     poll_ = std::chrono::milliseconds(1);
     ++progress_->transactions;
@@ -233,6 +239,10 @@ Result<bool> SlotReader::read_record() {
             return read_rows(StreamChange::Kind::kUpdate, number, kind == ChangeRecordKind::kPatch);
         case ChangeRecordKind::kDelete:
             return read_rows(StreamChange::Kind::kDelete, number);
+        case ChangeRecordKind::kReferences:
+            old_references_ = TRY(take_string());
+            new_references_ = TRY(take_string());
+            return false;
         case ChangeRecordKind::kTruncate:
             return read_truncate(number);
         case ChangeRecordKind::kMessage:
@@ -271,7 +281,39 @@ Result<bool> SlotReader::read_rows(StreamChange::Kind kind, Oid table, bool is_p
     }
     change_.kind = kind;
     change_.table = decoder.table();
-    return is_shown;
+    const std::string old_columns = std::exchange(old_references_, {});
+    if (!is_shown || old_columns.empty()) return is_shown;
+    Status loaded = load_references(old_columns);
+    TRY(check_retained());
+    TRY(std::move(loaded));
+    return true;
+}
+
+// The slot holds the GC horizon of the table's large values back, so this needs no snapshot of its own.
+Status SlotReader::load_references(std::string_view old_columns) {
+    if (!session_) session_ = transactions_.attach_session(0, &cancel_);
+    const auto transaction = transactions_.begin(*session_, {.read_only = true});
+    const auto format = table_format(change_.table);
+    OverflowReader reader(*format, {}, *transaction);
+    const Snapshot before{{transaction_.commit.value - 1}, 0};
+    const auto value_in = [&](ChangeRow& row, ByteReader& numbers) -> Result<Value*> {
+        const auto position = static_cast<std::size_t>(TRY(numbers.get<std::int16_t>())) - 1;
+        if (position >= row.size() || row[position].is_null()) return corrupt();
+        return &row[position];
+    };
+    for (ByteReader numbers(old_columns); !numbers.at_end();) {
+        std::string bytes;
+        Value& value = *TRY(value_in(change_.old_row, numbers));
+        if (!ValueReference::matches(value.as<std::string_view>())) return corrupt();
+        TRY(reader.read_value(ValueReference::decode(value.as<std::string_view>()), 0, before,
+                              bytes));
+        value = Value::of<std::string_view>(value.type(), bytes);
+    }
+    for (ByteReader numbers(new_references_); !numbers.at_end();) {
+        ByteReader same = numbers;
+        *TRY(value_in(change_.new_row, numbers)) = *TRY(value_in(change_.old_row, same));
+    }
+    return {};
 }
 
 Result<std::string_view> SlotReader::take_patch() {
@@ -323,7 +365,7 @@ Result<const ChangeRowDecoder*> SlotReader::decoder_of(Oid table) {
 Status SlotReader::wait(std::chrono::milliseconds timeout) {
     constexpr std::chrono::milliseconds kMaxPoll{16};
     const Deadline deadline = Deadline::after(timeout);
-    while (next_head_ == heads_.size() && 
+    while (next_head_ == heads_.size() &&
            !transactions_.journals().expects_changes_after(fetched_, transactions_.visible()) &&
            !deadline.passed() && !cancel_.is_cancelled()) {
         Event never;

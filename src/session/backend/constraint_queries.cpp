@@ -228,9 +228,7 @@ Result<bool> ConstraintQueries::finds_and_locks(const RelationDescriptor& table,
         timestamp = backend_.transaction().snapshot().timestamp;
     const AsTableOwner owner(table, backend_);
     GuardedReads reads(backend_.transaction());
-    const bool is_remote = backend_.transaction().is_distributed();
-    if (!timestamp && is_by_row_key && is_remote && !table.partition_key &&
-        !table.partition_bound) {
+    if (!timestamp && is_by_row_key && !table.partition_key && !table.partition_bound) {
         // Remote rows that were locked in a batch are cached for the statement's snapshot. The locking clause
         // rechecks a row that has changed since then, so only a miss needs a newer snapshot.
         Result<std::uint64_t> rows = run_at(backend_.transaction().snapshot().timestamp,
@@ -360,7 +358,7 @@ Status ConstraintQueries::settle_deferred(bool all) {
         return all || !(trigger ? is_deferred(trigger_of(*trigger))
                                 : is_deferred(std::get<ConstraintEvent>(event).use.constraint()));
     };
-    if (backend_.transaction().is_distributed()) {
+    {
         ReferencedRowLocks locks(backend_.transaction());
         std::ignore = deferred_.has_unsettled([&](const DeferredEvent& event) {
             if (!as_trigger(event) && is_due(event)) locks.add(std::get<ConstraintEvent>(event));

@@ -63,7 +63,7 @@ Result<Snapshot> SessionTransaction::begin_statement(std::optional<Timestamp> ne
                                                      bool is_nested) {
     // A function that polls for the commit of another session sees it at most this much, and a round trip, later.
     constexpr std::int64_t kMaxAgeNanos = 20'000'000;
-    if (!transaction_->is_distributed()) return transaction_->begin_statement(newest);
+    if (!backend_.storage().cluster()) return transaction_->begin_statement(newest);
     const std::int64_t now = system_clock().monotonic_nanos();
     if (is_nested && !newest && leader_asked_at_ && leader_asked_at_->first == count_ &&
         now - leader_asked_at_->second < kMaxAgeNanos)

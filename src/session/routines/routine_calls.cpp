@@ -3,6 +3,7 @@
 #include "catalog/library_symbols.h"
 #include "catalog/native_code.h"
 #include "common/scoped_value.h"
+#include "executor/operators/later_runs.h"
 #include "executor/spill/row_spool.h"
 #include "planner/physical/builder.h"
 #include "plpgsql/call_frame.h"
@@ -240,7 +241,18 @@ Result<Value> RoutineCalls::result_of(Activation& function, Type wanted) {
 Status RoutineCalls::call(const Routine& routine, std::span<const Vector> arguments,
                           std::size_t count, Vector& out) {
     std::vector<Value> values(arguments.size());
+    // The statements of such a function share the caller's snapshot, and usually depend on its arguments.
+    const auto assign = [&](std::size_t row, std::vector<Value>& variables) {
+        const Program& program = *later_calls_.program;
+        for (std::size_t i = 0; i < arguments.size(); ++i)
+            if (program.argument_slots[i] < variables.size())
+                variables[program.argument_slots[i]] = arguments[i].value(row);
+    };
+    LaterRuns runs{std::ref(assign), 0, count};
+    const bool is_repeated = count > 1 && routine.descriptor.volatility != 'v';
+    const ScopedValue later(later_calls_, {is_repeated ? &runs : nullptr, depth_ + 1});
     for (std::size_t row = 0; row < count; ++row) {
+        runs.current = row;
         for (std::size_t i = 0; i < values.size(); ++i) values[i] = arguments[i].value(row);
         out.set_value(row, TRY(call_one(routine, values, out.type())));
     }
@@ -265,6 +277,7 @@ Result<Value> RoutineCalls::call_one(const Routine& routine, std::span<Value> ar
                      "trigger functions can only be called as triggers");
     if (routine.descriptor.strict && std::ranges::any_of(arguments, &Value::is_null))
         return Value::null(result);
+    if (later_calls_.depth == depth_ + 1) later_calls_.program = program.get();
     Activation function(*program, sql_);
     function.result_type = result;
     TRY(assign_arguments(function, arguments));

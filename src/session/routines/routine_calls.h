@@ -18,6 +18,7 @@
 namespace aerolith {
 
 struct DdlEvent;
+struct LaterRuns;
 
 /// Executes the SQL and PL/pgSQL routines, triggers and domain checks of one session, and caches their compiled forms.
 class RoutineCalls {
@@ -62,6 +63,10 @@ class RoutineCalls {
     /// Returns the current nesting depth of triggers, for pg_trigger_depth().
     int trigger_depth() const { return trigger_depth_; }
     bool is_running() const { return depth_ > 0; }
+    /// Returns the later calls of the function that is running, or nullptr if they are not known.
+    LaterRuns* later_calls() const {
+        return later_calls_.depth == depth_ && later_calls_.program ? later_calls_.runs : nullptr;
+    }
     FunctionSql& sql() { return sql_; }
     RemoteLinks& remote_links() { return remote_links_; }
     Concealment& concealment() { return concealment_; }
@@ -106,6 +111,11 @@ class RoutineCalls {
 
     Backend& session_;
     SessionSql sql_;
+    struct LaterCalls {
+        LaterRuns* runs = nullptr;
+        int depth = 0;  ///< the value of depth_ within the function
+        const plpgsql::Program* program = nullptr;
+    } later_calls_;
     // The last part of the key is Concealment::is_silent().
     std::map<std::tuple<Oid, ArgumentTypes, const Collation*, bool>, Compiled> compiled_;
     RoutinePtr called_last_;  // the routine called most recently

@@ -2,6 +2,7 @@
 
 #include "common/scoped_value.h"
 #include "ddl/access/check_access.h"
+#include "executor/operators/later_runs.h"
 #include "parser/ast/copy.h"
 #include "parser/ast/create_table.h"
 #include "session/backend/backend.h"
@@ -97,6 +98,10 @@ Result<std::uint64_t> run_embedded(Prepared& statement, const std::vector<Value>
                                                       : TRY(run.open_with_variables(variables));
     context->statement.variables = &variables;
     if (rows) context->statement.ctes = *rows;
+    std::optional<LaterRunsLoop> loop;
+    if (LaterRuns* later = backend.routines().later_calls();
+        later && reads_as_caller && callers && !narrow)
+        loop.emplace(prepared.plan, *later, *context);
     CountingTarget counted(target);
     TRY(run.run(counted));
     const std::uint64_t count = prepared.kind == ast::StatementKind::kSelect

@@ -5,6 +5,7 @@
 #include "planner/physical/explain_format.h"
 #include "session/backend/backend.h"
 #include "session/run/measured_plan.h"
+#include "session/run/pipeline.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
 
@@ -120,18 +121,20 @@ Status run_query(Portal& portal, bool describes, Client& client, Backend& backen
     Prepared& prepared = narrow ? *narrow : *portal.statement;
     StatementRun run = TRY(StatementRun::begin(prepared, backend, StatementRun::Start::kAtOnce));
     if (describes && prepared.returns_rows) TRY(client.describe_rows(prepared.fields, {}));
-    ExecContext* context = TRY(run.open(portal.parameters));
-    if (run.plan()->constant_error) return run.plan()->constant_error->clone();
-    run.allow_workers();
     ClientTarget target(client, portal.formats, backend.eval());
-    Status ran;
-    {
+    ExecContext* context = nullptr;
+    const auto execute = [&](ExecContext& opened) -> Status {
+        context = &opened;
+        if (run.plan()->constant_error) return run.plan()->constant_error->clone();
+        run.allow_workers();
         const SessionEval::Away away = backend.away();
-        ran = backend.settings().hot().logged_plan_ms < 0
-                  ? run.run(target)
-                  : run_explained(run, *context, prepared, target, backend);
-    }
-    TRY(std::move(ran));
+        return backend.settings().hot().logged_plan_ms < 0
+                   ? run.run(target)
+                   : run_explained(run, opened, prepared, target, backend);
+    };
+    TRY(portal.pipeline && !narrow
+            ? portal.pipeline->run(prepared, portal.parameters, run, backend, execute)
+            : execute(*TRY(run.open(portal.parameters))));
     TRY(backend.transaction().precheck_commit());
     // Outside a transaction block, run the deferred checks before success is reported to the client.
     if (!backend.in_transaction_block()) TRY(backend.constraints().settle_deferred(true));

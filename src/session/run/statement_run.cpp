@@ -156,7 +156,7 @@ Status StatementRun::hold_tables() {
 
 StatementRun::SnapshotSource StatementRun::choose_snapshot_source() {
     const PhysicalPlan& plan = *prepared_->plan;
-    if (start_ == Start::kLater || !backend_->transaction().is_distributed() || prepared_->as_of ||
+    if (start_ == Start::kLater || !backend_->storage().cluster() || prepared_->as_of ||
         !prepared_->routines.empty() || plan.snapshot_use.is_unknown || plan.constant_error)
         return SnapshotSource::kOracle;
     if (plan.snapshot_use.scans == 0) return SnapshotSource::kNone;

@@ -42,6 +42,12 @@ class StatementRun {
     StatementRun(StatementRun&&) = default;
     ~StatementRun();
 
+    /// Makes open() use this timestamp, or else one from the oracle. REQUIRES: the transaction has had it as the snapshot
+    /// of a statement on the same tables.
+    void use_snapshot(std::optional<Timestamp> timestamp) {
+        source_ = SnapshotSource::kOracle;
+        if (timestamp) newest_ = timestamp;
+    }
     /// Takes the statement's snapshot and returns the execution context, which lives as long as the run.
     Result<ExecContext*> open(std::vector<Value> parameters);
     /// Like open(), for a statement inside a function. `variables` must outlive the run.

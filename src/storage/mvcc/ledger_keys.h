@@ -13,7 +13,7 @@ inline constexpr std::uint32_t kLedgerIndex = 24;
 inline constexpr std::string_view kLedgerIndexPrefix{"\0\0\0\x18", 4};
 
 /// Blocks follow the keys of all tables, so that commit groups can store them on the nodes of a placement.
-inline constexpr std::uint32_t kLedgerBlockIndex = 0xfffffff0;
+inline constexpr std::uint32_t kLedgerBlockIndex = 0xdffffff0;
 
 /// The kinds of rows, each with the rest of its key and its value.
 enum class LedgerRow : char {

@@ -17,8 +17,9 @@ static Error rejected_share(GroupId group, std::string detail) {
 SpanSet take_group_reads(CommitConditions& conditions) {
     SpanSet reads;
     std::erase_if(conditions.reads, [&, data = data_keys()](const ReadCondition& read) {
-        if (read.end <= data.start || read.start >= data.end) return false;
-        reads.add({std::max(read.start, data.start), std::min(read.end, data.end)});
+        if (read.end <= data.start) return false;
+        if (read.start < data.end)  // the others are reads of temporary tables
+            reads.add({std::max(read.start, data.start), std::min(read.end, data.end)});
         return true;
     });
     return reads;

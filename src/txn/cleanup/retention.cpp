@@ -11,8 +11,9 @@ using std::chrono::milliseconds;
 struct RetentionRow {
     std::int64_t millis = 0, millis_before = 0;
     Timestamp since_before;
+    Oid slots_of = kInvalidOid;
 
-    void fields(auto& archive) { archive(millis, millis_before, since_before); }
+    void fields(auto& archive) { archive(millis, millis_before, since_before, slots_of); }
 
     Timestamp since(Timestamp commit) const {
         if (millis_before == 0) return commit;
@@ -65,6 +66,21 @@ Status set_retention(Transaction& transaction, Oid database, std::uint32_t index
     return transaction.put(key, writer.take(), PutKind::kReplace);
 }
 
+Result<bool> retain_for_slots(Transaction& transaction, Oid database, std::uint32_t index) {
+    if (TRY(has_retention(transaction, kInvalidOid, index))) return true;
+    const std::string key = key_of({kRetentionIndex, kInvalidOid, index});
+    if (TRY(transaction.lock_row(key, RowLockMode::kUpdate, WaitPolicy::kNoWait)) ==
+        LockOutcome::kNotAvailable)
+        return false;
+    RetentionRow row;
+    row.millis = 1;
+    row.slots_of = database;
+    FieldWriter writer;
+    writer(row);
+    TRY(transaction.put(key, writer.take(), PutKind::kReplace));
+    return true;
+}
+
 Result<std::vector<Retention>> read_retentions(MvccStore& store) {
     const KeySpan span = KeySpan::of_prefix(key_of({kRetentionIndex}));
     std::vector<Retention> all;
@@ -75,7 +91,7 @@ Result<std::vector<Retention>> read_retentions(MvccStore& store) {
         const RetentionRow row = TRY(decode_row(rows->value().substr(VersionHead::kBytes)));
         all.push_back({load_big<Oid>(rows->key().data() + 4),
                        load_big<std::uint32_t>(rows->key().data() + 8), milliseconds(row.millis),
-                       row.since(head.timestamp)});
+                       row.since(head.timestamp), row.slots_of});
     }
     TRY(rows->status());
     return all;

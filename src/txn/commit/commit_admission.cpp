@@ -27,6 +27,7 @@ Status TransactionManager::admit_commit(const Transaction& transaction) const {
     constexpr std::size_t kMaxBytesBesideDrop = 1u << 20;
     const bool writes_rows =
         transaction.has_written_in(span_of_index_ids(kFirstUserIndexId, kLedgerBlockIndex)) ||
+        transaction.has_written_in(span_of_index_ids(kFirstLocalIndex, UINT32_MAX)) ||
         (transaction.change_log_ && !transaction.change_log_->empty());
     const bool is_exempt =
         transaction.dropped_indexes_.empty()

@@ -151,8 +151,12 @@ class CommitCoordinator {
         TRY(writes_.extract(request_, locks_.locked_groups()));
         has_system_share_ = host_.byzantine || request_.large_writes ||
                             request_.entry.size() > WriteTransactionBuilder::kEmptyBytes;
+        const Xid id = transaction_id();
+        // A commit in doubt blocks the readers of its journal. The system group can abort it while such a group is down.
+        if (!has_system_share_ && (id != 0 || writes_.has_records()))
+            has_system_share_ = TRY(writes_.involves_other_policy());
         // The system group's leader learns the outcome of the ID from its own commit, or from this record.
-        if (const Xid id = transaction_id(); id != 0 && !has_system_share_)
+        if (id != 0 && !has_system_share_)
             writes_.add_record(JournalKind::kXids, ByteWriter().put(id).take());
         if (request_.read_spans && !has_system_share_) encode_certification();
         TRY(add_writes());

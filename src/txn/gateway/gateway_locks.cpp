@@ -290,27 +290,10 @@ std::size_t GatewayLocks::lock_ahead(LockOwner& owner, std::span<const Wanted> r
 }
 
 bool GatewayLocks::claim_rows(LockOwner& owner, std::span<const LockTag> rows) {
-    if (rows.empty()) return true;
-    GatewaySession& session = session_of(owner);
-    std::vector<std::uint64_t> hashes;
-    hashes.reserve(rows.size());
-    for (const LockTag& row : rows) hashes.push_back(row.low);
-    bool all = false;
-    Status asked = ask(
-        session, statement_cancel_token(),
-        [&](const RequestHead& head, const SessionHead& of_session, std::uint64_t number) {
-            return encode_request(
-                ClaimRequest{head, of_session, number, rows.front().high, hashes});
-        },
-        [&](const Reply& reply, std::uint64_t number) -> Status {
-            ClaimAnswer answer = TRY(reply.as<ClaimAnswer>());
-            all = answer.all;
-            if (answer.recorded)
-                session.record_claims(rows.front().high, answer.all ? hashes : answer.claimed,
-                                      number);
-            return {};
-        });
-    return asked.ok() && all;
+    std::vector<Wanted> wanted;
+    for (const LockTag& row : rows)
+        wanted.push_back({row, static_cast<std::uint8_t>(RowLockMode::kUpdate)});
+    return lock_ahead(owner, wanted, statement_cancel_token()) == rows.size();
 }
 
 bool GatewayLocks::holds(const LockOwner& owner, const LockTag& tag, std::uint8_t mode) {

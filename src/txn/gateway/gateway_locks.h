@@ -38,7 +38,6 @@ class GatewayLocks final : public LockManager {
                                                  CancelToken& cancel) override;
     Status acquire_without_snapshot(LockOwner& owner, const Wanted& relation,
                                     CancelToken& cancel) override;
-    bool is_remote() const override { return true; }
     std::size_t lock_ahead(LockOwner& owner, std::span<const Wanted> rows,
                            CancelToken& cancel) override;
     bool claim_rows(LockOwner& owner, std::span<const LockTag> rows) override;

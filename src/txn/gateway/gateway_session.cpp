@@ -71,22 +71,6 @@ void GatewaySession::record_leased_table(const LockName& table, std::uint64_t ta
     record(table.tag(), table.mode, leased_tables.through);
 }
 
-void GatewaySession::record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
-                                   std::uint64_t number) {
-    DEBUG_ASSERT(is_held(mutex));
-    std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
-    const std::size_t before = claimed.size();
-    for (std::uint64_t row : rows) {
-        LockMask& mask = masks[{LockClass::kRow, index, row}];
-        if (mask & lock_bit(kForUpdate)) continue;
-        mask |= lock_bit(kForUpdate);
-        claimed.push_back(row);
-    }
-    owner.push_held({LockClass::kRow, index, claimed.size() - before}, 0,
-                    LockOwner::Place::kClaims);
-    numbers.push_back(number);
-}
-
 void GatewaySession::release_unacknowledged(std::uint64_t number) {
     DEBUG_ASSERT(is_held(mutex));
     release_from = release_from == 0 ? number : std::min(release_from, number);
@@ -107,15 +91,8 @@ bool GatewaySession::truncate_locks(std::size_t position) {
         std::erase_if(leased_tables.locks, [&](const auto& lock) { return lock.number >= first; });
     const bool was_sent = leased < numbers.size() - position || first <= tables_sent_through;
     if (was_sent) release_unacknowledged(first);
-    std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
-    while (const std::optional<LockOwner::Held> held = owner.pop_held(position)) {
-        if (held->place != LockOwner::Place::kClaims) {
-            remove_modes(held->tag, held->added);
-            continue;
-        }
-        for (std::uint64_t left = held->tag.low; left > 0; --left, claimed.pop_back())
-            remove_modes({LockClass::kRow, held->tag.high, claimed.back()}, lock_bit(kForUpdate));
-    }
+    while (const std::optional<LockOwner::Held> held = owner.pop_held(position))
+        remove_modes(held->tag, held->added);
     numbers.truncate(position);
     owner.spilled_below_ = std::min<std::uint64_t>(owner.spilled_below_, position);
     return was_sent;
@@ -123,21 +100,15 @@ bool GatewaySession::truncate_locks(std::size_t position) {
 
 void GatewaySession::evict_old_row_locks() {
     DEBUG_ASSERT(is_held(mutex));
-    std::vector<std::uint64_t>& claimed = owner.claimed_.in_order;
-    auto next_claim = claimed.begin();
     std::size_t to_free = owner.row_lock_bytes() / 2;
     std::erase_if(owner.held_, [&](const LockOwner::Held& held) {
         if (to_free == 0 || held.tag.lock_class != LockClass::kRow) return false;
-        const std::uint64_t claims = held.place == LockOwner::Place::kClaims ? held.tag.low : 0;
-        if (held.place != LockOwner::Place::kClaims) remove_modes(held.tag, held.added);
-        for (std::uint64_t left = claims; left > 0; --left)
-            remove_modes({LockClass::kRow, held.tag.high, *next_claim++}, lock_bit(kForUpdate));
-        to_free -= std::min(to_free, LockOwner::kLockBytes + claims * LockOwner::kClaimBytes);
+        remove_modes(held.tag, held.added);
+        to_free -= std::min(to_free, LockOwner::kLockBytes);
         --owner.row_entries_;
         owner.spilled_below_ = held.position + 1;
         return true;
     });
-    claimed.erase(claimed.begin(), next_claim);
 }
 
 void GatewaySession::clear_locks() {

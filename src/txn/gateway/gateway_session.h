@@ -85,8 +85,6 @@ struct GatewaySession {
     bool may_block_others() const;
     void record(const LockTag& tag, std::uint8_t mode, std::uint64_t number);
     void record_leased_table(const LockName& table, std::uint64_t table_lease);
-    void record_claims(std::uint32_t index, std::span<const std::uint64_t> rows,
-                       std::uint64_t number);
     /// Adds the lock acquisitions from request `number` onward to the release that the leader has yet to confirm.
     void release_unacknowledged(std::uint64_t number);
     /// Removes the lock acquisitions at or after `position` and marks them for release at the leader. Returns whether

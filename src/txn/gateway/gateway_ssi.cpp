@@ -27,6 +27,8 @@ class RemoteSsiTransaction final : public SsiTransaction {
 
     Result<bool> check(std::shared_ptr<const WrittenKeys> writes, SsiEffort effort) override {
         const bool is_quick = effort == SsiEffort::kQuick;
+        // With a safe snapshot, the reads matter only if a write follows, and ride on its report.
+        if (is_quick && !writes && is_safe_) return false;
         SsiStepRequest request =
             request_for(is_quick ? SsiStep::kQuickCheck : SsiStep::kCompleteCheck);
         request.reads = unreported_reads();

@@ -72,6 +72,18 @@ Result<GroupId> WriteSplitter::choose_journal() const {
     return kFirstCommitGroup;
 }
 
+Result<bool> WriteSplitter::involves_other_policy() const {
+    const auto directory = TRY(GroupDirectory::cached(groups_.host().store));
+    const auto is_other = [&](GroupId group) {
+        const GroupSpec* spec = directory->find(group);
+        return !spec || !spec->has_journal();
+    };
+    const auto group_of = [](const auto& each) { return each.first; };
+    return std::ranges::any_of(participants_, is_other) ||
+           std::ranges::any_of(unstaged_, is_other, group_of) ||
+           std::ranges::any_of(parts_, is_other, group_of);
+}
+
 void WriteSplitter::add_record(JournalKind kind, std::string_view value) {
     records_.emplace_back(kind, value);
 }
@@ -97,8 +109,11 @@ Result<std::map<GroupId, std::string>> WriteSplitter::take_unstaged() {
     if (!records_.empty()) {
         const GroupId group = chunks_group_ != 0 ? chunks_group_ : TRY(choose_journal());
         for (const auto& [kind, value] : records_)
-            append_write(unstaged_[group], {WriteEffect::kInsertNew, std::nullopt,
-                                            unstamped_journal_key(group, kind), value, {}});
+            append_write(unstaged_[group], {WriteEffect::kInsertNew,
+                                            std::nullopt,
+                                            unstamped_journal_key(group, kind),
+                                            value,
+                                            {}});
     }
     ++attempts_;
     return std::exchange(unstaged_, {});

@@ -17,6 +17,9 @@ class WriteSplitter {
     Status extract(CommitRequest& request, std::vector<GroupId> locked);
     /// Adds a record to the journal of a commit group. REQUIRES: extract() has left no write in the request.
     void add_record(JournalKind kind, std::string_view value);
+    bool has_records() const { return !records_.empty(); }
+    /// Returns whether a group without a journal, such as that of a single replica, takes part.
+    Result<bool> involves_other_policy() const;
     /// Routes encoded writes that a group has rejected. Fails like extract().
     Status add_again(std::string_view writes);
     /// Removes and returns the writes that are not staged. Fails with 40001 if the group with the transaction's chunks

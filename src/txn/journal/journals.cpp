@@ -69,7 +69,8 @@ Result<JournalPage> Journals::read(JournalKind kind, const Positions& positions,
         for (RowReadEntry& line : reply.lines)
             page.records.push_back({line.commit, group, std::move(line.row)});
     }
-    std::erase_if(page.records, [&](const JournalRecord& each) { return each.commit > page.through; });
+    std::erase_if(page.records,
+                  [&](const JournalRecord& each) { return each.commit > page.through; });
     std::ranges::sort(page.records, {}, &JournalRecord::commit);
     return page;
 }
@@ -78,8 +79,13 @@ Result<JournalPage> Journals::read(JournalKind kind, const Positions& positions,
 Status Journals::extend_recent(Timestamp after, Timestamp until, CancelToken& cancel) {
     constexpr std::size_t kMaxBytes = 4u << 20;
     const auto bytes_of = [](const JournalRecord& each) { return sizeof each + each.value.size(); };
-    JournalPage page = TRY(
-        read(JournalKind::kChanges, TRY(positions(after)), until, Deadline::never(), cancel));
+    JournalPage page =
+        TRY(read(JournalKind::kChanges, TRY(positions(after)), until, Deadline::never(), cancel));
+    // Installing a snapshot erases the system group's journal first.
+    if (store_.replacements() != recent_replacements_ || groups_->host().system.visible() < until)
+        return Error(SqlState::kSerializationFailure,
+                     "cannot continue the change stream: this node's data is "
+                     "being replaced by a snapshot from another node");
     for (; !recent_.empty() && (recent_bytes_ > kMaxBytes || after > recent_through_);
          recent_.pop_front()) {
         recent_after_ = recent_.front().commit;
@@ -98,6 +104,12 @@ Result<JournalPage> Journals::read_changes(Timestamp after, Timestamp until, Can
     if (groups_) {
         TRY(recent_mutex_.lock(cancel));
         const std::lock_guard lock(recent_mutex_, std::adopt_lock);
+        if (const std::uint64_t now = store_.replacements();
+            std::exchange(recent_replacements_, now) != now) {
+            recent_.clear();
+            recent_bytes_ = 0;
+            recent_after_ = recent_through_ = after;
+        }
         if (after >= recent_through_) TRY(extend_recent(after, until, cancel));
         if (after >= recent_after_) {
             JournalPage page{{}, std::min(until, recent_through_)};

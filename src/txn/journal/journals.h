@@ -84,6 +84,7 @@ class Journals {
     std::deque<JournalRecord> recent_;  // all changes in (recent_after_, recent_through_]
     Timestamp recent_after_, recent_through_;
     std::size_t recent_bytes_ = 0;
+    std::uint64_t recent_replacements_ = 0;  // MvccStore::replacements() when they were read
 
     std::mutex backlogs_mutex_;
     std::map<std::pair<GroupId, JournalKind>, JournalBacklog> backlogs_;

@@ -44,12 +44,20 @@ class LockManager {
             TRY(acquire(owner, tag, mode, WaitPolicy::kBlock, cancel));
         return std::optional<Timestamp>();
     }
-    /// Returns whether locks may be managed by another node, so that lock_ahead() saves round trips.
-    virtual bool is_remote() const { return false; }
     /// Acquires, in one batch, row locks that the caller is about to request one by one. Does not wait: it stops at the
     /// first lock that is unavailable. Returns the number of locks acquired.
-    virtual std::size_t lock_ahead(LockOwner&, std::span<const Wanted>, CancelToken&) { return 0; }
-    /// Takes FOR UPDATE locks on a batch of rows to be inserted, skipping rows that are already locked. Returns whether
+    virtual std::size_t lock_ahead(LockOwner& owner, std::span<const Wanted> rows,
+                                   CancelToken& cancel) {
+        std::size_t locked = 0;
+        for (const auto& [tag, mode] : rows) {
+            const Result<LockOutcome> outcome =
+                acquire(owner, tag, mode, WaitPolicy::kNoWait, cancel);
+            if (!outcome.ok() || *outcome == LockOutcome::kNotAvailable) break;
+            ++locked;
+        }
+        return locked;
+    }
+    /// Takes FOR UPDATE locks on a batch of rows to be inserted, without waiting. Returns whether
     /// all rows were locked. REQUIRES: the rows belong to one index.
     virtual bool claim_rows(LockOwner& owner, std::span<const LockTag> rows) = 0;
     /// Moves the owner's row locks out of memory if they exceed the memory limit. The locks remain held.

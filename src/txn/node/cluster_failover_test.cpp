@@ -27,7 +27,7 @@ TEST_CASE("failover: a transaction keeps its locks under a new leader") {
     REQUIRE(a.put(1, "a").ok());
     std::vector<std::string> keys{cluster_key(11), cluster_key(12)};
     std::vector<std::string_view> views(keys.begin(), keys.end());
-    REQUIRE(a.transaction->claim_rows(views));
+    REQUIRE(a.transaction->lock_absent(views));
     SavepointId savepoint = a.transaction->savepoint();
     REQUIRE(a.put(2, "a").ok());
     REQUIRE(b.put(3, "b").ok());

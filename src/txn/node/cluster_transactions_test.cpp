@@ -257,7 +257,8 @@ TEST_CASE("cluster: claimed rows, relations and advisory locks") {
     std::vector<std::string> keys{cluster_key(1), cluster_key(2), cluster_key(3)};
     std::vector<std::string_view> views(keys.begin(), keys.end());
     REQUIRE(b.lock(3).ok());
-    CHECK_FALSE(a.transaction->claim_rows(views));
+    CHECK_FALSE(a.transaction->lock_absent(views));
+    CHECK(a.transaction->lock_absent(std::span(views).first(2)));
     CHECK(b.lock(1, RowLockMode::kKeyShare, WaitPolicy::kNoWait).value() ==
           LockOutcome::kNotAvailable);
     const std::uint64_t calls = world.call_count;

@@ -28,7 +28,7 @@ struct GroupLayout {
     /// The smallest key that does not belong to the system group.
     static constexpr std::string_view kFirstKey{"\0\0\x40\0", 4};
     static_assert(kFirstUserIndexId == 0x4000);
-    static bool is_data(std::string_view key) { return key >= kFirstKey; }
+    static bool is_data(std::string_view key) { return key >= kFirstKey && key < kFirstLocalKey; }
 
     /// Returns the groups that are neither lost nor deleted, ascending.
     std::vector<GroupId> groups() const;

@@ -25,7 +25,6 @@ namespace aerolith {
 enum class LeaderRequest : std::uint8_t {
     kRegister = 1,
     kAcquire = 2,
-    kClaim = 3,
     kRelease = 4,  ///< one-way; has no reply
     kReleaseAdvisory = 5,
     kSettle = 6,
@@ -128,7 +127,6 @@ struct RequestHead {
 struct RegisteredSession {
     struct Acquisition {
         std::uint64_t number = 0;
-        /// More than one if a batch of rows was locked for insertion (LockManager::claim_rows()).
         std::vector<LockName> locks;
         void fields(auto& archive) { archive(number, locks); }
     };
@@ -200,24 +198,6 @@ struct AcquireAllAnswer {
     std::uint64_t table_lease = 0;
     bool is_from_oracle = false;  ///< `newest` also covers the commit groups
     void fields(auto& archive) { archive(newest, table_lease, is_from_oracle); }
-};
-
-/// Takes FOR UPDATE locks on a batch of rows to be inserted, without waiting; see LockManager::claim_rows().
-struct ClaimRequest {
-    static constexpr LeaderRequest kKind = LeaderRequest::kClaim;
-    RequestHead head;
-    SessionHead session;
-    std::uint64_t number = 0;
-    std::uint32_t index = 0;  ///< the index that contains all the rows
-    std::vector<std::uint64_t> rows;
-    void fields(auto& archive) { archive(head, session, number, index, rows); }
-};
-struct ClaimAnswer {
-    bool all = false;
-    bool recorded = false;  ///< Whether the leader recorded the request as a lock acquisition.
-    /// Key hashes of the locked rows; set only if `all` is false.
-    std::vector<std::uint64_t> claimed;
-    void fields(auto& archive) { archive(all, recorded, claimed); }
 };
 
 /// Asks a node to return its table lease.
@@ -389,8 +369,8 @@ struct CommitMessage {
     /// If not empty, the keys that the transaction writes in all groups; see CommitRequest::written.
     std::vector<WrittenKeys::Span> written;
     void fields(auto& archive) {
-        archive(head, session, number, sync, serializable, snapshot, reads, staged, is_sorted, entry, prepares,
-                ends_prepared, conditions, written);
+        archive(head, session, number, sync, serializable, snapshot, reads, staged, is_sorted,
+                entry, prepares, ends_prepared, conditions, written);
     }
 };
 struct AttestedAnswer {

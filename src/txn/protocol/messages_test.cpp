@@ -38,7 +38,6 @@ std::vector<std::string> sample_requests(const RequestHead& head) {
         encode_request(RegisterRequest{head, {registered}}),
         encode_request(AcquireRequest{head, session_head(), 1, AcquireKind::kPlain, row}),
         encode_request(AcquireRowsRequest{head, session_head(), 2, {{{LockClass::kRow, 0, 7}, 3}}}),
-        encode_request(ClaimRequest{head, session_head(), 2, 9, {1, 2, 3}}),
         encode_request(SettleRequest{head, {{session_head(), 5, true}}, {77}}),
         encode_request(ReleaseAdvisoryRequest{head, session_head(), row}),
         encode_request(ListLocksRequest{head}),

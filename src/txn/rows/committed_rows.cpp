@@ -214,7 +214,7 @@ Status CommittedRows::scan_changes(Timestamp from, Timestamp to, const VersionVi
     }
     if (!groups()) return {};
     std::vector<KeySpan> spans;
-    for (const KeySpan& span : TRY(spans_with_changes(store_, {system_end, kEndOfKeys}, from))) {
+    for (const KeySpan& span : TRY(spans_with_changes(store_, data_keys(), from))) {
         SpanSet rest;
         rest.add(span);
         rest.remove(omitted);
@@ -244,8 +244,8 @@ bool CommittedRows::has_all() const {
     return all_here();
 }
 
-bool CommittedRows::is_on_all_nodes(const KeySpan& span) const {
-    return all_here() || span.end <= GroupLayout::kFirstKey;
+bool CommittedRows::is_always_here(const KeySpan& span) const {
+    return all_here() || span.end <= GroupLayout::kFirstKey || is_local(span.start);
 }
 
 std::uint64_t CommittedRows::approximate_bytes(const KeySpan& span, Timestamp at) {

@@ -68,8 +68,8 @@ class CommittedRows {
                         CancelToken& cancel, const SpanSet& omitted = {});
     /// Returns whether this node can serve all rows.
     bool has_all() const;
-    /// Returns whether every node stores all rows of the span, because none of them is assigned to specific nodes.
-    bool is_on_all_nodes(const KeySpan& span) const;
+    /// Returns whether this node always has all rows of the span, because they belong to no commit group.
+    bool is_always_here(const KeySpan& span) const;
     /// Returns the leading subrange of `span` for a columnar scan; see SegmentStore::first_piece(). Only rows stored on
     /// this node get a cursor.
     SegmentPiece first_piece(const SegmentRequest& request, const KeySpan& span, ReadTime time);
@@ -86,6 +86,8 @@ class CommittedRows {
     CommitGroups* groups() const { return sources_ ? sources_->groups : nullptr; }
     /// Returns whether a commit group owns the key.
     bool is_in_group(std::string_view key) const { return groups() && GroupLayout::is_data(key); }
+    /// Returns whether the key belongs to a temporary table in a cluster, and so needs neither a lock nor the log.
+    bool is_local(std::string_view key) const { return groups() && key >= kFirstLocalKey; }
 
   private:
     class PlacedCursor;

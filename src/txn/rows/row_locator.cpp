@@ -13,9 +13,11 @@ RowLocator::RowLocator(CommittedRows& rows) : groups_(rows.groups()) {
 
 RowLocator::Range RowLocator::first_range(const KeySpan& span) const {
     if (!groups_) return {span};
+    if (span.start >= kFirstLocalKey) return {span, true, {groups_->host().system.self()}};
     GroupRoutes::Piece piece = groups_->routes().first_piece(span);
     Range range{std::move(piece.span), groups_->rows().is_member(piece.group)};
-    if (const GroupSpec* spec = directory_ ? directory_->find(piece.group) : nullptr) range.nodes = spec->members;
+    if (const GroupSpec* spec = directory_ ? directory_->find(piece.group) : nullptr)
+        range.nodes = spec->members;
     if (const auto replica = groups_->host().find(piece.group))
         range.leader = replica->leadership().leader;
     return range;
@@ -66,7 +68,7 @@ LocalRead::LocalRead(CommittedRows& rows, const KeySpan& span, Timestamp at, Can
 }
 
 bool LocalRead::is_valid() const {
-    if (group_ == kSystemGroup) return rows_.is_on_all_nodes(scan_.span);
+    if (group_ == kSystemGroup) return rows_.is_always_here(scan_.span);
     return version_ && rows_.groups()->rows().local_version(group_, scan_) == version_;
 }
 

@@ -103,8 +103,7 @@ std::string LeaderTerm::run(RaftNode from, FieldReader& reader, CancelToken& can
     // must not find a lock free that was held in the meantime.
     constexpr bool waits_for_all =
         std::is_same_v<Request, AcquireRequest> || std::is_same_v<Request, AcquireRowsRequest> ||
-        std::is_same_v<Request, AcquireAllRequest> || std::is_same_v<Request, ClaimRequest> ||
-        std::is_same_v<Request, CommitMessage>;
+        std::is_same_v<Request, AcquireAllRequest> || std::is_same_v<Request, CommitMessage>;
     if (waits_for_all && !gate_.wait(cancel)) {
         Status cancelled = cancel.check();
         return cancelled.ok() ? stale() : failure(cancelled.error());
@@ -124,8 +123,6 @@ std::string LeaderTerm::answer(RaftNode from, LeaderRequest kind, FieldReader& r
             return run<AcquireRowsRequest>(from, reader, cancel);
         case LeaderRequest::kAcquireAll:
             return run<AcquireAllRequest>(from, reader, cancel);
-        case LeaderRequest::kClaim:
-            return run<ClaimRequest>(from, reader, cancel);
         case LeaderRequest::kReleaseAdvisory:
             return run<ReleaseAdvisoryRequest>(from, reader, cancel);
         case LeaderRequest::kSettle:
@@ -316,15 +313,8 @@ bool LeaderTerm::install_locks(LeaderSession& session, const RegisteredSession& 
         if ((!session.acquired.empty() && acquisition.number <= session.acquired.back()) ||
             !locks_.bound_memory(session.owner, nullptr).ok())
             return false;
-        std::vector<LockTag> rows;
         for (const LockName& lock : acquisition.locks)
-            if (lock.lock_class == LockClass::kRow && lock.high == acquisition.locks[0].high)
-                rows.push_back(lock.tag());
-        const bool are_claims = rows.size() > 1 && rows.size() == acquisition.locks.size();
-        if (!are_claims || !locks_.claim_rows(session.owner, rows)) {
-            for (const LockName& lock : acquisition.locks)
-                if (!install_lock(session, lock, LockDuration::kTransaction)) return false;
-        }
+            if (!install_lock(session, lock, LockDuration::kTransaction)) return false;
         session.record_acquisition(acquisition.number);
     }
     for (const LockName& lock : registered.session_held) {

@@ -33,7 +33,7 @@ struct LeaderComponents {
     Clock& clock;
     const ShardMap& map;
     std::size_t min_ingested_bytes;  ///< staged writes of this size become table files
-    std::uint64_t shard_bytes;  ///< size at which a shard is split; 0 means never
+    std::uint64_t shard_bytes;       ///< size at which a shard is split; 0 means never
     std::function<PlacementMembers()> placement_members;
     const RowSources* rows = nullptr;        ///< locates rows stored on other nodes
     const RaftReplica* byzantine = nullptr;  ///< same as `replica` in byzantine mode, else nullptr
@@ -109,7 +109,6 @@ class LeaderTerm {
     std::string take(RaftNode from, const AcquireRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const AcquireRowsRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const AcquireAllRequest& request, CancelToken& cancel);
-    std::string take(RaftNode from, const ClaimRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const SettleRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken& cancel);
     std::string take(RaftNode from, const ListLocksRequest& request, CancelToken& cancel);

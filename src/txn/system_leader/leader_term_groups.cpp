@@ -166,10 +166,12 @@ Status LeaderTerm::advance_repairs() {
     if (std::ranges::all_of(repairs, &GroupRepair::is_finished)) return {};
     TRY(change_groups([&](GroupPlacement& placement) {
         for (const GroupRepair& repair : repairs) {
-            if (repair.survivor != 0) continue;
             GroupSpec& spec = placement.directory.groups.at(repair.group - kFirstCommitGroup);
-            if (std::exchange(spec.state, GroupSpec::State::kLost) != GroupSpec::State::kLost)
+            // Even a survivor can lack the end of the journal.
+            if (!repair.is_finished && spec.has_journal() && !spec.has_ended())
                 spec.lost_at = parts_.rows->groups->host().system.visible();
+            if (repair.survivor != 0) continue;
+            spec.state = GroupSpec::State::kLost;
             spec.is_down = spec.is_vacant = true;
         }
         return Status();

@@ -127,29 +127,6 @@ std::string LeaderTerm::take(RaftNode from, const AcquireAllRequest& request, Ca
     });
 }
 
-std::string LeaderTerm::take(RaftNode from, const ClaimRequest& request, CancelToken& cancel) {
-    return for_session(from, request.session, [&](LeaderSession& session) {
-        if (Status bounded = locks_.bound_memory(session.owner, &cancel); !bounded.ok())
-            return failure(bounded.error());
-        std::vector<LockTag> rows;
-        rows.reserve(request.rows.size());
-        for (std::uint64_t row : request.rows)
-            rows.push_back({LockClass::kRow, request.index, row});
-        const std::size_t position = session.owner.position();
-        ClaimAnswer answer;
-        answer.all = locks_.claim_rows(session.owner, rows);
-        answer.recorded = session.owner.position() > position;
-        if (answer.recorded) session.record_acquisition(request.number);
-        if (!answer.all) {
-            constexpr auto kUpdate = static_cast<std::uint8_t>(RowLockMode::kUpdate);
-            for (const LockTag& row : rows) {
-                if (locks_.holds(session.owner, row, kUpdate)) answer.claimed.push_back(row.low);
-            }
-        }
-        return done(answer);
-    });
-}
-
 std::string LeaderTerm::take(RaftNode from, const ReleaseAdvisoryRequest& request, CancelToken&) {
     if (!request.lock.valid()) return failure(FieldReader::corrupt());
     const auto answer_retry = [&](LeaderSession& session) -> std::optional<std::string> {

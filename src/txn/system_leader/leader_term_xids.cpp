@@ -67,9 +67,9 @@ std::string LeaderTerm::read_xids(Timestamp at, CancelToken& cancel,
         Event nothing;
         (void)wait(nothing, Deadline::after(std::chrono::milliseconds(1)), &cancel);
     }
-    // Snapshots in the future have the same IDs as the newest one.
-    const Timestamp until = std::min(at, xids_.newest_snapshot());
-    if (!read_committed_xids(until, Deadline::after(4 * kGroupWaitSlice), cancel).ok())
+    // An ID that has committed after `at` was still running then, and only its record shows that to a new leader.
+    if (!read_committed_xids(xids_.newest_snapshot(), Deadline::after(4 * kGroupWaitSlice), cancel)
+             .ok())
         return stale();
     const std::string reply = read();
     // Checked last, because a commit that has failed with the leadership may still take effect.

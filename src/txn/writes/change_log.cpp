@@ -37,8 +37,9 @@ Status ChangeLog::append(std::string_view bytes) {
         bytes.remove_prefix(fitting.size());
         if (bytes.empty()) return {};
         const Oid database = transaction_.session().locks().database;
-        TRY(transaction_.put(target_ == Target::kLedger ? ledger_chunk_key(database, id(), chunks_)
-                                                        : change_chunk_key(kSystemGroup, id(), chunks_),
+        TRY(transaction_.put(target_ == Target::kLedger
+                                 ? ledger_chunk_key(database, id(), chunks_)
+                                 : change_chunk_key(kSystemGroup, id(), chunks_),
                              *tail_, PutKind::kInsertNew));
         ++chunks_;
         tail_.reset();  // a savepoint may still need its bytes
@@ -110,6 +111,10 @@ bool Transaction::records_rows_of(Oid table) const {
     DEBUG_ASSERT(recording_.records);
     const std::optional<RecordedTables>& tables = session_.recorded_tables_;
     return !tables || tables->contains(table) || catalog_write_bytes() != 0;
+}
+
+bool Transaction::records_published_rows() const {
+    return session_.recorded_tables_ && session_.recorded_tables_->published;
 }
 
 Status Transaction::decide_recording(Oid table) {

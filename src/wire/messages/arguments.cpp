@@ -44,4 +44,21 @@ Result<std::vector<Session::ParameterValue>> read_arguments(MessageReader& body,
     return arguments;
 }
 
+Result<BindMessage> read_bind(MessageReader& body, const Encoding& encoding) {
+    std::string_view portal = TRY(body.text());
+    std::string_view statement = TRY(body.text());
+    std::vector<ValueFormat> formats = TRY(read_formats(body));
+    auto count = static_cast<std::uint16_t>(TRY(body.int16()));
+    if (formats.size() > 1 && formats.size() != count) {
+        return error(SqlState::kProtocolViolation,
+                     "bind message has {} parameter formats but {} parameters", formats.size(),
+                     count);
+    }
+    std::vector<Session::ParameterValue> parameters =
+        TRY(read_arguments(body, count, formats, encoding));
+    std::vector<ValueFormat> result_formats = TRY(read_formats(body));
+    TRY(body.finish());
+    return BindMessage{portal, statement, std::move(parameters), std::move(result_formats)};
+}
+
 }  // namespace aerolith

@@ -18,4 +18,12 @@ Result<std::vector<Session::ParameterValue>> read_arguments(MessageReader& body,
                                                             const std::vector<ValueFormat>& formats,
                                                             const Encoding& encoding);
 
+/// The views point into the message.
+struct BindMessage {
+    std::string_view portal, statement;
+    std::vector<Session::ParameterValue> parameters;
+    std::vector<ValueFormat> result_formats;
+};
+Result<BindMessage> read_bind(MessageReader& body, const Encoding& encoding);
+
 }  // namespace aerolith

@@ -11,7 +11,9 @@ Status handle_execute(Conversation& conversation, MessageReader& body) {
     std::int32_t limit = TRY(body.int32());
     TRY(body.finish());
     auto max_rows = static_cast<std::uint64_t>(std::max(limit, 0));
-    const bool ends = conversation.channel().next_type() == kSyncMessage.type;
+    const std::string_view input = conversation.channel().buffered_input();
+    const bool ends = input.starts_with(kSyncMessage.type);
+    conversation.pipeline().announce(portal, input, conversation.session());
     bool suspended =
         TRY(conversation.session().execute(portal, max_rows, ends, conversation.client()));
     if (suspended) write_empty_message(conversation.output(), 's');

@@ -41,7 +41,7 @@ class Connection final : public Channel,
     void send_soon() override;
     Result<std::optional<Frame>> wait_frame(CancelToken* token) override;
     Result<std::optional<Frame>> buffered_frame() override;
-    std::optional<char> next_type() override;
+    std::string_view buffered_input() override { return current_input(); }
     void keep_frame(bool keep) override;
     void return_to_io_thread() override;
     Result<bool> flush(CancelToken* token, Deadline deadline) override;

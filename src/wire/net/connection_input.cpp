@@ -128,11 +128,6 @@ Result<std::optional<Frame>> Connection::buffered_frame() {
     return std::optional<Frame>();
 }
 
-std::optional<char> Connection::next_type() {
-    const std::string_view input = current_input();
-    return input.empty() ? std::nullopt : std::optional(input.front());
-}
-
 /// Runs under vital(), because the recorded state of the socket must stay consistent.
 Result<std::optional<Frame>> Connection::wait_frame(CancelToken* token) {
     return vital([&] { return wait_for_input(token); });

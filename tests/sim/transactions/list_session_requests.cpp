@@ -112,7 +112,7 @@ Status ListSession::insert_numbered() {
     const auto values = TRY(node_.cluster().sequences().take(kRowNumbers, {}));
     if (!values) return {};
     const std::string key = numbered_key(kNumberedTable, values->first);
-    if (random_.below(4) == 0) (void)transaction->claim_rows(std::array{std::string_view(key)});
+    if (random_.below(4) == 0) (void)transaction->lock_absent(std::array{std::string_view(key)});
     const std::string row = std::to_string(world_.new_value());
     TRY(transaction->put(key, row, PutKind::kInsertNew));
     TRY(transaction->commit());

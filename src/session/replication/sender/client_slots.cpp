@@ -43,9 +43,9 @@ Result<std::unique_ptr<AcquiredSlot>> create_client_slot(std::string_view name,
             SqlState::kActiveSqlTransaction,
             "cannot create logical replication slot in transaction that has performed writes");
     TRY(find_output_plugin(plugin));
-    return change_stream(session).create_slot(
-        {std::string(name), std::string(plugin), session.database(), temporary},
-        slot_user(session));
+    SlotDefinition slot{std::string(name), std::string(plugin), session.database(), temporary};
+    if (plugin == "pgoutput") slot.tables = {std::set<Oid>(), true};
+    return change_stream(session).create_slot(slot, slot_user(session));
 }
 
 Result<std::unique_ptr<AcquiredSlot>> copy_client_slot(std::string_view source,
@@ -63,6 +63,12 @@ Result<std::unique_ptr<AcquiredSlot>> copy_client_slot(std::string_view source,
     if (plugin) copy.plugin = *plugin;
     if (temporary) copy.temporary = *temporary;
     TRY(find_output_plugin(copy.plugin));
+    if (copy.tables.published && copy.plugin != "pgoutput")
+        return error(SqlState::kFeatureNotSupported,
+                     "cannot copy replication slot \"{}\" for output plugin \"{}\"", source,
+                     copy.plugin)
+            .detail("A slot for pgoutput has only the changes of published tables.")
+            .hint("Create a new slot instead.");
     return change_stream(session).copy_slot(source, copy, slot_user(session));
 }
 
