@@ -12,7 +12,7 @@ struct UpdatableCatalogColumn {
 };
 
 /// The columns that migrations and test tools commonly update. Their names are distinct, and
-/// session/catalog_functions/catalog_updates.cpp implements each of them.
+/// features/catalog_functions/catalog_updates.cpp implements each of them.
 inline constexpr UpdatableCatalogColumn kUpdatableCatalogColumns[] = {
     {"pg_database", "oid", "datallowconn", "bool"},
     {"pg_database", "oid", "datconnlimit", "int4"},

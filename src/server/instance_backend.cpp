@@ -1,6 +1,6 @@
 #include "server/instance_backend.h"
 
-#include "session/audit/logins.h"
+#include "features/audit/logins.h"
 
 namespace aerolith {
 

@@ -2,7 +2,7 @@
 
 #include <memory>
 
-#include "session/replication/sender/copy_both.h"
+#include "session/copy_both.h"
 #include "wire/channel.h"
 
 namespace aerolith {

@@ -10,7 +10,7 @@
 #include "security/hash.h"
 #include "security/md5_password.h"
 #include "security/secure_random.h"
-#include "session/audit/logins.h"
+#include "features/audit/logins.h"
 #include "session/instance_parts.h"
 #include "session/settings/settings.h"
 #include "types/json/json_writer.h"

@@ -7,7 +7,7 @@
 #include "parser/ast/trigger.h"
 #include "types/type_info.h"
 
-/// CREATE and ALTER EVENT TRIGGER; session/event_triggers fires them.
+/// CREATE and ALTER EVENT TRIGGER; features/event_triggers fires them.
 namespace aerolith {
 namespace {
 

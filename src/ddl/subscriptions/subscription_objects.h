@@ -5,7 +5,7 @@
 #include "ddl/statement_context.h"
 #include "ddl/subscriptions/subscription_store.h"
 
-// The DDL on subscriptions that does not contact the publisher. The rest is in session/subscriptions.
+// The DDL on subscriptions that does not contact the publisher. The rest is in features/subscriptions.
 namespace aerolith {
 
 /// Returns whether `role` may own subscriptions, and so make the server connect to an address of its choice.

@@ -1,7 +1,7 @@
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
 
-// Functions on the ledger. They are implemented in session/ledger.
+// Functions on the ledger. They are implemented in features/ledger.
 namespace aerolith {
 namespace {
 

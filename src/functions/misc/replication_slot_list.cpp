@@ -1,4 +1,4 @@
-// Functions on logical replication slots and publications. They are implemented in session/replication/sender.
+// Functions on logical replication slots and publications. They are implemented in features/logical_decoding/sender.
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
 #include "functions/set/single_row.h"

@@ -1,4 +1,4 @@
-// Functions that read the server's files. They are implemented in session/catalog_functions/server_files.cpp.
+// Functions that read the server's files. They are implemented in features/server_files/server_files.cpp.
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
 #include "functions/set/single_row.h"

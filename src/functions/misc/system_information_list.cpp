@@ -1,5 +1,5 @@
 // System information functions. Those that need the session are implemented in
-// session/catalog_functions/system_information.cpp and privileges.cpp.
+// features/catalog_functions/system_information.cpp and privileges.cpp.
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
 #include "functions/set/session_rows.h"

@@ -1,4 +1,4 @@
-// The functions that map tables to XML. They are implemented in session/catalog_functions/xml_mapping.cpp.
+// The functions that map tables to XML. They are implemented in features/xml_mapping/xml_mapping.cpp.
 #include "functions/families.h"
 #include "functions/misc/catalog_kernel.h"
 

@@ -4,7 +4,7 @@
 
 #include "ddl/statement_context.h"
 #include "portal/statement_frame.h"
-#include "session/audit/session_audit.h"
+#include "features/audit/session_audit.h"
 #include "session/backend/constraint_queries.h"
 #include "session/backend/oid_allocation.h"
 #include "session/backend/portals.h"

@@ -12,7 +12,7 @@
 #include "session/routines/routine_calls.h"
 #include "session/run/prepare.h"
 #include "session/run/statement_run.h"
-#include "session/subscriptions/replay_state.h"
+#include "session/backend/replay_state.h"
 
 namespace aerolith {
 

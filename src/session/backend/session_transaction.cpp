@@ -8,7 +8,7 @@
 #include "session/backend/temporary_tables.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/queries.h"
-#include "session/subscriptions/replay_state.h"
+#include "session/backend/replay_state.h"
 #include "txn/commit/xid_registry.h"
 #include "txn/node/commit_groups.h"
 #include "txn/node/find_xid_source.h"

@@ -5,12 +5,12 @@
 #include "ddl/maintenance/sampled_expressions.h"
 #include "runtime/blocking.h"
 #include "session/backend/backend.h"
-#include "session/changefeeds/feed_job.h"
-#include "session/expiry/row_expiry.h"
-#include "session/incremental_views/view_job.h"
+#include "features/changefeeds/feed_job.h"
+#include "features/row_expiry/row_expiry.h"
+#include "features/incremental_views/view_job.h"
 #include "session/jobs/job_session.h"
-#include "session/jobs/repository_jobs.h"
-#include "session/subscriptions/subscription_job.h"
+#include "features/backups/repository_jobs.h"
+#include "features/subscriptions/subscription_job.h"
 
 namespace aerolith {
 namespace {

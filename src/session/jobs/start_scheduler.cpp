@@ -1,11 +1,11 @@
 #include "session/jobs/start_scheduler.h"
 
-#include "session/cron/cron_scheduler.h"
-#include "session/expiry/expiry_scheduler.h"
+#include "features/cron/cron_scheduler.h"
+#include "features/row_expiry/expiry_scheduler.h"
 #include "session/instance_parts.h"
 #include "session/jobs/job_session.h"
-#include "session/jobs/stream_job_scheduler.h"
-#include "session/subscriptions/subscription_job.h"
+#include "features/incremental_views/view_scheduler.h"
+#include "features/subscriptions/subscription_job.h"
 
 namespace aerolith {
 

@@ -1,7 +1,7 @@
 #include "session/jobs/stream_jobs.h"
 
 #include "session/backend/backend.h"
-#include "session/replication/stream_access.h"
+#include "session/backend/stream_access.h"
 
 namespace aerolith {
 

@@ -4,7 +4,7 @@
 
 #include "parser/hide_secrets.h"
 #include "session/instance_parts.h"
-#include "session/ledger/ledger_signing.h"
+#include "features/ledger/ledger_signing.h"
 
 namespace aerolith {
 

@@ -1,6 +1,6 @@
 #include "planner/bind/stored/stored_trees.h"
 #include "session/backend/backend.h"
-#include "session/catalog_functions/stored_text.h"
+#include "session/backend/stored_text.h"
 #include "session/routines/routine_calls.h"
 #include "types/array/array.h"
 #include "types/range/multirange.h"

@@ -11,7 +11,7 @@
 #include "common/scoped_value.h"
 #include "executor/triggers/trigger_call.h"
 #include "plpgsql/program.h"
-#include "session/foreign/remote_links.h"
+#include "features/foreign_data/remote_links.h"
 #include "session/routines/concealment.h"
 #include "session/routines/session_sql.h"
 

@@ -7,7 +7,7 @@
 #include "executor/operators/key_range.h"
 #include "planner/custom_plans.h"
 #include "runtime/fiber.h"
-#include "session/audit/audit_access.h"
+#include "features/audit/audit_access.h"
 #include "session/backend/backend.h"
 #include "session/routines/routine_calls.h"
 #include "session/run/local_reads.h"

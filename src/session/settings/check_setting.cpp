@@ -3,7 +3,7 @@
 #include "common/name_list.h"
 #include "planner/rules/rule.h"
 #include "plpgsql/extra_checks.h"
-#include "session/audit/audit_classes.h"
+#include "features/audit/audit_classes.h"
 #include "session/settings/preload_libraries.h"
 #include "session/settings/settings.h"
 #include "txn/node/cluster_node.h"

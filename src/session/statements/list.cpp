@@ -1,4 +1,4 @@
-#include "session/changefeeds/create_changefeed.h"
+#include "features/changefeeds/create_changefeed.h"
 #include "session/statements/session_statements.h"
 
 namespace aerolith {

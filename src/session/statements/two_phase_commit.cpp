@@ -2,7 +2,7 @@
 #include "session/backend/backend.h"
 #include "session/backend/temporary_tables.h"
 #include "session/statements/transaction_statements.h"
-#include "session/subscriptions/replay_state.h"
+#include "session/backend/replay_state.h"
 #include "txn/commit/xid_registry.h"
 #include "txn/node/find_xid_source.h"
 

@@ -1,0 +1,224 @@
+#include "features/audit/audit_access.h"
+
+#include <boost/algorithm/string/replace.hpp>
+
+#include "catalog/authority.h"
+#include "catalog/inheritance.h"
+#include "ddl/access/check_access.h"
+#include "ddl/names.h"
+#include "functions/text/text_functions.h"
+#include "session/backend/backend.h"
+#include "session/routines/routine_calls.h"
+
+namespace aerolith {
+namespace {
+
+/// One kind of access to a relation. Columns are identified by name, since their numbers differ between partitions.
+struct AuditedUse {
+    std::string_view command;
+    Privileges privileges = 0;
+    std::set<std::int16_t> numbers =
+        {};  ///< of the columns; only those of system columns apply to all partitions
+    std::vector<std::string_view> columns = {};  ///< empty for the rows as a whole
+};
+
+/// Evaluates the grants to the role in pgaudit.role. Those to PUBLIC do not count.
+class AuditGrants {
+  public:
+    AuditGrants(const AuditSettings& settings, const Catalog& catalog)
+        : catalog_(catalog), role_(catalog.find_role(settings.role)) {}
+
+    bool exist() const { return role_ != nullptr; }
+    bool cover(const RelationDescriptor& relation, const AuditedUse& use) const {
+        if (relation.acl && grant(*relation.acl, use)) return true;
+        for (const SystemColumnAcl& column : relation.system_column_acls)
+            if (use.numbers.contains(column.number) && grant(column.acl, use)) return true;
+        return std::ranges::any_of(relation.columns, [&](const ColumnDescriptor& column) {
+            return !column.dropped && column.acl && grant(*column.acl, use) &&
+                   (use.columns.empty() || std::ranges::count(use.columns, column.name) > 0);
+        });
+    }
+    bool cover_with_ancestors(const RelationDescriptor& relation, const AuditedUse& use) const {
+        std::vector<Oid> family = relation.parents;
+        for (std::size_t i = 0; i < family.size(); ++i) {
+            const RelationPtr ancestor = catalog_.relation(family[i]);
+            if (!ancestor) continue;
+            if (cover(*ancestor, use)) return true;
+            for (const Oid parent : ancestor->parents)
+                if (std::ranges::count(family, parent) == 0) family.push_back(parent);
+        }
+        return cover(relation, use);
+    }
+
+  private:
+    bool grant(const Acl& acl, const AuditedUse& use) const {
+        return role_ && std::ranges::any_of(acl, [&](const AclItem& item) {
+                   return (item.granted & use.privileges) && item.grantee != kInvalidOid &&
+                          AccessChecker(catalog_, kInvalidOid).belongs_to(role_->oid, item.grantee);
+               });
+    }
+
+    const Catalog& catalog_;
+    const RoleDescriptor* role_;
+};
+
+/// `relation` is null for a system table.
+std::vector<AuditedUse> audited_uses(const RelationAccess& access,
+                                     const RelationDescriptor* relation) {
+    std::vector<AuditedUse> uses;
+    const auto add = [&](std::string_view command, Privileges privileges,
+                         const std::set<std::int16_t>& columns) {
+        uses.push_back({command, privileges, columns});
+        for (const std::int16_t number : columns)
+            if (relation && number > 0 && number < relation->next_column)
+                uses.back().columns.push_back(relation->column(number).name);
+    };
+    if (access.needed & privilege::kInsert) add("INSERT", privilege::kInsert, access.inserted);
+    if (!access.updated.empty()) add("UPDATE", privilege::kUpdate, access.updated);
+    if (access.needed & privilege::kDelete) add("DELETE", privilege::kDelete, {});
+    if (access.needed & privilege::kTruncate)
+        add("TRUNCATE", privilege::kTruncate | privilege::kDelete, {});
+    if (uses.empty() || (access.needed & privilege::kSelect) || !access.selected.empty())
+        add("SELECT", privilege::kSelect, access.selected);
+    return uses;
+}
+
+AuditClass audit_class_of(const AuditedUse& use) {
+    return use.privileges == privilege::kSelect ? AuditClass::kRead : AuditClass::kWrite;
+}
+
+std::string audited_name(Oid schema, std::string_view name, const Catalog& catalog) {
+    const SchemaDescriptor* found = catalog.schema(schema);
+    return (found ? quoted_name(found->name) + '.' : "") + quoted_name(name);
+}
+
+AuditRecord audit_record_of(Oid oid, const RelationDescriptor* relation, const AuditedUse& use,
+                            const Catalog& catalog) {
+    AuditRecord record{
+        .kind = audit_class_of(use), .command = std::string(use.command), .object = oid};
+    if (relation) {
+        record.object_type = relation_kind_name(relation->kind);
+        record.object_name = audited_name(relation->schema, relation->name, catalog);
+    } else if (const VirtualTable* system = VirtualTables::find(oid)) {
+        record.object_type = "catalog";
+        record.object_name = fmt::format("{}.{}", system->schema, system->name);
+    }
+    for (const std::string_view column : use.columns) {
+        std::string escaped = boost::replace_all_copy(std::string(column), "\\", "\\\\");
+        boost::replace_all(escaped, "\"", "\\\"");
+        record.columns += fmt::format("{}\"{}\"", record.columns.empty() ? '{' : ',', escaped);
+    }
+    if (!record.columns.empty()) record.columns += '}';
+    return record;
+}
+
+/// Returns the writes of a generated statement that needs no privileges, such as one of a subscription.
+std::vector<RelationAccess> unchecked_writes(const Prepared& prepared) {
+    std::vector<RelationAccess> accesses;
+    for (const auto& [table, use] : prepared.tables) {
+        if (use != TableAccess::kWrite ||
+            std::ranges::count(prepared.generated.tables, table->oid) == 0)
+            continue;
+        RelationAccess& access = accesses.emplace_back();
+        access.relation = table->oid;
+        if (prepared.kind == ast::StatementKind::kInsert)
+            access.needed = privilege::kInsert;
+        else if (prepared.kind == ast::StatementKind::kDelete)
+            access.needed = privilege::kDelete;
+        else
+            access.updated = {0};
+    }
+    return accesses;
+}
+
+}  // namespace
+
+bool is_audited_relation(const RelationDescriptor& relation, const AuditSettings& settings,
+                         const Catalog& catalog) {
+    return AuditGrants(settings, catalog)
+        .cover_with_ancestors(relation, {{}, std::numeric_limits<Privileges>::max()});
+}
+
+Status audit_relations(std::span<const RelationAccess> accesses, Backend& session,
+                       std::string_view nested) {
+    const AuditSettings& settings = *TRY(session.audit().settings());
+    const Catalog& catalog = session.catalog();
+    const AuditGrants grants(settings, catalog);
+    std::vector<AuditRecord> records;
+    for (const RelationAccess& access : accesses) {
+        const RelationPtr relation = catalog.relation(access.relation);
+        if (!relation && !settings.logs_catalog) continue;
+        for (const AuditedUse& use : audited_uses(access, relation.get())) {
+            if (settings.classes.has(audit_class_of(use)) ||
+                (relation && grants.cover_with_ancestors(*relation, use)))
+                records.push_back(audit_record_of(access.relation, relation.get(), use, catalog));
+            if (!relation || !grants.exist()) continue;
+            for (const RelationPtr& child : descendants_of(relation->oid, catalog))
+                if (grants.cover(*child, use))
+                    records.push_back(audit_record_of(child->oid, child.get(), use, catalog));
+        }
+    }
+    for (AuditRecord& record : records) record.nested_statement = nested;
+    return session.audit().write(std::move(records));
+}
+
+Status audit_query(const Prepared& prepared, Backend& session) {
+    const AuditSettings& settings = *TRY(session.audit().settings());
+    const bool is_nested =
+        session.routines().is_running() || prepared.from_sql || !prepared.generated.tables.empty();
+    const std::string_view nested = is_nested ? prepared.text : std::string_view();
+    if (prepared.accesses.empty() && !is_nested && settings.classes.has(AuditClass::kRead) &&
+        settings.logs_catalog)
+        TRY(session.audit().write({{.kind = AuditClass::kRead, .command = "SELECT"}}));
+    TRY(audit_relations(prepared.accesses, session, nested));
+    if (prepared.generated.only_inspects)
+        TRY(audit_relations(unchecked_writes(prepared), session, nested));
+    // An inlined function is never called.
+    for (const ObjectAccess& access : prepared.objects)
+        if (access.kind == AclKind::kFunction) TRY(audit_call(access.object, session));
+    return {};
+}
+
+void audit_denied_access(const Error& denial, std::span<const RelationAccess> accesses,
+                         Backend& session) {
+    const auto denied = std::ranges::find_if(accesses, [&](const RelationAccess& access) {
+        return !check_privileges({&access, 1}, {}, session).ok();
+    });
+    if (denied == accesses.end()) return session.audit().write_denial(denial);
+    const RelationPtr relation = session.catalog().relation(denied->relation);
+    session.audit().write_denial(
+        denial, audit_record_of(denied->relation, relation.get(),
+                                audited_uses(*denied, relation.get()).front(), session.catalog()));
+}
+
+Status audit_decoding(const RelationDescriptor& table, Backend& session) {
+    const AuditSettings& settings = *TRY(session.audit().settings());
+    const CatalogPtr catalog = TRY(session.audit().catalog());
+    const RelationPtr current = catalog->relation(table.oid);
+    const RelationDescriptor& relation = current ? *current : table;
+    const AuditedUse use{"DECODE", privilege::kSelect};
+    if (!settings.classes.has(AuditClass::kRead) &&
+        !AuditGrants(settings, *catalog).cover_with_ancestors(relation, use))
+        return {};
+    return session.audit().write({audit_record_of(table.oid, &relation, use, *catalog)});
+}
+
+Status audit_call(Oid oid, Backend& session) {
+    if (!TRY(session.audit().settings())->classes.has(AuditClass::kFunction)) return {};
+    const RoutinePtr routine = session.catalog().routines().find(oid);
+    if (!routine) return {};
+    return session.audit().write(
+        {{.kind = AuditClass::kFunction,
+          .command = "EXECUTE",
+          .object_type = "function",
+          .object_name =
+              audited_name(routine->descriptor.schema, routine->descriptor.name, session.catalog()),
+          .object = oid}});
+}
+
+Status audit_bulk_access(AuditClass kind, std::string_view command, Backend& session) {
+    if (!TRY(session.audit().settings())->is_on()) return {};
+    return session.audit().write({{.kind = kind, .command = std::string(command)}});
+}
+
+}  // namespace aerolith

@@ -1,0 +1,35 @@
+#include "features/audit/audit_notices.h"
+
+#include "session/backend/backend.h"
+#include "session/settings/setting_values.h"
+
+namespace aerolith {
+
+std::optional<std::string> audit_setting_warning(std::string_view name, std::string_view value) {
+    if (name != "pgaudit.log_parameter" && name != "pgaudit.log_rows") return std::nullopt;
+    const Result<std::string> canonical = canonical_setting(*find_setting(name), value);
+    if (!canonical.ok() || *canonical != "on") return std::nullopt;
+    return fmt::format("{} has no effect: audit records never include {}", name,
+                       name == "pgaudit.log_rows" ? "row counts" : "parameter values");
+}
+
+void warn_of_audit_setting(std::string_view name, std::string_view value, Backend& session) {
+    if (const auto warning = audit_setting_warning(name, value))
+        session.notice(Severity::kWarning, *warning);
+}
+
+void send_audit_records(std::span<const AuditRecord> records, Backend& session) {
+    if (records.empty() || !session.settings().boolean("pgaudit.log_client")) return;
+    const std::string& level = session.settings().value("pgaudit.log_level");
+    const Severity severity = level == "warning"  ? Severity::kWarning
+                              : level == "notice" ? Severity::kNotice
+                              : level == "info"   ? Severity::kInfo
+                              : level == "log"    ? Severity::kLog
+                                                  : Severity::kDebug;
+    for (const AuditRecord& record : records)
+        session.notice(severity, fmt::format("AUDIT: {},{},{},{},{}", audit_class_name(record.kind),
+                                             record.command, record.object_type, record.object_name,
+                                             record.statement));
+}
+
+}  // namespace aerolith

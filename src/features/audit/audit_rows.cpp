@@ -1,0 +1,84 @@
+#include "features/audit/audit_rows.h"
+
+#include "functions/registry.h"
+#include "replication/ledger/audit_index.h"
+#include "replication/ledger/ledger_checkpoint.h"
+
+namespace aerolith {
+namespace {
+
+/// Finds out which values of AuditRecord::change have committed.
+class CommittedChanges {
+  public:
+    /// With `uses_index`, looks up sealed commits one by one, which is faster for a small part of the log.
+    CommittedChanges(LedgerStore& ledger, bool uses_index)
+        : ledger_(ledger), uses_index_(uses_index) {}
+
+    Status load(EvalContext& eval) {
+        const auto add = [&](const LedgerEntry& entry) -> Status {
+            TRY(append_committed_changes(entry, loaded_));
+            return eval.check_interrupts();
+        };
+        TRY(uses_index_ ? ledger_.scan_unsealed(add) : ledger_.scan({kAuditLedgerTable}, add));
+        std::ranges::sort(loaded_);
+        return {};
+    }
+
+    Result<bool> contains(std::uint64_t change) {
+        return std::ranges::binary_search(loaded_, change) ||
+               (uses_index_ && TRY(has_sealed_commit(change, ledger_)));
+    }
+
+    /// Returns true at the first call for a change. The changes of a session are consecutive, so they share bitmaps.
+    bool mark(std::uint64_t change) {
+        std::uint64_t& bits = marked_[change / 64];
+        const std::uint64_t bit = std::uint64_t{1} << change % 64;
+        return (std::exchange(bits, bits | bit) & bit) == 0;
+    }
+
+  private:
+    LedgerStore& ledger_;
+    const bool uses_index_;
+    std::vector<std::uint64_t> loaded_;
+    std::map<std::uint64_t, std::uint64_t> marked_;
+};
+
+}  // namespace
+
+Status list_audit_records(std::span<const Value> arguments, Backend& session,
+                          LedgerResult& result) {
+    TRY(session.transaction_state().check_not_in_past("read the audit log"));
+    LedgerStore ledger = statement_ledger(session);
+    CommittedChanges committed(ledger, !arguments.empty());
+    TRY(committed.load(session.eval()));
+    constexpr std::size_t kClassColumn = 2;
+    const auto columns = Registry::instance().sets("audit_records").front()->spec->columns;
+    const auto add = [&](const LedgerEntry& entry) -> Status {
+        if (entry.kind != LedgerKind::kAudit) return {};
+        std::vector<Value> row;
+        for (const auto& [name, type] : columns) row.push_back(Value::null({type}));
+        row[0] = Value::int8(static_cast<std::int64_t>(entry.position));
+        for (const auto& [number, text] : TRY(split_ledger_fields(entry.fields))) {
+            if (number < 1 || number > kAuditFieldCount)
+                return ledger_invalid("an audit record has an unknown field");
+            Value& value = row[static_cast<std::size_t>(number)];
+            if (number != kAuditChangeField) {
+                value = TRY(parse_ledger_value(text, value.type(), ledger_format()));
+                continue;
+            }
+            const std::uint64_t change = TRY(parse_ledger_number(text));
+            const bool has_committed = TRY(committed.contains(change));
+            value = Value::boolean(has_committed);
+            // A failover can store a record twice, but each committed write must count once.
+            if (has_committed && !row[kClassColumn].is_null() &&
+                row[kClassColumn].as<std::string_view>() == "WRITE" && !committed.mark(change))
+                return {};
+        }
+        TRY(session.eval().check_interrupts());
+        return result.add(row, entry.fields.size());
+    };
+    if (arguments.empty()) return ledger.scan({kAuditLedgerTable}, add);
+    return scan_audit_records_of(static_cast<Oid>(arguments[0].as<std::int32_t>()), ledger, add);
+}
+
+}  // namespace aerolith

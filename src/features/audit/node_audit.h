@@ -1,0 +1,41 @@
+#pragma once
+
+#include "features/audit/audit_record.h"
+#include "features/audit/failure_counter.h"
+#include "session/instance_parts.h"
+
+namespace aerolith {
+
+/// Audits the events that belong to no session, and throttles failed logins. Thread-safe.
+class NodeAudit {
+  public:
+    explicit NodeAudit(Instance::Parts& node) : node_(node) {}
+
+    /// Implements admit_login().
+    Status admit(const SessionOptions& asked, Status authenticated);
+    /// Counts and records a rejected login. Ignores errors that do not concern authorization, such as a disconnect.
+    void record_rejection(const SessionOptions& asked, const Error& failure);
+    /// Records the audit settings of the configuration files and the command line, if they differ from those that this
+    /// node recorded last, also before a restart.
+    Status record_settings();
+
+    /// Returns true if the node knows no leader, or its store has no disk space.
+    bool is_unwritable() const;
+    /// Writes a record to the server log because it could not be committed.
+    void report_unwritten(const AuditRecord& record, std::string_view cause);
+
+    std::atomic<std::uint64_t> failed_logins{0}, login_alerts{0}, unwritten_records{0};
+
+  private:
+    void record_login(const SessionOptions& asked, AuditRecord record);
+    void alert(const SessionOptions& asked, std::string message);
+    /// Ends the expired windows, and returns the time. REQUIRES: `mutex_` is held.
+    std::int64_t expire_failures();
+
+    Instance::Parts& node_;
+    std::atomic<std::uint64_t> recorded_generation_{0};
+    std::mutex mutex_;
+    FailureCounter by_user_, by_address_;
+};
+
+}  // namespace aerolith

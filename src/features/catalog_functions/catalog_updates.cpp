@@ -1,0 +1,68 @@
+// Implements UPDATE for the columns of catalog/updatable_catalogs.h.
+#include "catalog/updatable_catalogs.h"
+#include "ddl/access/authorize.h"
+#include "ddl/catalog/catalog_store.h"
+#include "features/catalog_functions/list.h"
+
+namespace aerolith {
+namespace {
+
+Status update_pg_database(Oid oid, std::string_view column, const Value& value,
+                          StatementContext& session) {
+    if (!session.catalog().databases().contains(oid)) return {};
+    DatabaseDescriptor changed = *session.catalog().databases().at(oid);
+    if (column == "datconnlimit")
+        changed.connection_limit = value.as<std::int32_t>();
+    else
+        (column == "datallowconn" ? changed.allow_connections : changed.is_template) =
+            value.as<bool>();
+    if (changed.connection_limit < -1)
+        return error(SqlState::kInvalidParameterValue, "invalid connection limit: {}",
+                     changed.connection_limit);
+    TRY(session.store().put(changed));
+    return session.catalog_changed();
+}
+
+/// Migrations clear indisready to speed up a bulk change, and then set it again and run REINDEX. An index that is
+/// maintained throughout ends in the same state.
+Status update_index_readiness(Oid oid, bool is_ready, StatementContext& session) {
+    const Catalog::IndexLocation place = session.catalog().listed_index(oid);
+    if (!place.index) return not_supported("changing indisready of a system index");
+    if (!is_ready)
+        session.notice(
+            Severity::kWarning,
+            fmt::format("clearing indisready has no effect: index \"{}\" is still maintained",
+                        place.index->name));
+    return {};
+}
+
+Result<Value> update_catalog(StatementContext& session, const std::vector<Value>& arguments) {
+    const UpdatableCatalogColumn& column =
+        *std::ranges::find(kUpdatableCatalogColumns, arguments[0].as<std::string_view>(),
+                           &UpdatableCatalogColumn::name);
+    const Value& value = arguments[2];
+    if (!authority_of(session).is_superuser(session.current_role()))
+        return error(SqlState::kInsufficientPrivilege, "permission denied for table {}",
+                     column.table);
+    if (session.transaction().read_only())
+        return Error(SqlState::kReadOnlySqlTransaction,
+                     "cannot execute UPDATE in a read-only transaction");
+    if (value.is_null())
+        return error(SqlState::kNotNullViolation,
+                     "null value in column \"{}\" of relation \"{}\" violates not-null constraint",
+                     column.name, column.table);
+    TRY(column.table == "pg_index"
+            ? update_index_readiness(oid_at(arguments, 1), value.as<bool>(), session)
+            : update_pg_database(oid_at(arguments, 1), column.name, value, session));
+    return Value::boolean(true);
+}
+
+constexpr CatalogFunction kCatalogUpdateCalls[] = {{"aerolith.update_catalog", update_catalog}};
+
+}  // namespace
+
+std::span<const CatalogFunction> catalog_update_calls() {
+    return kCatalogUpdateCalls;
+}
+
+}  // namespace aerolith

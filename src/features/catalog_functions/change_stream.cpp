@@ -1,0 +1,62 @@
+#include "executor/rows/change_capture.h"
+#include "features/catalog_functions/list.h"
+#include "session/backend/stream_access.h"
+
+namespace aerolith {
+namespace {
+
+Result<Value> end_of_change_stream(Backend& session, const std::vector<Value>&) {
+    constexpr Oid kLsnType = 3220;
+    return Value::of<std::int64_t>(
+        {kLsnType}, static_cast<std::int64_t>(end_lsn(session.storage().transactions().visible())));
+}
+
+/// Implements pg_logical_emit_message(). A non-transactional message commits at once, and so is always flushed.
+Result<Value> emit_logical_message(Backend& session, const std::vector<Value>& arguments) {
+    const auto prefix = arguments[1].as<std::string_view>();
+    const auto content = arguments[2].as<std::string_view>();
+    if (arguments[0].as<bool>()) {
+        TRY(capture_message(prefix, content, session.transaction()));
+        return end_of_change_stream(session, {});
+    }
+    TransactionManager& transactions = session.storage().transactions();
+    const auto separate =
+        transactions.attach_session(session.process().id, &session.cancel_token());
+    separate->set_database(session.database());
+    const auto transaction = transactions.begin(*separate);
+    TRY(transaction->begin_statement());
+    transaction->change_log().flags = ChangeHead::kNotTransactional;
+    TRY(capture_message(prefix, content, *transaction));
+    TRY(transaction->commit());
+    return end_of_change_stream(session, {});
+}
+
+/// Implements pg_stat_reset_replication_slot(). NULL stands for all slots.
+Result<Value> reset_slot_statistics(Backend& session, const std::vector<Value>& arguments) {
+    ChangeStream& stream = change_stream(session);
+    const Value& wanted = arguments[0];
+    bool found = wanted.is_null();
+    for (const SlotStatus& slot : TRY(stream.local_slots())) {
+        const std::string& name = slot.state.definition.name;
+        if (!wanted.is_null() && name != wanted.as<std::string_view>()) continue;
+        TRY(stream.reset_statistics(name, session.cancel_token()));
+        found = true;
+    }
+    if (found) return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return error(SqlState::kInvalidParameterValue, "replication slot \"{}\" does not exist",
+                 wanted.as<std::string_view>());
+}
+
+constexpr CatalogFunction kChangeStreamCalls[] = {
+    {"pg_current_wal_lsn", end_of_change_stream},
+    {"pg_logical_emit_message", emit_logical_message},
+    {"pg_stat_reset_replication_slot", reset_slot_statistics},
+};
+
+}  // namespace
+
+std::span<const CatalogFunction> change_stream_calls() {
+    return kChangeStreamCalls;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,79 @@
+#include "features/catalog_functions/inverted_indexes.h"
+
+#include "catalog/index_methods.h"
+#include "ddl/access/authorize.h"
+#include "ddl/indexes/inverted_build.h"
+#include "ddl/indexes/inverted_check.h"
+#include "executor/inverted/posting_keys.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+
+namespace aerolith {
+namespace {
+
+Result<std::size_t> posting_bytes(const IndexDescriptor& index, PostingKind kind,
+                                  StatementContext& session) {
+    Transaction& transaction = session.transaction();
+    const auto tail = TRY(transaction.scan(
+        transaction.advance_command(), KeySpan::of_prefix(posting_prefix(index.storage, kind))));
+    std::size_t bytes = 0;
+    KeyValueBatch batch;
+    do {
+        TRY(session.eval().check_interrupts());
+        TRY(tail->next(batch, kVectorSize));
+        for (std::size_t i = 0; i < batch.size(); ++i)
+            bytes += batch.key(i).size() + batch.value(i).size();
+    } while (!batch.empty());
+    return bytes;
+}
+
+/// Compacts the index as VACUUM does if it has a tail or a pending list. Returns their size in 8 kB pages.
+Result<Value> clean_pending_list(StatementContext& session, const std::vector<Value>& arguments) {
+    constexpr std::size_t kPageBytes = 8192;
+    const Oid oid = oid_at(arguments, 0);
+    const Catalog::IndexLocation place = session.catalog().index(oid);
+    if (!place.index)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not an index",
+                     session.eval().relation_name(oid));
+    const bool is_inverted = kind_of(*place.index) == IndexKind::kInverted;
+    if ((!is_inverted && place.index->method != "gin") || place.table->partition_key)
+        return error(SqlState::kWrongObjectType, "\"{}\" is not a GIN index", place.index->name);
+    TRY(require_owner(place, session));
+    if (!is_inverted) return Value::int8(0);
+    const std::size_t bytes = TRY(posting_bytes(*place.index, PostingKind::kTail, session)) +
+                              TRY(posting_bytes(*place.index, PostingKind::kPending, session));
+    if (bytes > 0) TRY(compact_inverted(place.table->oid, oid, WaitPolicy::kBlock, session));
+    return Value::int8(static_cast<std::int64_t>((bytes + kPageBytes - 1) / kPageBytes));
+}
+
+constexpr CatalogFunction kInvertedIndexCalls[] = {{"gin_clean_pending_list", clean_pending_list}};
+
+}  // namespace
+
+Status check_inverted_indexes(Backend& session) {
+    auto is_inverted = [](const IndexDescriptor& index) {
+        return index.valid && kind_of(index) == IndexKind::kInverted;
+    };
+    const CatalogPtr catalog = session.catalog_state().current();
+    Transaction& transaction = session.transaction();
+    for (const auto& [oid, known] : catalog->relations()) {
+        if (known->temporary || known->partition_key ||
+            std::ranges::none_of(known->indexes, is_inverted))
+            continue;
+        // Lock each table only while it is being checked.
+        const SavepointId before = transaction.savepoint();
+        TRY(transaction.lock_relation(oid, RelationLockMode::kAccessShare));
+        const RelationPtr table = TRY(session.catalog_state().newest_relation(oid));
+        for (std::size_t i = 0; table && i < table->indexes.size(); ++i)
+            if (is_inverted(table->indexes[i]))
+                TRY(check_inverted(table, table->indexes[i], session));
+        transaction.undo_statement(before);
+    }
+    return {};
+}
+
+std::span<const CatalogFunction> inverted_index_calls() {
+    return kInvertedIndexCalls;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,66 @@
+// The functions that report transaction IDs, their states and snapshots of them.
+#include "common/bytes.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "txn/node/find_xid_source.h"
+
+namespace aerolith {
+namespace {
+
+Result<Value> current_xid(Backend& session, const std::vector<Value>&) {
+    return Value::int8(TRY(session.transaction_state().durable_id()));
+}
+
+Result<Value> assigned_xid(Backend& session, const std::vector<Value>& arguments) {
+    if (!session.transaction().transaction_id_if_assigned()) return Value::null({type_oid::kInt8});
+    return current_xid(session, arguments);
+}
+
+Result<Value> current_xid_snapshot(Backend& session, const std::vector<Value>&) {
+    XidSource* xids = find_xid_source(session.storage());
+    if (!xids) return not_supported("a snapshot of transaction IDs in byzantine mode");
+    const Transaction& transaction = session.transaction();
+    const bool is_fixed = transaction.isolation() != IsolationLevel::kReadCommitted;
+    const XidSource::IdSnapshot snapshot =
+        TRY(xids->snapshot(session.process().slot->locks(),
+                           session.frame().snapshot.value_or(transaction.snapshot()).timestamp,
+                           is_fixed ? transaction.start_wall_micros() : INT64_MAX));
+    std::string bytes;  // see XidSnapshotView
+    append_big(bytes, snapshot.xmin);
+    append_big(bytes, snapshot.xmax);
+    for (const Xid id : snapshot.running) append_big(bytes, id);
+    return Value::text(bytes);
+}
+
+Result<Value> xid_status(Backend& session, const std::vector<Value>& arguments) {
+    XidSource* xids = find_xid_source(session.storage());
+    if (!xids) return not_supported("the status of a transaction ID in byzantine mode");
+    switch (TRY(xids->state(static_cast<Xid>(arguments[0].as<std::int64_t>())))) {
+        case XidSource::State::kRunning:
+            return Value::text("in progress");
+        case XidSource::State::kCommitted:
+            return Value::text("committed");
+        case XidSource::State::kAborted:
+            return Value::text("aborted");
+        case XidSource::State::kUnknown:
+            break;
+    }
+    return no_text();
+}
+
+constexpr CatalogFunction kTransactionIdCalls[] = {
+    {"txid_current", current_xid},
+    {"pg_current_xact_id", current_xid},
+    {"txid_current_if_assigned", assigned_xid},
+    {"pg_current_xact_id_if_assigned", assigned_xid},
+    {"pg_current_snapshot", current_xid_snapshot},
+    {"pg_xact_status", xid_status},
+};
+
+}  // namespace
+
+std::span<const CatalogFunction> transaction_id_calls() {
+    return kTransactionIdCalls;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,115 @@
+#include <algorithm>
+
+#include "catalog/aerolith_schema.h"
+#include "catalog/object_lookup.h"
+#include "catalog/text_search.h"
+#include "catalog/virtual_table.h"
+#include "ddl/access/authorize.h"
+#include "ddl/catalog/catalog_view.h"
+#include "functions/function.h"
+#include "features/catalog_functions/list.h"
+#include "session/backend/stored_text.h"
+#include "session/names.h"
+
+namespace aerolith {
+namespace {
+
+bool is_bare(std::string_view name) {
+    bool quoted = false;
+    for (char c : name) {
+        if (c == '"') quoted = !quoted;
+        if (c == '.' && !quoted) return false;
+    }
+    return true;
+}
+
+/// Returns whether the relation's unqualified name resolves to it in the search path.
+Result<Value> table_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
+    Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    if (oid >= kFirstUserOid && !session.catalog().relation(oid) &&
+        !session.catalog().table_of_part(oid))
+        for (const auto& [own, type] : session.catalog().types())
+            if (type->relation == oid) return Value::boolean(is_bare(shown_type(session, {own})));
+    std::string name = session.eval().relation_name(oid);
+    if (name.empty()) return Value::null({type_oid::kBool});
+    if (const VirtualTable* view = oid < kFirstUserOid ? VirtualTables::find(oid) : nullptr;
+        view && view->schema == "aerolith")
+        name = std::string(kListedViewPrefix) + view->name;
+    if (!is_bare(name)) return Value::boolean(false);
+    Result<Oid> found = session.eval().relation_oid(name);
+    return Value::boolean(found.ok() && *found == oid);
+}
+
+/// Built-in functions are in pg_catalog, which is always searched, except for those in the schema aerolith.
+Result<Value> function_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    if (const RoutinePtr routine = session.catalog().routines().find(oid))
+        return Value::boolean(is_bare(shown_routine(session, routine->descriptor)));
+    const Signature* function = function_signature_of(oid);
+    if (!function || function->schema.empty()) return Value::boolean(true);
+    return Value::boolean(std::ranges::count(session.search_path(), kAerolithSchema) > 0);
+}
+
+Result<Value> type_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    return Value::boolean(oid < kFirstCatalogType || is_bare(shown_type(session, {oid})));
+}
+
+Result<Value> operator_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto own =
+        session.catalog().operators().find(static_cast<Oid>(arguments[0].as<std::int32_t>()));
+    return Value::boolean(!own || shown_names(session).operator_name(own->spec) == own->spec.name);
+}
+
+template <Oid type>
+Result<Value> text_search_is_visible(CatalogView& session, const std::vector<Value>& arguments) {
+    const auto head = text_search_head(type, oid_at(arguments, 0), session.catalog());
+    if (!head) return Value::null({type_oid::kBool});
+    return Value::boolean(is_bare(shown_names(session).text_search(type, *head)));
+}
+
+/// For object kinds whose names are unique within a schema. Built-in objects count as visible.
+Result<Value> is_visible(CatalogView& session, const std::vector<Value>& arguments) {
+    return Value::boolean(
+        !is_hidden(oid_at(arguments, 0), session.search_path(), session.catalog()));
+}
+
+/// Returns whether a user-defined text search parser exists. Takes its OID, or its schema (possibly empty) and name.
+Result<Value> is_user_parser(CatalogView& session, const std::vector<Value>& arguments) {
+    const Catalog& catalog = session.catalog();
+    const auto& parsers = catalog.objects<TextParserDescriptor>();
+    if (arguments.size() == 1) return Value::boolean(parsers.find(oid_at(arguments, 0)) != nullptr);
+    const auto qualifier = arguments[0].as<std::string_view>();
+    const auto name = arguments[1].as<std::string_view>();
+    if (qualifier.empty())
+        return Value::boolean(
+            find_on_path<TextParserDescriptor>(name, session.search_path(), catalog) != nullptr);
+    const SchemaDescriptor* schema = catalog.find_schema(qualifier);
+    if (schema) TRY(require_schema_usage(qualifier, session));
+    return Value::boolean(schema && parsers.find(schema->oid, name));
+}
+
+constexpr CatalogFunction kVisibilityFunctions[] = {
+    {"is_user_parser", is_user_parser},
+    {"pg_table_is_visible", table_is_visible},
+    {"pg_type_is_visible", type_is_visible},
+    {"pg_function_is_visible", function_is_visible},
+    {"pg_operator_is_visible", operator_is_visible},
+    {"pg_opclass_is_visible", is_visible},
+    {"pg_opfamily_is_visible", is_visible},
+    {"pg_collation_is_visible", is_visible},
+    {"pg_conversion_is_visible", is_visible},
+    {"pg_ts_config_is_visible", text_search_is_visible<fts::kRegconfig>},
+    {"pg_ts_dict_is_visible", text_search_is_visible<fts::kRegdictionary>},
+    {"pg_ts_parser_is_visible", is_visible},
+    {"pg_ts_template_is_visible", is_visible},
+    {"pg_statistics_obj_is_visible", is_visible},
+};
+
+}  // namespace
+
+std::span<const CatalogFunction> visibility_functions() {
+    return kVisibilityFunctions;
+}
+
+}  // namespace aerolith

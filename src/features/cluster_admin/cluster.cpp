@@ -1,0 +1,213 @@
+#include "executor/rows/table_format.h"
+#include "features/audit/audit_access.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "txn/node/cluster_node.h"
+#include "txn/node/cluster_node_receipts.h"
+#include "txn/node/repair_groups.h"
+#include "types/array/array.h"
+#include "types/type_info.h"
+
+namespace aerolith {
+namespace {
+
+Result<ClusterNode*> cluster_for(CatalogView& session) {
+    ClusterNode* cluster = session.storage().cluster();
+    if (!cluster)
+        return error(SqlState::kObjectNotInPrerequisiteState,
+                     "this node is not a member of a cluster")
+            .hint("Run `aerolith cluster init` to create a cluster from this node's data.");
+    return cluster;
+}
+
+Result<RaftNode> node_number(const Value& argument) {
+    const std::int64_t number = argument.as<std::int64_t>();
+    if (number > 0) return static_cast<RaftNode>(number);
+    return error(SqlState::kInvalidParameterValue, "invalid node id {}: node ids start at 1",
+                 number);
+}
+
+Result<Value> transfer_leadership(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const bool of_group = arguments.size() == 2;
+    const auto group =
+        of_group ? static_cast<std::uint64_t>(arguments[0].as<std::int64_t>()) : kSystemGroup;
+    const RaftNode node = TRY(node_number(arguments.back()));
+    return Value::boolean(
+        TRY(cluster->administration().transfer_leadership(group, node, &session.cancel_token())));
+}
+
+Result<Value> drain_node(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const RaftNode node = TRY(node_number(arguments[0]));
+    return Value::boolean(TRY(cluster->administration().drain_node(node, &session.cancel_token())));
+}
+
+using NodeVerb = Status (ClusterAdministration::*)(RaftNode, CancelToken*);
+
+template <NodeVerb verb>
+Result<Value> change_node(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const RaftNode node = TRY(node_number(arguments[0]));
+    ClusterAdministration administration = cluster->administration();
+    TRY((administration.*verb)(node, &session.cancel_token()));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> remove_node(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const RaftNode node = TRY(node_number(arguments[0]));
+    TRY(cluster->administration().remove_node(node, &session.cancel_token(),
+                                              [](const std::string&) {}));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> repair_lost_groups(StatementContext& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    std::set<RaftNode> lost;
+    const ArrayView nodes(arguments[0].as<std::string_view>());
+    for (ArrayView::Cursor each = nodes.elements(); each.next();) {
+        if (each.is_null())
+            return Error(SqlState::kNullValueNotAllowed,
+                         "the list of lost nodes must not contain nulls");
+        lost.insert(TRY(node_number(
+            Value::of<std::int64_t>({type_oid::kInt8}, each.datum().as<std::int64_t>()))));
+    }
+    TRY(repair_groups(
+        *cluster, session.storage().store(), lost, session.cancel_token(),
+        [&](const std::string& progress) { session.notice(Severity::kNotice, progress); }));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> label_node(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const RaftNode node = TRY(node_number(arguments[0]));
+    const NodeLabels changes = TRY(parse_labels(arguments[1].as<std::string_view>()));
+    TRY(cluster->administration().label_node(node, changes, &session.cancel_token()));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> set_replication(CatalogView& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    TRY(cluster->administration().set_replication(arguments[0].as<std::string_view>(),
+                                                  &session.cancel_token()));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> upgrade(CatalogView& session, const std::vector<Value>&) {
+    ClusterNode* cluster = TRY(cluster_for(session));
+    TRY(cluster->administration().upgrade(&session.cancel_token()));
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Result<Value> last_commit(Backend& session, const std::vector<Value>&) {
+    const std::uint64_t index = session.transaction_state().last_log_index();
+    if (index == 0 || index == kLoggedInCommitGroups) return Value::null({type_oid::kInt8});
+    return Value::of<std::int64_t>({type_oid::kInt8}, static_cast<std::int64_t>(index));
+}
+
+/// An entry holds whole rows, also those that triggers wrote, so only a superuser gets its data. The
+/// others get its hash, which is all that verification needs.
+Result<Value> receipt(Backend& session, const std::vector<Value>& arguments) {
+    ClusterNode* cluster = session.storage().cluster();
+    std::uint64_t index = session.transaction_state().last_log_index();
+    if (!arguments.empty()) {
+        cluster = TRY(cluster_for(session));
+        TRY(audit_bulk_access(AuditClass::kRead, "RECEIPT", session));
+        index = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
+    }
+    if (!cluster || index == 0) return Value::null({type_oid::kJson});
+    Receipt receipt = TRY(
+        arguments.empty() && index == kLoggedInCommitGroups
+            ? receipt_of_last_group_commit(*session.storage().transactions().rows().groups(),
+                                           session.process().slot->locks(), session.cancel_token())
+            : cluster->receipt(index, session.cancel_token()));
+    if (!session.roles().is_superuser()) receipt.data.clear();
+    return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
+}
+
+Result<Value> read_as(CatalogView& session, const Value& given, Type type) {
+    if (given.type().oid == type.oid) return given;
+    std::string text;
+    type_info(given.type().oid).print(given.datum(), session.format(), text);
+    const TypeInfo& info = type_info(type.oid);
+    std::string bytes;
+    const Datum datum = TRY(info.parse(text, type.typmod, session.format(), bytes));
+    return Value::from(
+        type, info.physical,
+        info.physical == Physical::kBytes ? Datum::of<std::string_view>(bytes) : datum);
+}
+
+/// Returns the storage key of the row with the primary key `values`. A value of another type is converted to the
+/// column's type through its text form.
+Result<std::string> row_key(CatalogView& session, const RelationPtr& table,
+                            std::span<const Value> values) {
+    const TableFormat format(table);
+    if (format.has_hidden_key())
+        return error(SqlState::kObjectNotInPrerequisiteState, "table \"{}\" has no primary key",
+                     table->name);
+    if (values.size() != table->key_columns.size())
+        return error(SqlState::kInvalidParameterValue,
+                     "the primary key of table \"{}\" has {} columns, not {}", table->name,
+                     table->key_columns.size(), values.size());
+    Chunk row;
+    row.size = 1;
+    for (const std::int16_t number : format.live_columns()) {
+        const Type type = table->columns[static_cast<std::size_t>(number) - 1].type;
+        const auto found = std::ranges::find(table->key_columns, number);
+        Value value = Value::null(type);
+        if (found != table->key_columns.end()) {
+            const Value& given =
+                values[static_cast<std::size_t>(found - table->key_columns.begin())];
+            value = TRY(read_as(session, given, type));
+        }
+        row.columns.push_back(Vector::constant(value));
+    }
+    std::string key;
+    format.encode_key(row, 0, 0, key);
+    return key;
+}
+
+/// The proof needs the transaction's whole entry, so EXECUTE alone is not enough.
+Result<Value> row_receipt(Backend& session, const std::vector<Value>& arguments) {
+    if (!session.roles().is_superuser())
+        return Error(SqlState::kInsufficientPrivilege,
+                     "must be superuser to get the receipt of a row");
+    ClusterNode* cluster = TRY(cluster_for(session));
+    const Oid oid = static_cast<Oid>(arguments[0].as<std::int32_t>());
+    const RelationPtr table = session.catalog().relation(oid);
+    if (!table || table->kind != RelationKind::kTable || table->storage == 0)
+        return error(SqlState::kWrongObjectType, "relation {} is not a table that stores rows",
+                     table ? "\"" + table->name + "\"" : std::to_string(oid));
+    const std::string key = TRY(row_key(session, table, std::span(arguments).subspan(1)));
+    const SchemaDescriptor* schema = session.catalog().schema(table->schema);
+    const std::string name = (schema ? schema->name + "." : "") + table->name;
+    TRY(audit_bulk_access(AuditClass::kRead, "RECEIPT", session));
+    const Receipt receipt = TRY(cluster->row_receipt(key, name, session.cancel_token()));
+    return Value::of<std::string_view>({type_oid::kJson}, receipt_to_json(receipt));
+}
+
+constexpr CatalogFunction kClusterCalls[] = {
+    {"aerolith.transfer_leadership", transfer_leadership},
+    {"aerolith.drain_node", drain_node},
+    {"aerolith.remove_node", remove_node},
+    {"aerolith.check_stop", change_node<&ClusterAdministration::check_stop>},
+    {"aerolith.repair_groups", repair_lost_groups},
+    {"aerolith.resume_node", change_node<&ClusterAdministration::resume_node>},
+    {"aerolith.quarantine_node", change_node<&ClusterAdministration::quarantine_node>},
+    {"aerolith.end_quarantine", change_node<&ClusterAdministration::end_quarantine>},
+    {"aerolith.label_node", label_node},
+    {"aerolith.set_replication", set_replication},
+    {"aerolith.upgrade", upgrade},
+    {"aerolith.last_commit", last_commit},
+    {"aerolith.receipt", receipt},
+    {"aerolith.row_receipt", row_receipt},
+};
+
+}  // namespace
+
+std::span<const CatalogFunction> cluster_calls() {
+    return kClusterCalls;
+}
+
+}  // namespace aerolith

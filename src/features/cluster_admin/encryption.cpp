@@ -1,0 +1,42 @@
+// Functions that manage encryption at rest on the session's node.
+#include "runtime/blocking.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "storage/encryption/key_manager.h"
+#include "txn/node/node_storage.h"
+
+namespace aerolith {
+namespace {
+
+/// Runs `change` off the I/O thread, because fetching a master key blocks.
+Result<Value> change_encryption_keys(const std::function<Result<std::uint64_t>()>& change) {
+    std::optional<Result<std::uint64_t>> key;
+    run_blocking(nullptr, [&](std::atomic<bool>&) { key.emplace(change()); });
+    return Value::int8(static_cast<std::int64_t>(TRY(std::move(*key))));
+}
+
+Result<Value> set_master_key(Backend& session, const std::vector<Value>& arguments) {
+    // EXECUTE is not enough: a source can run any program as the server's user.
+    if (!session.roles().is_superuser())
+        return Error(SqlState::kInsufficientPrivilege, "must be superuser to set the master key");
+    const std::string source(arguments[0].as<std::string_view>());
+    return change_encryption_keys(
+        [&] { return session.storage().encryption().set_master_key(source); });
+}
+
+Result<Value> rotate_data_key(Backend& session, const std::vector<Value>&) {
+    return change_encryption_keys([&] { return session.storage().encryption().rotate(); });
+}
+
+constexpr CatalogFunction kEncryptionCalls[] = {
+    {"aerolith.set_master_key", set_master_key},
+    {"aerolith.rotate_data_key", rotate_data_key},
+};
+
+}  // namespace
+
+std::span<const CatalogFunction> encryption_calls() {
+    return kEncryptionCalls;
+}
+
+}  // namespace aerolith

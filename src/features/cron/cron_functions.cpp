@@ -1,0 +1,172 @@
+// The functions of the extension pg_cron. Their messages and SQLSTATEs are those of pg_cron 1.6.
+#include "ddl/access/authorize.h"
+#include "ddl/access/scoped_role_switch.h"
+#include "executor/operators/operator.h"
+#include "jobs/crontab_schedule.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "features/cron/cron_tables.h"
+#include "session/routines/routine_calls.h"
+#include "session/run/embedded_statements.h"
+
+namespace aerolith {
+namespace {
+
+Result<RelationPtr> cron_job_table(Backend& session) {
+    RelationPtr table = TRY(find_cron_jobs(session.catalog(), session.database()));
+    if (table) return table;
+    return Error(SqlState::kObjectNotInPrerequisiteState, "pg_cron extension not loaded");
+}
+
+/// Runs `sql` as the owner of cron.job. Returns the first value of its result, or NULL if it has no rows.
+Result<Value> run_as_cron_owner(std::string_view sql, const std::vector<Value>& parameters,
+                                Backend& session) {
+    const ScopedRoleSwitch owner(TRY(cron_job_table(session))->owner, session);
+    TRY(owner.use_safe_search_path());
+    const auto unattended = session.routines().allow_only_trusted_triggers();
+    const PreparedPtr prepared = TRY(session.constraints().cached_statement(sql, parameters));
+    CollectTarget result;
+    TRY(run_embedded(*prepared, parameters, false, result, nullptr, session));
+    for (const Chunk& chunk : result.chunks)
+        if (chunk.size > 0) return chunk.columns[0].value(0);
+    return no_text();
+}
+
+bool caller_is_superuser(Backend& session) {
+    return authority_of(session).is_superuser(session.current_role());
+}
+
+Value caller_name(Backend& session) {
+    return Value::text(session.eval().current_user());
+}
+
+Status check_cron_schedule(const Value& schedule) {
+    if (schedule.is_null() || CrontabSchedule::parse(schedule.as<std::string_view>())) return {};
+    return error(SqlState::kInvalidParameterValue, "invalid schedule: {}",
+                 schedule.as<std::string_view>())
+        .hint("Use cron format (e.g. 5 4 * * *), or interval format '[1-59] seconds'");
+}
+
+/// Checks that a job may run as `user`, or as the caller if that is NULL, in `database` unless that is NULL. `action`
+/// completes the message "must be superuser to ...".
+Status check_cron_login(const Value& user, const Value& database, std::string_view action,
+                        Backend& session) {
+    TRY(require_existing_role(session));
+    const RoleDescriptor* role = session.catalog().role(session.current_role());
+    if (!user.is_null()) {
+        if (!role->superuser)
+            return error(SqlState::kInternalError, "must be superuser to {}", action);
+        const auto name = user.as<std::string_view>();
+        role = session.catalog().find_role(name);
+        if (!role) return error(SqlState::kInternalError, "role \"{}\" does not exist", name);
+        if (!role->can_login)
+            return error(SqlState::kInternalError, "role \"{}\" can not log in", name)
+                .detail("Jobs may only be run by roles that have the LOGIN attribute.");
+    }
+    if (role->superuser &&
+        session.parts().setting_files->value("cron.enable_superuser_jobs") == "off")
+        return Error(SqlState::kInsufficientPrivilege, "cannot schedule jobs as superuser")
+            .detail(
+                "Scheduling jobs as superuser is disallowed when cron.enable_superuser_jobs is set "
+                "to off.");
+    if (database.is_null()) return {};
+    const auto name = database.as<std::string_view>();
+    const DatabaseDescriptor* found = session.catalog().find_database(name);
+    if (!found) return error(SqlState::kInvalidCatalogName, "database \"{}\" does not exist", name);
+    if (authority_of(session).on(role->oid, *found) & privilege::kConnect) return {};
+    return error(SqlState::kInternalError, "User {} does not have CONNECT privilege on {}",
+                 role->name, name);
+}
+
+/// `job` has the leading arguments of cron.schedule_in_database(). A NULL name always adds a job.
+Result<Value> put_cron_job(std::vector<Value> job, Backend& session) {
+    job.resize(6, no_text());
+    Value &database = job[3], &user = job[4], &active = job[5];
+    if (database.is_null()) database = Value::text(session.database_name());
+    if (active.is_null()) active = Value::boolean(true);
+    TRY(check_cron_schedule(job[1]));
+    TRY(check_cron_login(user, database, "create a job for another role", session));
+    if (user.is_null()) user = caller_name(session);
+    return run_as_cron_owner(
+        "INSERT INTO cron.job (jobname, schedule, command, database, username, active) "
+        "VALUES ($1, $2, $3, $4, $5, $6) ON CONFLICT (jobname, username) DO UPDATE SET "
+        "schedule = excluded.schedule, command = excluded.command, database = excluded.database "
+        "RETURNING jobid",
+        job, session);
+}
+
+Result<Value> schedule_unnamed(Backend& session, const std::vector<Value>& arguments) {
+    return put_cron_job({no_text(), arguments[0], arguments[1]}, session);
+}
+
+Result<Value> schedule_named(Backend& session, const std::vector<Value>& arguments) {
+    constexpr std::string_view kRequired[] = {"job_name", "schedule", "command"};
+    for (std::size_t i = 0; i < std::size(kRequired); ++i)
+        if (arguments[i].is_null())
+            return error(SqlState::kInternalError, "{} can not be NULL", kRequired[i]);
+    return put_cron_job(arguments, session);
+}
+
+Result<Value> alter_cron_job(Backend& session, const std::vector<Value>& arguments) {
+    if (arguments[0].is_null()) return Error(SqlState::kInternalError, "job_id can not be NULL");
+    TRY(check_cron_login(arguments[4], arguments[3], "alter username", session));
+    TRY(check_cron_schedule(arguments[1]));
+    if (std::all_of(arguments.begin() + 1, arguments.end(), std::mem_fn(&Value::is_null)))
+        return Error(SqlState::kInternalError, "no updates specified")
+            .hint("You must specify at least one job attribute to change when calling alter_job");
+    std::vector<Value> parameters = arguments;
+    parameters.push_back(Value::boolean(caller_is_superuser(session)));
+    parameters.push_back(caller_name(session));
+    const Value changed = TRY(run_as_cron_owner(
+        "UPDATE cron.job SET schedule = coalesce($2, schedule), command = coalesce($3, command), "
+        "database = coalesce($4, database), username = coalesce($5, username), "
+        "active = coalesce($6, active) WHERE jobid = $1 AND ($7 OR username = $8) RETURNING jobid",
+        parameters, session));
+    if (!changed.is_null()) return Value::of<std::string_view>({type_oid::kVoid}, "");
+    return error(SqlState::kInternalError, "Job {} does not exist or you don't own it",
+                 arguments[0].as<std::int64_t>());
+}
+
+Result<Value> unschedule_by_id(Backend& session, const std::vector<Value>& arguments) {
+    const RelationPtr table = TRY(cron_job_table(session));
+    const bool deletes_any =
+        authority_of(session).on(session.current_role(), *table) & privilege::kDelete;
+    const Value deleted = TRY(run_as_cron_owner(
+        "DELETE FROM cron.job WHERE jobid = $1 AND ($2 OR username = $3) RETURNING true",
+        {arguments[0], Value::boolean(deletes_any), caller_name(session)}, session));
+    if (!deleted.is_null()) return deleted;
+    if (!TRY(run_as_cron_owner("SELECT true FROM cron.job WHERE jobid = $1", arguments, session))
+             .is_null())
+        return permission_denied(*table);
+    return error(SqlState::kInternalError, "could not find valid entry for job {}",
+                 arguments[0].as<std::int64_t>());
+}
+
+Result<Value> unschedule_by_name(Backend& session, const std::vector<Value>& arguments) {
+    const Value deleted = TRY(run_as_cron_owner(
+        "DELETE FROM cron.job WHERE jobname = $1 AND username = $2 RETURNING true",
+        {arguments[0], caller_name(session)}, session));
+    if (!deleted.is_null()) return deleted;
+    return error(SqlState::kInternalError, "could not find valid entry for job '{}'",
+                 arguments[0].as<std::string_view>());
+}
+
+Result<Value> may_schedule_as(Backend& session, const std::vector<Value>& arguments) {
+    return Value::boolean(caller_is_superuser(session) ||
+                          arguments[0].as<std::string_view>() == session.eval().current_user());
+}
+
+constexpr CatalogFunction kCronCalls[] = {{"cron.schedule_unnamed", schedule_unnamed},
+                                          {"cron.schedule", schedule_named},
+                                          {"cron.alter_job", alter_cron_job},
+                                          {"cron.unschedule", unschedule_by_id},
+                                          {"cron.unschedule_named", unschedule_by_name},
+                                          {"cron.may_schedule_as", may_schedule_as}};
+
+}  // namespace
+
+std::span<const CatalogFunction> cron_calls() {
+    return kCronCalls;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,186 @@
+#include "features/event_triggers/event_triggers.h"
+
+#include <set>
+
+#include "common/metered.h"
+#include "ddl/command_tag.h"
+#include "ddl/names.h"
+#include "parser/ast/alter_table.h"
+#include "parser/ast/user_type.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "session/routines/routine_calls.h"
+
+namespace aerolith {
+namespace {
+
+/// Fires the matching triggers in order of their names.
+Status fire_event(const DdlEvent& event, Backend& session) {
+    if (!session.settings().boolean("event_triggers")) return {};
+    const char role = session.settings().value("session_replication_role") == "replica" ? 'R' : 'O';
+    std::map<std::string, RoutinePtr> functions;
+    for (const auto& [oid, trigger] : session.catalog().objects<EventTriggerDescriptor>())
+        if (trigger->event == event.name && (trigger->enabled == 'A' || trigger->enabled == role) &&
+            (trigger->tags.empty() || std::ranges::count(trigger->tags, event.tag) > 0))
+            functions[trigger->name] = session.catalog().routines().find(trigger->function);
+    const SessionEval::Away away = session.away();
+    for (const auto& [name, function] : functions) {
+        const FunctionSql::OwnSnapshot snapshot(session.routines().sql(), true);
+        if (function) TRY(session.routines().fire(*function, event));
+    }
+    return {};
+}
+
+bool has_event_triggers(std::string_view event, const Catalog& catalog) {
+    for (const auto& [oid, trigger] : catalog.objects<EventTriggerDescriptor>())
+        if (trigger->event == event) return true;
+    return false;
+}
+
+Result<bool> may_rewrite_tables(const ast::Statement& statement) {
+    if (const auto* type = statement.try_as<ast::AlterTypeStatement>())
+        return std::ranges::count(type->actions, ast::AlterTypeKind::kChangeAttribute,
+                                  &ast::AlterTypeAction::kind) > 0;
+    const auto* table = statement.try_as<ast::AlterTableStatement>();
+    const auto has = [&](auto... kinds) {
+        return (std::ranges::count(table->commands, kinds, &ast::AlterTableCommand::kind) + ...) >
+               0;
+    };
+    using enum ast::AlterTableKind;
+    if (!table || !has(kAddColumn, kAlterColumnType, kSetExpression)) return false;
+    if (!has(kSplitAt, kSplitInto, kMergeInto, kAttachPartition)) return true;
+    return not_supported(
+        "changing columns together with shards or partitions while a table_rewrite trigger exists");
+}
+
+/// Finds the rewrites by a dry run, so that a trigger never sees a table whose rows do not match its definition.
+Status fire_rewrite_events(const ast::Statement& statement, std::string_view tag, Backend& session,
+                           const std::function<Result<std::string>()>& run) {
+    if (!has_event_triggers("table_rewrite", session.catalog()) ||
+        !TRY(may_rewrite_tables(statement)))
+        return {};
+    StatementContext::PlannedRewrites planned;
+    TRY(session.dry_run([&]() -> Status {
+        const ScopedValue planning(session.planned_rewrites(), &planned);
+        TRY(run());
+        return {};
+    }));
+    for (const auto& [table, reason] : planned) {
+        const EventRows rows{
+            {Value::of({type_oid::kOid}, static_cast<std::int32_t>(table)), Value::int4(reason)}};
+        TRY(fire_event({"table_rewrite", tag, rows}, session));
+    }
+    return {};
+}
+
+template <std::size_t column>
+Result<Value> rewrite_event_value(Backend& session, const std::vector<Value>&) {
+    const DdlEvent* event = session.routines().event();
+    if (event && event->name == "table_rewrite") return event->rows[0][column];
+    return error(SqlState::kEventTriggerProtocolViolated,
+                 "pg_event_trigger_table_rewrite_{}() can only be called in a table_rewrite event "
+                 "trigger function",
+                 column == 0 ? "oid" : "reason");
+}
+
+/// Returns the distinct objects in `keys`, in order of first appearance.
+std::vector<Oid> written_at(std::span<const std::string> keys, const CatalogStore& store) {
+    std::vector<Oid> objects;
+    std::set<Oid> seen;
+    for (const std::string& key : keys)
+        for (Oid oid : store.objects_at({&key, 1}))
+            if (seen.insert(oid).second) objects.push_back(oid);
+    return objects;
+}
+
+Oid relation_altered_by(const ast::Statement& statement, Backend& session) {
+    const auto* alter = statement.try_as<ast::AlterTableStatement>();
+    if (!alter || !alter->all_in_tablespace.empty()) return kInvalidOid;
+    // The name may also be that of an index or a composite type.
+    const Result<RelationPtr> relation = find_relation(alter->relation, session, true);
+    return relation.ok() && *relation ? (*relation)->oid : kInvalidOid;
+}
+
+/// Returns the number of rows if there are no arguments, and otherwise the value at (row, column).
+Result<Value> event_value(Backend& session, const std::vector<Value>& arguments,
+                          std::string_view event_name, std::string_view complaint) {
+    const DdlEvent* event = session.routines().event();
+    if (!event || (event->name != event_name && event_name == "sql_drop"))
+        return Error(SqlState::kEventTriggerProtocolViolated, std::string(complaint));
+    const std::size_t count = event->name == event_name ? event->rows.size() : 0;
+    if (arguments.empty()) return Value::int8(static_cast<std::int64_t>(count));
+    auto at = [&](std::size_t i) {
+        return static_cast<std::size_t>(arguments[i].as<std::int64_t>());
+    };
+    return event->rows.at(at(0)).at(at(1));
+}
+
+constexpr CatalogFunction kEventCalls[] = {
+    {"pg_event_trigger_table_rewrite_oid", rewrite_event_value<0>},
+    {"pg_event_trigger_table_rewrite_reason", rewrite_event_value<1>},
+    {"pg_event_trigger_dropped_objects",
+     [](Backend& session, const std::vector<Value>& arguments) {
+         return event_value(session, arguments, "sql_drop",
+                            "pg_event_trigger_dropped_objects() can only be called in a sql_drop "
+                            "event trigger function");
+     }},
+    {"pg_event_trigger_ddl_commands",
+     [](Backend& session, const std::vector<Value>& arguments) {
+         return event_value(
+             session, arguments, "ddl_command_end",
+             "pg_event_trigger_ddl_commands() can only be called in an event trigger function");
+     }},
+};
+
+}  // namespace
+
+Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
+                                        const std::function<Result<std::string>()>& run) {
+    if (session.catalog().objects<EventTriggerDescriptor>().empty()) return run();
+    // The statement that runs an extension's script reports all its objects.
+    if (session.extension_script()) return run();
+    const std::string tag = event_tag(statement);
+    if (tag.empty()) return run();
+    TRY(session.transaction().begin_statement());
+    TRY(fire_event({"ddl_command_start", tag, {}}, session));
+    TRY(fire_rewrite_events(statement, tag, session, run));
+    const Catalog before = session.catalog();
+    const std::uint64_t transaction = session.transaction_state().count();
+    const std::size_t known = session.store().changes().size();
+    std::string result = TRY(run());
+    const std::size_t first = transaction == session.transaction_state().count() ? known : 0;
+    std::vector<std::string> keys = session.transaction_state().committed_steps;
+    std::ranges::copy(session.store().changes().subspan(first), std::back_inserter(keys));
+    const CatalogDifference difference{statement,
+                                       tag,
+                                       before,
+                                       session.catalog(),
+                                       written_at(keys, session.store()),
+                                       session.database(),
+                                       relation_altered_by(statement, session)};
+    const EventRows dropped = dropped_objects(difference), commands = ddl_commands(difference);
+    if (!dropped.empty()) TRY(fire_event({"sql_drop", tag, dropped}, session));
+    TRY(fire_event({"ddl_command_end", tag, commands}, session));
+    return result;
+}
+
+Status fire_login_triggers(Backend& session) {
+    const CatalogPtr catalog = TRY(session.parts().catalog(session.database()));
+    if (!has_event_triggers("login", *catalog) || !session.settings().boolean("event_triggers"))
+        return {};
+    return metered(session.process().meter, [&]() -> Status {
+        const ScopedValue frame(session.frame(), StatementFrame{.is_multi_statement = true});
+        TRY(session.transaction_state().ensure());
+        TRY(session.transaction().begin_statement());
+        TRY(session.refresh_catalog());
+        session.eval().set_statement_time(session.eval().clock_time());
+        TRY(fire_event({"login", "LOGIN", {}}, session));
+        return session.transaction_state().commit();
+    });
+}
+
+std::span<const CatalogFunction> event_trigger_calls() {
+    return kEventCalls;
+}
+
+}  // namespace aerolith

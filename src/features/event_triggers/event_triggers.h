@@ -1,0 +1,26 @@
+#pragma once
+
+#include <functional>
+
+#include "common/result.h"
+#include "features/event_triggers/event_rows.h"
+
+namespace aerolith {
+
+class Backend;
+
+/// The event for which an event trigger function is called.
+struct DdlEvent {
+    std::string_view name;  // the event name, such as "sql_drop"
+    std::string_view tag;
+    const EventRows& rows;
+};
+
+/// Calls `run` to execute a DDL statement, and fires the event triggers around it. Returns the result of `run`.
+Result<std::string> with_event_triggers(const ast::Statement& statement, Backend& session,
+                                        const std::function<Result<std::string>()>& run);
+
+/// Fires the login triggers of a new session, if its database has any, in a transaction of their own.
+Status fire_login_triggers(Backend& session);
+
+}  // namespace aerolith

@@ -1,0 +1,227 @@
+// Implements the functions that extensions/dblink declares.
+#include "ddl/access/authorize.h"
+#include "ddl/objects/foreign_data.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "features/foreign_data/foreign_access.h"
+#include "session/routines/routine_calls.h"
+#include "types/array/array.h"
+#include "types/user_defined/user_defined_type.h"
+
+namespace aerolith {
+namespace dblink {
+namespace {
+
+using Arguments = std::vector<Value>;
+
+/// Connects to `target`, which is the name of a foreign server or a connection string.
+Result<std::shared_ptr<RemoteConnection>> connect_to(const std::string& target,
+                                                     bool is_unrestricted, Backend& session) {
+    const Oid role = session.current_role();
+    ForeignOptions options;
+    if (session.catalog().objects<ForeignServerDescriptor>().find(kInvalidOid, target)) {
+        const Oid server =
+            TRY(usable_foreign_object(ast::ObjectType::kForeignServer, target, session));
+        options = TRY(mapped_server_options(server, role, session.catalog()));
+    } else {
+        options = TRY(parse_connection_string(target));
+        if (!is_unrestricted) TRY(check_connection_files(options, session));
+    }
+    return RemoteConnection::open(options,
+                                  !is_unrestricted && !authority_of(session).is_superuser(role),
+                                  "could not establish connection", session);
+}
+
+/// A call with the arguments ([connection,] `count` operands [, fail_on_error]).
+struct Call {
+    Call(Backend& backend, std::span<const Value> arguments, std::size_t count)
+        : session(backend), links(backend.routines().remote_links().named), operands(arguments) {
+        backend.routines().remote_links().dblink_transaction = backend.eval().transaction_time();
+        if (!operands.empty() && base_type(operands.back().type()).oid == type_oid::kBool) {
+            fails_on_error = operands.back().as<bool>();
+            operands = operands.first(operands.size() - 1);
+        }
+        if (operands.size() > count) name = text(0);
+        operands = operands.last(count);
+    }
+
+    std::string text(std::size_t at) const {
+        return std::string(operands[at].as<std::string_view>());
+    }
+
+    Result<RemoteLinks::Link*> link() const {
+        if (const auto found = links.find(name); found != links.end()) return &found->second;
+        return error(SqlState::kConnectionDoesNotExist, "connection {}not available",
+                     name ? fmt::format("\"{}\" ", *name) : "");
+    }
+
+    /// Raises a remote failure, or reports it as a notice and returns the tag ERROR.
+    Result<RemoteResult> checked(RemoteResult result) const {
+        if (!result.failure) return result;
+        if (fails_on_error) return std::move(*result.failure);
+        session.notice(Severity::kNotice, result.failure->diagnostic().message);
+        result.tag = "ERROR";
+        return result;
+    }
+
+    /// Runs `sql`. A name that no connection has is the target of a connection for this call alone.
+    Result<RemoteResult> run(const std::string& sql) const {
+        std::shared_ptr<RemoteConnection> connection;
+        if (!name || links.contains(name))
+            connection = TRY(link())->connection;
+        else
+            connection = TRY(connect_to(*name, false, session));
+        TRY(connection->restore_styles());
+        RemoteResult result = TRY(connection->attempt(sql));
+        if (!result.failure && !result.rows.empty() && !connection->has_portable_styles())
+            return not_supported(
+                "changing DateStyle or IntervalStyle in a dblink call that returns rows");
+        return checked(std::move(result));
+    }
+
+    Backend& session;
+    decltype(RemoteLinks::named)& links;
+    std::span<const Value> operands;
+    std::optional<std::string> name;
+    bool fails_on_error = true;
+};
+
+template <bool is_unrestricted>
+Result<Value> add_link(Backend& session, const Arguments& arguments) {
+    // All sessions share the limit of reserve_remote_slot().
+    constexpr std::size_t kMaxLinks = 64;
+    const Call call(session, arguments, 1);
+    if (call.name && call.links.contains(call.name))
+        return Error(SqlState::kDuplicateObject, "duplicate connection name");
+    if (call.name && call.links.size() >= kMaxLinks)
+        return error(SqlState::kTooManyConnections,
+                     "a session can have at most {} dblink connections", kMaxLinks);
+    const auto connection = TRY(connect_to(call.text(0), is_unrestricted, session));
+    call.links[call.name] = {connection};
+    return Value::text("OK");
+}
+
+Result<Value> remove_link(Backend& session, const Arguments& arguments) {
+    const Call call(session, arguments, 0);
+    TRY(call.link());
+    call.links.erase(call.name);
+    return Value::text("OK");
+}
+
+Result<Value> execute(Backend& session, const Arguments& arguments) {
+    const Call call(session, arguments, 1);
+    const RemoteResult result = TRY(call.run(call.text(0)));
+    if (result.width && !result.failure)
+        return Error(SqlState::kProhibitedSqlStatementAttempted,
+                     "statement returning results not allowed");
+    return Value::text(result.tag);
+}
+
+Result<Value> open_cursor(Backend& session, const Arguments& arguments) {
+    const Call call(session, arguments, 2);
+    RemoteLinks::Link& link = *TRY(call.link());
+    if (link.connection->is_idle()) {
+        TRY(link.connection->run("BEGIN"));
+        link.cursors = 1;
+    } else if (link.cursors > 0) {
+        ++link.cursors;
+    }
+    const RemoteResult result =
+        TRY(call.run(fmt::format("DECLARE {} CURSOR FOR {}", call.text(0), call.text(1))));
+    return Value::text(result.failure ? "ERROR" : "OK");
+}
+
+Result<Value> close_cursor(Backend& session, const Arguments& arguments) {
+    const Call call(session, arguments, 1);
+    RemoteLinks::Link& link = *TRY(call.link());
+    if (TRY(call.run("CLOSE " + call.text(0))).failure) return Value::text("ERROR");
+    if (link.cursors > 0 && --link.cursors == 0) TRY(link.connection->run("COMMIT"));
+    return Value::text("OK");
+}
+
+Result<Value> send_query(Backend& session, const Arguments& arguments) {
+    const Call call(session, arguments, 1);
+    RemoteConnection& connection = *TRY(call.link())->connection;
+    TRY(connection.restore_styles());
+    const bool is_sent = TRY(connection.send(call.text(0)));
+    if (!is_sent)
+        session.notice(Severity::kNotice, "could not send query: " + connection.last_error());
+    return Value::int4(is_sent);
+}
+
+Result<Value> is_busy(Backend& session, const Arguments& arguments) {
+    return Value::int4(TRY(Call(session, arguments, 0).link())->connection->is_busy());
+}
+
+Result<Value> cancel_query(Backend& session, const Arguments& arguments) {
+    TRY(Call(session, arguments, 0).link())->connection->cancel();
+    return Value::text("OK");
+}
+
+Result<Value> error_message(Backend& session, const Arguments& arguments) {
+    const std::string message = TRY(Call(session, arguments, 0).link())->connection->last_error();
+    return Value::text(message.empty() ? "OK" : message);
+}
+
+Result<Value> link_names(Backend& session, const Arguments&) {
+    const auto& links = session.routines().remote_links().named;
+    if (links.size() == links.count(std::nullopt)) return Value::null({type_oid::kTextArray});
+    ArrayBuilder names(type_oid::kText);
+    for (const auto& [name, link] : links)
+        if (name) names.add(Datum::of<std::string_view>(*name));
+    std::string bytes;
+    names.finish(bytes);
+    return Value::of<std::string_view>({type_oid::kTextArray}, bytes);
+}
+
+/// Returns the rows of a result. Those of a command are its tag.
+std::unique_ptr<SetSource> rows_of(RemoteResult result) {
+    if (result.failure) return listed_rows({});
+    if (!result.width) {
+        result.width = 1;
+        result.rows.push_back({result.tag});
+    }
+    return produced_rows([kept = std::make_shared<RemoteResult>(std::move(result))](
+                             EvalContext& context, std::span<const Type> columns,
+                             PendingRows& rows) -> Result<bool> {
+        TRY(kept->take_rows(columns, context, rows));
+        return !kept->rows.empty();
+    });
+}
+
+constexpr CatalogFunction kCalls[] = {
+    {"dblink_connect", add_link<false>},   {"dblink_connect_u", add_link<true>},
+    {"dblink_disconnect", remove_link},    {"dblink_exec", execute},
+    {"dblink_open", open_cursor},          {"dblink_close", close_cursor},
+    {"dblink_send_query", send_query},     {"dblink_is_busy", is_busy},
+    {"dblink_cancel_query", cancel_query}, {"dblink_error_message", error_message},
+    {"dblink_get_connections", link_names}};
+
+}  // namespace
+}  // namespace dblink
+
+std::span<const CatalogFunction> dblink_calls() {
+    return dblink::kCalls;
+}
+
+Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
+                                                    std::span<const Value> arguments,
+                                                    Backend& session) {
+    if (name == "dblink") {
+        const dblink::Call call(session, arguments, 1);
+        return dblink::rows_of(TRY(call.run(call.text(0))));
+    }
+    if (name == "dblink_fetch") {
+        const dblink::Call call(session, arguments, 2);
+        TRY(call.link());
+        return dblink::rows_of(TRY(call.run(
+            fmt::format("FETCH {} FROM {}", call.operands[1].as<std::int32_t>(), call.text(0)))));
+    }
+    ASSERT(name == "dblink_get_result");
+    const dblink::Call call(session, arguments, 0);
+    std::optional<RemoteResult> result = TRY(TRY(call.link())->connection->receive());
+    if (!result) return listed_rows({});
+    return dblink::rows_of(TRY(call.checked(std::move(*result))));
+}
+
+}  // namespace aerolith

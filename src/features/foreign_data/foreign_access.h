@@ -1,0 +1,30 @@
+#pragma once
+
+#include "catalog/catalog.h"
+#include "features/foreign_data/remote_connection.h"
+
+// The parts of dblink, postgres_fdw and file_fdw that need the session.
+namespace aerolith {
+
+class Backend;
+class StatementContext;
+struct CopyOptions;
+
+/// Splits options of the form "name=value".
+ForeignOptions split_foreign_options(const std::vector<std::string>& stored);
+/// Returns the options of a server and of its user mapping for `role` or PUBLIC. Fails with 42704 without a mapping.
+Result<ForeignOptions> mapped_server_options(Oid server, Oid role, const Catalog& catalog);
+/// Fails with 42501 if `options` name files of the server that the current role may not make libpq read.
+Status check_connection_files(const ForeignOptions& options, StatementContext& session);
+/// Converts the options of a table of file_fdw, and validates them as COPY does.
+Result<CopyOptions> file_copy_options(const ForeignOptions& options);
+
+/// Implements foreign_scan_routine(). The caller has checked the privileges on the table.
+Result<std::unique_ptr<SetSource>> open_foreign_scan(std::span<const Value> arguments,
+                                                     Backend& session);
+/// Calls the set-returning function `name` of dblink.
+Result<std::unique_ptr<SetSource>> open_dblink_rows(std::string_view name,
+                                                    std::span<const Value> arguments,
+                                                    Backend& session);
+
+}  // namespace aerolith

@@ -1,0 +1,270 @@
+#include "features/incremental_views/view_job.h"
+
+#include "catalog/descriptor_codec.h"
+#include "ddl/access/check_access.h"
+#include "ddl/access/scoped_role_switch.h"
+#include "ddl/tables/incremental_options.h"
+#include "features/incremental_views/view_update.h"
+#include "planner/bind/stored/stored_trees.h"
+#include "replication/views/view_groups.h"
+#include "replication/views/view_header.h"
+#include "security/digest.h"
+#include "session/backend/backend.h"
+#include "session/backend/stream_access.h"
+#include "session/jobs/stream_jobs.h"
+
+namespace aerolith {
+namespace {
+
+/// Writes the table of each scan, because INHERIT can add a second scan of a table that is a source already.
+void write_scanned_tables(const LogicalOp& op, FieldWriter& writer) {
+    if (op.kind == LogicalKind::kScan) writer(static_cast<const LogicalScan&>(op).table->oid);
+    for (const LogicalPtr& child : op.children) write_scanned_tables(*child, writer);
+}
+
+/// Writes the virtual generated columns, whose expressions change without a rewrite.
+void write_virtual_columns(const RelationDescriptor& table, FieldWriter& writer) {
+    RelationDescriptor definition;
+    for (const ColumnDescriptor& column : table.columns)
+        if (column.generated == 'v' && !column.dropped) definition.columns.push_back(column);
+    if (!definition.columns.empty()) writer(encode_descriptor(definition));
+}
+
+/// Covers the changes that the stream has no rows for: rewrites, attached partitions, replaced views and functions.
+std::string view_fingerprint(std::uint64_t job, const BoundStatement& bound,
+                             const IncrementalQuery& query, const Catalog& catalog) {
+    FieldWriter writer;
+    writer(kViewStateVersion, job);
+    for (const auto& [oid, source] : query.sources) {
+        writer(source.table->storage, source.columns);
+        write_virtual_columns(*source.table, writer);
+    }
+    write_scanned_tables(*query.input, writer);
+    for (const TableUse& use : bound.tables) {
+        if (!use.table->query) continue;
+        RelationDescriptor definition;
+        definition.query = use.table->query;
+        writer(encode_descriptor(definition));
+    }
+    for (const ObjectAccess& access : bound.objects)
+        if (const ScalarFunction* function = catalog.function(access.object);
+            function && function->routine)
+            writer(encode_descriptor(function->routine->descriptor));
+    return std::string(bytes_of(digest_of(writer.take())));
+}
+
+/// Each round commits the view's rows together with the timestamp at which they are exact. The slot is confirmed only
+/// up to a committed timestamp, so every change is applied exactly once.
+class ViewMaintenance {
+  public:
+    ViewMaintenance(DurableJob& job, Backend& session) : job_(job), session_(session) {}
+
+    Status run() {
+        while (!is_obsolete_) {
+            const std::int64_t began = system_clock().monotonic_nanos();
+            Status done = step();
+            session_.transaction_state().rollback();
+            TRY(session_.cancel_token().check());
+            if (done.ok()) continue;
+            if (done.error().state() == SqlState::kQueryCanceled) return done;
+            TRY(recover(done.error(),
+                        Millis((system_clock().monotonic_nanos() - began) / 1'000'000)));
+        }
+        return {};
+    }
+
+  private:
+    using Millis = std::chrono::milliseconds;
+    static constexpr Millis kMinInterval{50}, kIdleInterval{200}, kHeartbeat{1000},
+        kMaxBackoff{30'000};
+
+    Status step() {
+        if (!slot_) TRY(open_slot());
+        const std::uint64_t applied = job_.shown().record().done;
+        TRY(session_.restart_transaction());
+        TRY(check_job_runs(job_, session_));
+        TRY(update());
+        if (is_obsolete_) return {};
+        if (unrecorded_) return replace_slot(*std::exchange(unrecorded_, std::nullopt));
+        if (session_.transaction().has_writes()) TRY(job_.guard(session_.transaction()));
+        TRY(session_.transaction_state().commit());
+        needs_rebuild_ = false;
+        backoff_ = kMinInterval;
+        TRY(report(""));
+        if (next_confirmation_.passed()) {
+            TRY(slot_->confirm(end_lsn(exact_at_)));
+            next_confirmation_ = Deadline::after(5 * kHeartbeat);
+        }
+        TRY(rest_job(job_.shown().record().done > applied ? kMinInterval : kIdleInterval,
+                     session_));
+        return reader_->wait(kHeartbeat);
+    }
+
+    SlotDefinition slot_definition() const {
+        return job_slot(job_.stored().record.number, session_.database());
+    }
+
+    /// The next step rebuilds the view, because the new slot begins after it.
+    Status replace_slot(RecordedTables sources) {
+        session_.transaction_state().rollback();
+        reader_.reset();
+        if (slot_) TRY(std::exchange(slot_, nullptr)->drop());
+        SlotDefinition slot = slot_definition();
+        slot.tables = std::move(sources);
+        slot_ = TRY(change_stream(session_).create_slot(slot, slot_user(session_)));
+        return {};
+    }
+
+    /// Leaves slot_ empty if the view has none yet.
+    Status open_slot() {
+        auto found =
+            change_stream(session_).acquire_slot(slot_definition().name, slot_user(session_));
+        if (!found.ok() && found.error().state() == SqlState::kUndefinedObject) return {};
+        slot_ = TRY(std::move(found));
+        if (slot_->state().consistent != Timestamp()) return {};
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "the creation of the view's replication slot was interrupted");
+    }
+
+    /// Changes can fail where the query does not, because a delta plan joins old rows with new ones. So an error is
+    /// reported only if a rebuild fails too.
+    Status recover(const Error& failure, Millis worked) {
+        reader_.reset();
+        if (failure.state() == SqlState::kLockNotAvailable) return rest_job(kMinInterval, session_);
+        slot_.reset();
+        if (!is_transient_stream_error(failure) || failure.state() == SqlState::kOutOfMemory) {
+            drop_job_slot(job_.stored().record.number, session_);
+            if (!std::exchange(needs_rebuild_, true)) return {};
+        }
+        Status reported = report(failure.message());
+        if (!reported.ok() && reported.error().state() == SqlState::kQueryCanceled) return reported;
+        // Short rests let the job notice that DROP DATABASE has cancelled it.
+        backoff_ = std::min(2 * backoff_, kMaxBackoff);
+        for (Millis left = std::max(backoff_, needs_rebuild_ ? worked : Millis()); left > Millis();
+             left -= kHeartbeat) {
+            TRY(rest_job(std::min(left, kHeartbeat), session_));
+            Status runs = session_.restart_transaction();
+            if (runs.ok()) runs = check_job_runs(job_, session_);
+            session_.transaction_state().rollback();
+            if (!runs.ok() && runs.error().state() == SqlState::kQueryCanceled) return runs;
+        }
+        return {};
+    }
+
+    Status report(const std::string& message) {
+        if (reported_ != message) TRY(save_stream_progress(job_, session_, message));
+        reported_ = message;
+        return {};
+    }
+
+    /// Does not wait, so that the job cannot deadlock with a schema change.
+    Status lock(Oid relation, RelationLockMode mode) {
+        if (TRY(session_.transaction().lock_relation(relation, mode, WaitPolicy::kSkipLocked)) !=
+            LockOutcome::kNotAvailable)
+            return {};
+        return Error(SqlState::kLockNotAvailable, "a table of the incremental view is locked");
+    }
+
+    Status take_snapshot() {
+        session_.frame().snapshot = TRY(session_.transaction().begin_statement());
+        return session_.refresh_catalog();
+    }
+
+    Result<BoundStatement> bind_and_lock_query(const RelationDescriptor& view) {
+        for (;;) {
+            const CatalogPtr catalog = session_.catalog_state().current();
+            BindEnvironment environment = session_.bind_environment();
+            BoundStatement bound = TRY(bind_stored_statement(*view.query, environment));
+            for (const TableUse& use : bound.tables)
+                TRY(lock(use.table->oid, RelationLockMode::kAccessShare));
+            TRY(take_snapshot());
+            if (catalog == session_.catalog_state().current()) return bound;
+            TRY(session_.cancel_token().check());
+        }
+    }
+
+    Status update() {
+        TRY(lock(job_.stored().table, RelationLockMode::kRowExclusive));
+        TRY(take_snapshot());
+        const RelationPtr view = session_.catalog().relation(job_.stored().table);
+        is_obsolete_ =
+            !view || !is_maintained_view(*view) || view->owner != job_.stored().origin.role;
+        if (is_obsolete_) return {};
+        const ScopedRoleSwitch owner(view->owner, session_);
+        TRY(owner.use_safe_search_path());
+        TRY(use_view_time_zone(*view, session_));
+        Transaction& transaction = session_.transaction();
+        const std::string header_key = view_header_key(*view);
+        TRY(transaction.lock_row(header_key, RowLockMode::kUpdate));
+        BoundStatement bound = TRY(bind_and_lock_query(*view));
+        TRY(check_access(bound, session_));
+        TRY(check_unmasked_sources(bound, session_));
+        ViewHeader header = TRY(read_view_header(*view, transaction, transaction.snapshot()));
+        const Timestamp now = transaction.snapshot().timestamp;
+        TRY(update_rows(view, bound, header));
+        if (unrecorded_ || (!transaction.has_writes() && !next_heartbeat_.passed())) return {};
+        next_heartbeat_ = Deadline::after(kHeartbeat);
+        header.exact_at = exact_at_ = now;
+        return transaction.put(header_key, encode_stored_fields(header), PutKind::kReplace);
+    }
+
+    Status update_rows(const RelationPtr& view, BoundStatement& bound, ViewHeader& header) {
+        const IncrementalQuery query = TRY(analyze_incremental_query(bound));
+        // The partitions are named, so that they are also recorded while they are detached between two steps.
+        RecordedTables sources{std::set<Oid>()};
+        for (const auto& [oid, source] : query.sources) sources.named->insert(oid);
+        if (!slot_ || slot_->state().definition.tables.named != sources.named) {
+            unrecorded_ = std::move(sources);
+            return {};
+        }
+        const std::string fingerprint =
+            view_fingerprint(job_.stored().record.number, bound, query, session_.catalog());
+        ViewUpdate rows(view, query, bound.tables, session_);
+        if (!needs_rebuild_ && header.fingerprint == fingerprint &&
+            slot_->state().confirmed <= end_lsn(header.exact_at)) {
+            if (!reader_ || exact_at_ != header.exact_at) TRY(read_from(header.exact_at));
+            if (const std::optional<std::uint64_t> changes = TRY(rows.apply_changes(*reader_))) {
+                job_.shown().advance(*changes);
+                return {};
+            }
+        }
+        TRY(read_from(session_.transaction().snapshot().timestamp));
+        header.fingerprint = fingerprint;
+        ++header.rebuilds;
+        next_heartbeat_ = Deadline::after(Millis());
+        return rows.rebuild();
+    }
+
+    Status read_from(Timestamp position) {
+        reader_.reset();
+        reader_ = TRY(read_changes_after(*slot_, position));
+        exact_at_ = position;
+        return {};
+    }
+
+    DurableJob& job_;
+    Backend& session_;
+    std::unique_ptr<AcquiredSlot> slot_;
+    std::unique_ptr<ChangeReader> reader_;  // has returned no change of the view after `exact_at_`
+    std::optional<RecordedTables>
+        unrecorded_;  // the sources, if update() has found no slot for them
+    Timestamp exact_at_;
+    bool is_obsolete_ = false, needs_rebuild_ = false;
+    std::optional<std::string> reported_;
+    Millis backoff_ = kMinInterval;
+    Deadline next_heartbeat_ = Deadline::after(Millis()), next_confirmation_ = next_heartbeat_;
+};
+
+}  // namespace
+
+Status maintain_incremental_view(DurableJob& job, Backend& session) {
+    const auto drop_slot = [&] { drop_job_slot(job.stored().record.number, session); };
+    session.transaction_state().rollback();
+    TRY(session.settings().set_initial("default_transaction_read_only", "off"));
+    TRY(job.run(
+        session.cancel_token(), [&] { return ViewMaintenance(job, session).run(); }, drop_slot));
+    drop_slot();
+    return {};
+}
+
+}  // namespace aerolith

@@ -1,0 +1,203 @@
+#include "features/ledger/ledger_erasure.h"
+
+#include "catalog/column_masks.h"
+#include "ddl/access/scoped_role_switch.h"
+#include "ddl/alter_table/table_rewrite.h"
+#include "ddl/tables/referencing.h"
+#include "executor/foreign_keys/foreign_keys.h"
+#include "executor/rows/table_writer.h"
+#include "features/audit/audit_access.h"
+#include "features/catalog_functions/list.h"
+#include "features/ledger/erasure_key.h"
+#include "txn/transaction_manager.h"
+
+namespace aerolith {
+namespace {
+
+/// Selects the versions to erase from one table.
+struct ErasureFilter {
+    const ErasureKey& key;
+    std::int16_t number;
+
+    Result<bool> matches(std::string_view fields) const { return key.matches(fields, number); }
+};
+
+/// A row that outlived the dropped column cannot be found by it, and would remain without its history.
+Status check_versions_ended(const RelationDescriptor& table, const ErasureFilter& wanted,
+                            Backend& session) {
+    std::int64_t open = 0;
+    const auto count = [&](const LedgerEntry& entry) -> Status {
+        if (entry.kind == LedgerKind::kReset) open = 0;
+        if (TRY(wanted.matches(entry.fields)))
+            open += begins_version(entry.kind) - ends_version(entry.kind);
+        return {};
+    };
+    const LatestRowsSnapshot newest(session);
+    TRY(newest_ledger(session).scan({ledger_table_id(table)}, count));
+    if (open <= 0) return {};
+    return error(SqlState::kObjectNotInPrerequisiteState,
+                 "a matching row of \"{}\" still existed when the column was dropped", table.name)
+        .hint("Erase that row by another column first.");
+}
+
+/// Only sealed entries can be erased, and only committed ones can be sealed.
+Status prepare_erasure(Backend& session) {
+    TRY(audit_bulk_access(AuditClass::kWrite, "LEDGER ERASE", session));
+    if (TRY(session.transaction().ledger_log())->flags & ChangeHead::kHasLedgerRows)
+        return Error(
+            SqlState::kActiveSqlTransaction,
+            "cannot erase from the ledger in a transaction that has written to a ledger table");
+    return seal_ledger(session);
+}
+
+/// Returns whether a row was deleted.
+Result<bool> delete_erased_rows(const RelationPtr& table, const ErasureFilter& wanted,
+                                Backend& session) {
+    // An ordinary deletion would record the values again.
+    const auto unrecorded = std::make_shared<RelationDescriptor>(*table);
+    std::erase_if(unrecorded->options,
+                  [](const std::string& option) { return option.starts_with("ledger"); });
+    const ScopedRoleSwitch owner(table->owner, session);  // index expressions are evaluated
+    const std::unique_ptr<ExecContext> exec = session.make_exec_context();
+    const UnreadValues none;
+    TableWriter writer(unrecorded, *exec);
+    writer.begin_dml(none);
+    writer.count_in(exec->session.changes);
+    bool has_deleted = false;
+    TRY(scan_rows(table, session, [&](const Chunk& rows, const std::string_view* keys) -> Status {
+        for (std::size_t row = 0; row < rows.size; ++row) {
+            std::string fields;
+            append_ledger_row(*table, rows, row, fields);
+            if (!TRY(wanted.matches(fields))) continue;
+            has_deleted = true;
+            TRY(session.transaction().lock_row(keys[row], RowLockMode::kUpdate));
+            TRY(writer.erase(keys[row], rows, row));
+        }
+        return {};
+    }));
+    return has_deleted;
+}
+
+/// A referential action would fire triggers, and could record the erased key in another table's history, so none runs.
+Status check_erased_rows_unreferenced(const RelationDescriptor& table, Backend& session) {
+    InternalQueries& queries = session.constraints();
+    for (ForeignKeyUse& use : references_to_rows(table, session.catalog(), true)) {
+        if (!TRY(queries.hold(use))) continue;
+        TRY(session.storage().transactions().catch_up(session.cancel_token()));
+        const ScopedRoleSwitch owner(use.table->owner, session);
+        Status kept = verify_foreign_key(use, queries, session.format());
+        if (kept.ok()) continue;
+        if (kept.error().state() != SqlState::kForeignKeyViolation) return kept;
+        return error(SqlState::kForeignKeyViolation,
+                     "erasure from table \"{}\" violates foreign key constraint \"{}\" on table "
+                     "\"{}\"",
+                     table.name, use.constraint().name, use.table->name)
+            .hint("Erase or delete the referencing rows first.")
+            .table(use.table_schema, use.table->name)
+            .constraint(use.constraint().name);
+    }
+    return {};
+}
+
+Result<std::int64_t> erase_ledger_entries(LedgerTableId table, const ErasureFilter& wanted,
+                                          std::string_view reason, Backend& session) {
+    constexpr std::size_t kMaxPositions = 8192;
+    const std::unique_ptr<ExecContext> exec = session.make_exec_context();
+    LedgerStore ledger = newest_ledger(session);
+    std::vector<std::uint64_t> positions;
+    const auto record = [&]() -> Status {
+        TRY(ledger.erase_bodies(positions));
+        std::string fields;
+        append_ledger_field(1, reason, fields);
+        append_ledger_field(2, fmt::format("{}", fmt::join(positions, " ")), fields);
+        positions.clear();
+        return record_in_ledger(LedgerKind::kErase, table, fields, *exec);
+    };
+    std::int64_t erased = 0;
+    const auto erase = [&](const LedgerEntry& entry) -> Status {
+        if (!(begins_version(entry.kind) || ends_version(entry.kind)) ||
+            !TRY(wanted.matches(entry.fields)))
+            return {};
+        if (entry.salt.empty())
+            return Error(SqlState::kSerializationFailure,
+                         "could not serialize access due to concurrent update");
+        positions.push_back(entry.position);
+        ++erased;
+        return positions.size() >= kMaxPositions ? record() : Status();
+    };
+    const LatestRowsSnapshot locked(
+        session);  // SERIALIZABLE must not see the sealing as a conflict
+    TRY(ledger.scan({table}, erase));
+    if (!positions.empty()) TRY(record());
+    return erased;
+}
+
+Result<std::vector<RelationPtr>> lock_ledger_family(Oid oid, Backend& session) {
+    for (std::size_t locked = 0;;) {
+        std::vector<RelationPtr> family = TRY(ledger_family(oid, false, session.catalog()));
+        if (std::exchange(locked, family.size()) == family.size()) return family;
+        for (const RelationPtr& table : family) {
+            if (!session.claim_table_for_ddl(table->oid))
+                return error(SqlState::kObjectInUse,
+                             "cannot erase from \"{}\" because it is being used by active queries "
+                             "in this session",
+                             table->name);
+            TRY(session.transaction().lock_relation(table->oid, RelationLockMode::kExclusive));
+        }
+        TRY(session.refresh_catalog());
+    }
+}
+
+}  // namespace
+
+Result<Value> erase_ledger_rows(Backend& session, const std::vector<Value>& arguments) {
+    const SessionEval::Away away = session.away();
+    const TablesInUse::DdlScope claims(session.tables_in_use());
+    const std::vector<RelationPtr> family = TRY(lock_ledger_family(oid_at(arguments, 0), session));
+    const auto name = arguments[1].as<std::string_view>();
+    const ColumnDescriptor* column = family[0]->find_column(name);
+    if (!column)
+        return error(SqlState::kUndefinedColumn, "column \"{}\" of relation \"{}\" does not exist",
+                     name, family[0]->name);
+    const AccessChecker authority(session.catalog(), session.database());
+    if (masked_columns(*family[0], session.current_role(), authority).contains(column->number))
+        return mask_forbids("erase from", *family[0], column->number);
+    if (column->generated == 'v') return not_supported("erasing by a virtual generated column");
+    const ErasureKey key =
+        TRY(ErasureKey::of(arguments[2].as<std::string_view>(), *family[0], *column, session));
+    TRY(prepare_erasure(session));
+    std::int64_t erased = 0;
+    std::vector<RelationPtr> changed;
+    for (const RelationPtr& table : family) {
+        const ErasureFilter wanted{key, table->find_column(name)->number};
+        if (TRY(delete_erased_rows(table, wanted, session))) changed.push_back(table);
+        erased += TRY(erase_ledger_entries(ledger_table_id(*table), wanted,
+                                           arguments[3].as<std::string_view>(), session));
+    }
+    for (const RelationPtr& table : changed) TRY(check_erased_rows_unreferenced(*table, session));
+    if (erased == 0) TRY(key.check_valid());
+    return Value::int8(erased);
+}
+
+Result<Value> erase_dropped_ledger_rows(Backend& session, const std::vector<Value>& arguments) {
+    const SessionEval::Away away = session.away();
+    const auto id = static_cast<LedgerTableId>(arguments[0].as<std::int64_t>());
+    const auto number = arguments[1].as<std::int32_t>();
+    if (id == 0 || !std::in_range<std::int16_t>(number))
+        return Error(SqlState::kInvalidParameterValue, "table ID or column number is out of range");
+    const ErasureKey key(arguments[2].as<std::string_view>());
+    const ErasureFilter wanted{key, static_cast<std::int16_t>(number)};
+    RelationPtr live;
+    for (const auto& [oid, table] : session.catalog().relations())
+        if (ledger_table_id(*table) == id) live = table;
+    if (live && (number < 1 || number >= live->next_column || !live->column(wanted.number).dropped))
+        return error(SqlState::kWrongObjectType,
+                     "column {} of ledger table \"{}\" has not been dropped", number, live->name)
+            .hint("Use aerolith.ledger_erase().");
+    TRY(prepare_erasure(session));
+    if (live) TRY(check_versions_ended(*live, wanted, session));
+    return Value::int8(
+        TRY(erase_ledger_entries(id, wanted, arguments[3].as<std::string_view>(), session)));
+}
+
+}  // namespace aerolith

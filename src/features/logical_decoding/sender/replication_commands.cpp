@@ -1,0 +1,166 @@
+#include "features/logical_decoding/sender/replication_commands.h"
+
+#include "backup/cluster_contents.h"
+#include "features/audit/audit_access.h"
+#include "session/backend/backend.h"
+#include "features/logical_decoding/sender/client_slots.h"
+#include "features/logical_decoding/sender/create_slot_command.h"
+#include "features/logical_decoding/sender/stream_slot.h"
+#include "session/backend/stream_access.h"
+
+namespace aerolith {
+namespace {
+
+Status send_command_row(Client& client,
+                        std::initializer_list<std::pair<const char*, Value>> values) {
+    std::vector<ResultField> fields;
+    Chunk row;
+    row.size = 1;
+    for (const auto& [name, value] : values) {
+        fields.push_back({name, value.type()});
+        row.columns.push_back(Vector::constant(value));
+    }
+    TRY(client.describe_rows(fields, {}));
+    return client.send_rows(row, {});
+}
+
+class WalSender final : public ReplicationCommands {
+  public:
+    WalSender(std::unique_ptr<CopyBoth> link, Backend& session)
+        : link_(std::move(link)), session_(session), status_(session.process().id) {}
+
+    Result<bool> run(std::string_view text, Client& client) override {
+        static constexpr Command kCommands[] = {
+            {"IDENTIFY_SYSTEM", &WalSender::identify_system},
+            {"CREATE_REPLICATION_SLOT", &WalSender::create_slot},
+            {"ALTER_REPLICATION_SLOT", &WalSender::alter_slot},
+            {"DROP_REPLICATION_SLOT", &WalSender::drop_slot},
+            {"START_REPLICATION", &WalSender::start_replication},
+            {"READ_REPLICATION_SLOT", nullptr},
+            {"TIMELINE_HISTORY", nullptr},
+            {"BASE_BACKUP", nullptr},
+        };
+        if (std::exchange(exports_snapshot_, false)) transaction_.rollback();
+        CommandReader reader(text);
+        const Command* command = std::ranges::find_if(
+            kCommands, [&](const Command& each) { return reader.accept(each.keyword); });
+        if (command == std::end(kCommands)) return false;
+
+        const ScopedValue receiver(session_.process().client, &client);
+        session_.process().set_activity("active", text, 0);
+        if (session_.settings().boolean("log_replication_commands"))
+            session_.log().report(
+                error(SqlState::kSuccessfulCompletion, "received replication command: {}", text)
+                    .severity(Severity::kLog)
+                    .diagnostic(),
+                {});
+        session_.audit().begin_statement(text);
+        Status ran = execute(*command, reader, client);
+        if (!ran.ok()) transaction_.abort_statement();
+        const bool is_open = transaction_.is_open();
+        session_.process().set_activity(is_open ? "idle in transaction" : "idle", "",
+                                        is_open ? transaction_.current().start_wall_micros() : 0);
+        TRY(std::move(ran));
+        return true;
+    }
+
+  private:
+    struct Command {
+        std::string_view keyword;
+        Status (WalSender::*execute)(CommandReader&, Client&);  // null for physical replication
+    };
+
+    Status execute(const Command& command, CommandReader& reader, Client& client) {
+        if (transaction_.state() == TransactionState::kFailed)
+            return Error(
+                SqlState::kInFailedSqlTransaction,
+                "current transaction is aborted, commands ignored until end of transaction block");
+        if (!command.execute) return no_physical_replication(command.keyword);
+        TRY(transaction_.ensure());
+        TRY(audit_bulk_access(AuditClass::kMisc, command.keyword, session_));
+        TRY((this->*command.execute)(reader, client));
+        if (transaction_.state() == TransactionState::kImplicit && !exports_snapshot_)
+            TRY(transaction_.commit());
+        return client.complete(command.keyword);
+    }
+
+    Status identify_system(CommandReader& command, Client& client) {
+        TRY(command.finish());
+        const auto system = static_cast<std::uint64_t>(TRY(timeline_of(session_.storage())));
+        return send_command_row(
+            client,
+            {{"systemid", Value::text(std::to_string(system))},
+             {"timeline", Value::int4(1)},
+             {"xlogpos", Value::text(lsn_text(end_lsn(change_stream(session_).resolved())))},
+             {"dbname", Value::text(session_.database_name())}});
+    }
+
+    Status create_slot(CommandReader& command, Client& client) {
+        const CreatedSlot slot = TRY(execute_create_slot(command, session_));
+        exports_snapshot_ = slot.snapshot.has_value();
+        return send_command_row(
+            client, {{"slot_name", Value::text(slot.name)},
+                     {"consistent_point", Value::text(slot.consistent_point)},
+                     {"snapshot_name",
+                      slot.snapshot ? Value::text(*slot.snapshot) : Value::null({type_oid::kText})},
+                     {"output_plugin", Value::text(slot.plugin)}});
+    }
+
+    Status alter_slot(CommandReader& command, Client&) {
+        return execute_alter_slot(command, session_);
+    }
+
+    Status drop_slot(CommandReader& command, Client&) {
+        const std::string name = TRY(command.name());
+        const bool waits = command.accept("WAIT");
+        TRY(command.finish());
+        return drop_client_slot(name, waits, session_);
+    }
+
+    Status start_replication(CommandReader& command, Client& client) {
+        std::string name;
+        if (command.accept("SLOT")) name = TRY(command.name());
+        if (!command.accept("LOGICAL"))
+            return no_physical_replication("START_REPLICATION without LOGICAL");
+        const Lsn start = TRY(command.position());
+        const OutputOptions options = TRY(command.options());
+        TRY(command.finish());
+        if (transaction_.is_in_block())
+            return Error(SqlState::kActiveSqlTransaction,
+                         "START_REPLICATION cannot run inside a transaction block");
+        const auto slot = TRY(acquire_client_slot(name, session_));
+        TRY(transaction_.commit());
+        session_.process().meter.arm();  // the commit has disarmed it
+        TRY(stream_slot(*slot, start, options, *link_, status_, session_));
+        return client.complete("COPY 0");
+    }
+
+    const std::unique_ptr<CopyBoth> link_;
+    Backend& session_;
+    SessionTransaction& transaction_ = session_.transaction_state();
+    SenderStatus status_;
+    bool exports_snapshot_ = false;  // the implicit transaction stays open until the next command
+};
+
+}  // namespace
+
+Result<std::unique_ptr<ReplicationCommands>> open_replication_commands(
+    std::unique_ptr<CopyBoth> link, Backend& session) {
+    TRY(session.transaction_state().ensure());
+    const bool is_allowed = may_replicate(session);
+    TRY(session.transaction_state().commit());
+    if (!is_allowed)
+        return Error(SqlState::kInsufficientPrivilege,
+                     "must be superuser or replication role to start walsender");
+    std::unique_ptr<ReplicationCommands> sender =
+        std::make_unique<WalSender>(std::move(link), session);
+    const std::int64_t limit = session.parts().setting_files->integer("max_wal_senders");
+    if (std::ssize(SenderStatus::list()) > limit)
+        return error(
+            SqlState::kTooManyConnections,
+            "number of requested standby connections exceeds max_wal_senders (currently {})",
+            limit);
+    return sender;
+}
+
+}  // namespace aerolith

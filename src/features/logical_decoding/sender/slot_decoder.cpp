@@ -1,0 +1,74 @@
+#include "features/logical_decoding/sender/slot_decoder.h"
+
+#include "features/audit/audit_access.h"
+#include "session/backend/backend.h"
+
+namespace aerolith {
+namespace {
+
+/// Returns an ended transaction if the session has none. An ExecContext needs one, but row filters never use it.
+std::unique_ptr<Transaction> placeholder_transaction(Backend& session) {
+    if (session.transaction_state().is_open()) return nullptr;
+    auto transaction = session.process().transactions().begin(*session.process().slot);
+    transaction->rollback();
+    return transaction;
+}
+
+}  // namespace
+
+SlotDecoder::SlotDecoder(Backend& session)
+    : session_(session),
+      placeholder_(placeholder_transaction(session)),
+      temp_(*session.parts().temp),
+      evaluation_{placeholder_ ? *placeholder_ : session.transaction(),
+                  {},
+                  session.eval(),
+                  temp_,
+                  {session.row_ids()}} {}
+
+Status SlotDecoder::open(AcquiredSlot& slot, Lsn start, const OutputOptions& options,
+                         OutputSink& sink) {
+    OutputPluginFactory* const make = TRY(find_output_plugin(slot.state().definition.plugin));
+    const OutputContext context{session_, evaluation_, *session_.settings().hot().client_encoding,
+                                guard_.emplace(session_, sink)};
+    plugin_ = TRY(make(options, context));
+    reader_ = TRY(slot.read(start));
+    position_ = slot.state().confirmed;
+    return {};
+}
+
+void SlotDecoder::end_transaction() {
+    position_ = last_commit_ = end_lsn(std::exchange(current_, nullptr)->commit);
+}
+
+Result<bool> SlotDecoder::step(Timestamp limit) {
+    if (!current_) {
+        current_ = TRY(reader_->next_transaction(limit));
+        if (!current_) {
+            position_ = std::max(position_, end_lsn(reader_->resolved()));
+            return false;
+        }
+        if (!plugin_->accepts(current_->origin))
+            end_transaction();
+        else if (current_->transactional)
+            TRY(plugin_->begin(*current_));
+    } else if (const StreamChange* change = TRY(reader_->next_change())) {
+        if (catalog_ != reader_->catalog()) {
+            plugin_->invalidate();
+            catalog_ = reader_->catalog();
+            types_ = type_versions_of(*catalog_);
+        }
+        if (change->table && session_.audit().is_on())
+            TRY(audit_decoding(*change->table, session_));
+        TRY(guard_->refresh());
+        const auto historic = session_.catalog_state().replaced_by(catalog_);
+        const ScopedPastTypes labels(session_.process().use, types_);
+        TRY(guard_->pass(*plugin_, *current_, *change));
+    } else {
+        if (current_->transactional) TRY(plugin_->commit(*current_));
+        end_transaction();
+    }
+    return true;
+}
+
+}  // namespace aerolith

@@ -1,0 +1,51 @@
+#pragma once
+
+#include "executor/context.h"
+#include "features/logical_decoding/output/output_plugin.h"
+#include "features/logical_decoding/sender/mask_guard.h"
+#include "replication/stream/change_stream.h"
+#include "replication/stream/past_types.h"
+
+namespace aerolith {
+
+class Backend;
+
+/// Passes the transactions of a slot through its output plugin. Must not be used after an error.
+class SlotDecoder {
+  public:
+    /// `session` may have no open transaction, so that a long-lived consumer delays no other session.
+    explicit SlotDecoder(Backend& session);
+
+    /// Starts at `start` or at the slot's confirmed position, whichever is later. `slot` and `sink` must outlive this
+    /// object. Fails if the plugin rejects the options.
+    Status open(AcquiredSlot& slot, Lsn start, const OutputOptions& options, OutputSink& sink);
+    /// Decodes the begin or commit of a transaction, or one change. Returns false if no further transaction has
+    /// committed at or before `limit`.
+    Result<bool> step(Timestamp limit = {UINT64_MAX});
+
+    bool is_binary() const { return plugin_->is_binary(); }
+    bool is_in_transaction() const { return current_ != nullptr; }
+    /// Returns the position before which every transaction has been passed to the sink completely.
+    Lsn position() const { return position_; }
+    /// Returns the end position of the last decoded transaction, or 0.
+    Lsn last_commit() const { return last_commit_; }
+    /// See ChangeReader::wait().
+    Status wait(std::chrono::milliseconds timeout) { return reader_->wait(timeout); }
+
+  private:
+    void end_transaction();
+
+    Backend& session_;
+    const std::unique_ptr<Transaction> placeholder_;
+    TempSpace temp_;
+    ExecContext evaluation_;
+    CatalogPtr catalog_;
+    DraftTypes types_;  // of `catalog_`
+    std::optional<MaskGuard> guard_;
+    std::unique_ptr<OutputPlugin> plugin_;
+    std::unique_ptr<ChangeReader> reader_;
+    const StreamTransaction* current_ = nullptr;
+    Lsn position_ = 0, last_commit_ = 0;
+};
+
+}  // namespace aerolith

@@ -1,0 +1,280 @@
+// pg_read_file() and the related functions. They access the files of the session's node.
+#include <sys/stat.h>
+
+#include <filesystem>
+
+#include "backup/cluster_contents.h"
+#include "catalog/predefined_roles.h"
+#include "catalog/tablespaces.h"
+#include "copy/server_file.h"
+#include "ddl/access/authorize.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "session/settings/log_file.h"
+#include "types/array/array.h"
+#include "types/datetime/epoch.h"
+#include "types/record/record.h"
+#include "types/text/database_encoding.h"
+#include "types/text/utf8.h"
+
+namespace aerolith {
+namespace {
+
+using ServerPath = std::filesystem::path;
+
+bool is_path_below(const ServerPath& path, const ServerPath& directory) {
+    const ServerPath relative = path.lexically_relative(directory.lexically_normal());
+    return !relative.empty() && *relative.begin() != "..";
+}
+
+ServerPath server_log_directory(Backend& session) {
+    return session.parts().setting_files->value("log_directory");
+}
+
+/// Resolves a file name against the data directory. Only pg_read_server_files may leave it and the log directory.
+Result<std::string> permitted_server_path(Backend& session, std::string_view name) {
+    const ServerPath path = ServerPath(name).lexically_normal();
+    if (path.empty()) return std::string();
+    std::error_code ignored;
+    const ServerPath data = std::filesystem::absolute(session.data_directory(), ignored);
+    if (!authority_of(session).acts_as(session.current_role(), kReadServerFilesRole)) {
+        if (path.is_absolute() && !is_path_below(path, data) &&
+            !is_path_below(path, server_log_directory(session)))
+            return Error(SqlState::kInsufficientPrivilege, "absolute path not allowed");
+        if (*path.begin() == "..")
+            return Error(SqlState::kInsufficientPrivilege,
+                         "path must be in or below the current directory");
+    }
+    return (data / path).string();
+}
+
+Error server_file_error(int code, std::string_view failure) {
+    const SqlState state = code == ENOENT                      ? SqlState::kUndefinedFile
+                           : code == EACCES                    ? SqlState::kInsufficientPrivilege
+                           : code == ENOTDIR || code == EISDIR ? SqlState::kWrongObjectType
+                                                               : SqlState::kIoError;
+    return error(state, "{}: {}", failure, std::generic_category().message(code));
+}
+
+bool is_option_true(const std::vector<Value>& arguments, std::size_t at) {
+    return at < arguments.size() && arguments[at].as<bool>();
+}
+
+Value file_timestamp(std::int64_t seconds) {
+    return Value::of<std::int64_t>({type_oid::kTimestamptz},
+                                   seconds * 1'000'000 - kUnixMicrosAt2000);
+}
+
+/// Builds the result of a set-returning function as an array of records.
+class FileRows {
+  public:
+    void add(const std::vector<Value>& row) {
+        RecordBuilder record(row.size());
+        for (const Value& value : row) record.add("", Vector::constant(value), 0);
+        rows_.add(Datum::of(record.bytes()));
+    }
+    Value finish() const {
+        std::string bytes;
+        rows_.finish(bytes);
+        return Value::of<std::string_view>({type_info(type_oid::kRecord).array}, bytes);
+    }
+
+  private:
+    ArrayBuilder rows_{type_oid::kRecord};
+};
+
+constexpr std::int64_t kMaxFileValueBytes = 0x3FFFFFFF - 4;
+
+/// Appends up to `length` bytes to `out`. Does not rely on the file's size, which is 0 for the files in /proc.
+Status read_file_range(File& file, std::int64_t offset, std::int64_t length, EvalContext& context,
+                       Value& out) {
+    std::string buffer(64 * 1024, '\0');
+    for (std::int64_t done = 0; done < length;) {
+        TRY(context.check_interrupts());
+        const std::size_t wanted = std::min(buffer.size(), static_cast<std::size_t>(length - done));
+        const std::size_t size =
+            TRY(file.pread(buffer.data(), wanted, static_cast<std::uint64_t>(offset + done)));
+        if (size == 0) break;
+        done += static_cast<std::int64_t>(size);
+        if (done > kMaxFileValueBytes)
+            return Error(SqlState::kProgramLimitExceeded, "file length too large");
+        out.append({buffer.data(), size});
+    }
+    return {};
+}
+
+/// The arguments are the name, optionally an offset and a length, and optionally missing_ok.
+Result<Value> read_binary_server_file(Backend& session, const std::vector<Value>& arguments) {
+    const auto name = arguments[0].as<std::string_view>();
+    const bool is_range = arguments.size() > 2;
+    std::int64_t offset = is_range ? arguments[1].as<std::int64_t>() : 0;
+    const std::int64_t length = is_range ? arguments[2].as<std::int64_t>() : INT64_MAX;
+    if (length < 0)
+        return Error(SqlState::kInvalidParameterValue, "requested length cannot be negative");
+    const std::string path = TRY(permitted_server_path(session, name));
+    if (is_range && length > kMaxFileValueBytes)
+        return Error(SqlState::kInvalidParameterValue, "requested length too large");
+
+    const std::string cannot_open = fmt::format("could not open file \"{}\" for reading", name);
+    struct stat status;
+    if (stat(path.c_str(), &status) != 0) {
+        if (errno == ENOENT && is_option_true(arguments, is_range ? 3 : 1)) return no_text();
+        return server_file_error(errno, cannot_open);
+    }
+    if (S_ISDIR(status.st_mode))
+        return server_file_error(EISDIR, fmt::format("could not read file \"{}\"", name));
+    // Waiting for a pipe or a device would block the other sessions of this thread.
+    if (!S_ISREG(status.st_mode)) return not_supported("reading a pipe or a device");
+    if (offset < 0) offset += status.st_size;
+    if (offset < 0)
+        return server_file_error(EINVAL, fmt::format("could not seek in file \"{}\"", name));
+
+    Result<std::unique_ptr<File>> file = open_server_file(path, true);
+    if (!file.ok())
+        return error(file.error().state(), "{}: {}", cannot_open, system_reason(file.error()));
+    Value content = Value::of<std::string_view>({type_oid::kBytea}, "");
+    TRY(read_file_range(**file, offset, length, session.eval(), content));
+    return content;
+}
+
+Result<Value> read_text_server_file(Backend& session, const std::vector<Value>& arguments) {
+    Value content = TRY(read_binary_server_file(session, arguments));
+    std::string converted;
+    if (!content.is_null()) TRY(text_of_database_bytes(content.as<std::string_view>(), converted));
+    if (!converted.empty()) return Value::text(converted);
+    content.set_type({type_oid::kText});
+    return content;
+}
+
+Result<Value> stat_server_file(Backend& session, const std::vector<Value>& arguments) {
+    const auto name = arguments[0].as<std::string_view>();
+    const std::string path = TRY(permitted_server_path(session, name));
+    const Value no_time = Value::null({type_oid::kTimestamptz});
+    FileRows rows;
+    if (struct stat file; stat(path.c_str(), &file) == 0)
+        rows.add({Value::int8(file.st_size), file_timestamp(file.st_atime),
+                  file_timestamp(file.st_mtime), file_timestamp(file.st_ctime), no_time,
+                  Value::boolean(S_ISDIR(file.st_mode))});
+    else if (const int code = errno; code == ENOENT && is_option_true(arguments, 1))
+        rows.add({Value::null({type_oid::kInt8}), no_time, no_time, no_time, no_time,
+                  Value::null({type_oid::kBool})});
+    else
+        return server_file_error(code, fmt::format("could not stat file \"{}\"", name));
+    return rows.finish();
+}
+
+Result<std::vector<std::string>> server_directory_entries(const std::string& path,
+                                                          std::string_view name) {
+    std::vector<std::string> names;
+    std::error_code failure;
+    for (std::filesystem::directory_iterator at(path, failure), end; !failure && at != end;
+         at.increment(failure))
+        TRY(check_utf8(names.emplace_back(at->path().filename())));
+    if (failure)
+        return server_file_error(failure.value(),
+                                 fmt::format("could not open directory \"{}\"", name));
+    return names;
+}
+
+/// The arguments are the name, and optionally missing_ok and include_dot_dirs.
+Result<Value> list_server_directory(Backend& session, const std::vector<Value>& arguments) {
+    const auto name = arguments[0].as<std::string_view>();
+    const std::string path = TRY(permitted_server_path(session, name));
+    Result<std::vector<std::string>> names = server_directory_entries(path, name);
+    FileRows rows;
+    if (!names.ok()) {
+        if (names.error().state() == SqlState::kUndefinedFile && is_option_true(arguments, 1))
+            return rows.finish();
+        return names.take_error();
+    }
+    if (is_option_true(arguments, 2)) names->insert(names->end(), {".", ".."});
+    for (const std::string& entry : *names) rows.add({Value::text(entry)});
+    return rows.finish();
+}
+
+Result<Value> list_regular_files(Backend& session, const ServerPath& directory) {
+    const ServerPath path = session.data_directory() / directory;
+    const std::vector<std::string> names = TRY(server_directory_entries(path, directory.string()));
+    FileRows rows;
+    for (const std::string& name : names)
+        if (struct stat file;
+            name[0] != '.' && stat((path / name).c_str(), &file) == 0 && S_ISREG(file.st_mode))
+            rows.add({Value::text(name), Value::int8(file.st_size), file_timestamp(file.st_mtime)});
+    return rows.finish();
+}
+
+Result<Value> list_log_files(Backend& session, const std::vector<Value>&) {
+    return list_regular_files(session, server_log_directory(session));
+}
+
+Result<Value> list_wal_segments(Backend& session, const std::vector<Value>&) {
+    return list_regular_files(session, "log");
+}
+
+/// There is no control file, so the columns that describe one are NULL.
+Result<Value> control_system_row(Backend& session, const std::vector<Value>&) {
+    const std::int64_t identifier = TRY(timeline_of(session.storage()));
+    const Value no_version = Value::null({type_oid::kInt4});
+    FileRows rows;
+    rows.add(
+        {no_version, no_version, Value::int8(identifier), Value::null({type_oid::kTimestamptz})});
+    return rows.finish();
+}
+
+/// A node accepts sessions only after its recovery, and is never a standby.
+Result<Value> control_recovery_row(Backend&, const std::vector<Value>&) {
+    constexpr Oid kLogPositionType = 3220;  // pg_lsn
+    const Value none = Value::of<std::int64_t>({kLogPositionType}, 0);
+    FileRows rows;
+    rows.add({none, Value::int4(0), none, none, Value::boolean(false)});
+    return rows.finish();
+}
+
+/// The directory is empty, as in PostgreSQL with archive_mode off.
+Result<Value> list_archive_status(Backend&, const std::vector<Value>&) {
+    return FileRows().finish();
+}
+
+Result<Value> list_temporary_files(Backend& session, const std::vector<Value>& arguments) {
+    const Oid tablespace = arguments.empty() ? kDefaultTablespace : oid_at(arguments, 0);
+    if (tablespace == kDefaultTablespace || tablespace == kGlobalTablespace)
+        return list_regular_files(session, "tmp");
+    if (existing_tablespace(tablespace, session.catalog())) return FileRows().finish();
+    return error(SqlState::kUndefinedObject, "tablespace with OID {} does not exist", tablespace);
+}
+
+Result<Value> current_log_file(Backend& session, const std::vector<Value>& arguments) {
+    const SettingFiles& settings = *session.parts().setting_files;
+    if (!arguments.empty() && !arguments[0].is_null()) {
+        const auto format = arguments[0].as<std::string_view>();
+        if (format != "stderr" && format != "csvlog" && format != "jsonlog")
+            return error(SqlState::kInvalidParameterValue, "log format \"{}\" is not supported",
+                         format)
+                .hint(R"(The supported log formats are "stderr", "csvlog", and "jsonlog".)");
+        if (format != settings.value("log_destination")) return no_text();
+    }
+    const std::string path = log_file_path(settings);
+    return path.empty() ? no_text() : Value::text(path);
+}
+
+constexpr CatalogFunction kServerFileCalls[] = {
+    {"pg_read_file", read_text_server_file},
+    {"pg_read_binary_file", read_binary_server_file},
+    {"pg_stat_file", stat_server_file},
+    {"pg_ls_dir", list_server_directory},
+    {"pg_ls_logdir", list_log_files},
+    {"pg_ls_tmpdir", list_temporary_files},
+    {"pg_current_logfile", current_log_file},
+    {"pg_ls_waldir", list_wal_segments},
+    {"pg_control_system", control_system_row},
+    {"pg_control_recovery", control_recovery_row},
+    {"pg_ls_archive_statusdir", list_archive_status},
+};
+
+}  // namespace
+
+std::span<const CatalogFunction> server_file_calls() {
+    return kServerFileCalls;
+}
+
+}  // namespace aerolith

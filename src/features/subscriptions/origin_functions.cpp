@@ -1,0 +1,201 @@
+#include "ddl/subscriptions/subscription_store.h"
+#include "session/backend/backend.h"
+#include "features/catalog_functions/list.h"
+#include "session/backend/replay_state.h"
+#include "txn/locks/advisory_tag.h"
+#include "txn/locks/lock_manager.h"
+#include "types/datetime/epoch.h"
+
+namespace aerolith {
+namespace {
+
+using OriginArguments = std::vector<Value>;
+
+Value origin_void() {
+    return Value::of<std::string_view>({type_oid::kVoid}, "");
+}
+
+Value origin_lsn_value(const std::optional<OriginRecord>& origin) {
+    constexpr Oid kPgLsnType = 3220;
+    if (!origin || origin->remote_lsn == 0) return Value::null({kPgLsnType});
+    return Value::of({kPgLsnType}, static_cast<std::int64_t>(origin->remote_lsn));
+}
+
+Result<OriginRecord> origin_named(const Value& argument, Backend& session) {
+    const auto name = argument.as<std::string_view>();
+    std::optional<OriginRecord> found =
+        TRY(SubscriptionStore(session.transaction()).find_origin(name));
+    if (found) return std::move(*found);
+    return error(SqlState::kUndefinedObject, "replication origin \"{}\" does not exist", name);
+}
+
+/// Reserves an origin in the whole cluster until the result is destroyed, and locks its record.
+Result<std::shared_ptr<SessionSlot>> claim_origin(const OriginRecord& origin, Backend& session) {
+    constexpr std::uint32_t kOriginLocks = 6000;  // the OID of pg_replication_origin
+    const SubscriptionStore store(session.transaction());
+    const auto locked = TRY(store.lock<OriginRecord>(RowLockMode::kUpdate, origin.id));
+    if (!locked || locked->name != origin.name)
+        return error(SqlState::kUndefinedObject, "replication origin \"{}\" does not exist",
+                     origin.name);
+    const auto in_use = [&] {
+        return error(SqlState::kObjectInUse, "replication origin with ID {} is already active",
+                     origin.id);
+    };
+    if (replay_state(session).origin.id == origin.id) return in_use();
+    for (const auto& each : TRY(store.list<SubscriptionRecord>()))
+        if (each.origin == origin.id && each.enabled) return in_use();
+    TransactionManager& transactions = session.storage().transactions();
+    std::shared_ptr<SessionSlot> slot = transactions.attach_session(0);
+    // The leader learns only after a moment that another node has released the lock.
+    slot->set_lock_timeout(std::chrono::seconds(2));
+    Result<LockOutcome> claimed = transactions.lock_manager().acquire_advisory(
+        slot->locks(), advisory_tag(kInvalidOid, kOriginLocks, origin.id),
+        static_cast<std::uint8_t>(RelationLockMode::kExclusive), LockDuration::kSession,
+        WaitPolicy::kBlock, session.cancel_token());
+    if (claimed.ok()) return slot;
+    return claimed.error().state() == SqlState::kLockNotAvailable ? in_use() : claimed.take_error();
+}
+
+Status require_session_origin(Backend& session) {
+    if (replay_state(session).claim) return {};
+    return Error(SqlState::kObjectNotInPrerequisiteState, "no replication origin is configured");
+}
+
+Result<Value> origin_create(Backend& session, const OriginArguments& arguments) {
+    const std::string name(arguments[0].as<std::string_view>());
+    if (name.starts_with("pg_"))
+        return error(SqlState::kReservedName, "replication origin name \"{}\" is reserved", name)
+            .detail("Origin names starting with \"pg_\" are reserved.");
+    const std::uint32_t id = TRY(SubscriptionStore(session.transaction()).create_origin(name));
+    return Value::of({type_oid::kOid}, static_cast<std::int32_t>(id));
+}
+
+Result<Value> origin_drop(Backend& session, const OriginArguments& arguments) {
+    const OriginRecord origin = TRY(origin_named(arguments[0], session));
+    if (origin.name.starts_with("pg_"))
+        return error(SqlState::kObjectInUse,
+                     "could not drop replication origin with ID {}, in use by a subscription",
+                     origin.id);
+    TRY(claim_origin(origin, session));
+    TRY(SubscriptionStore(session.transaction()).erase<OriginRecord>(origin.id));
+    return origin_void();
+}
+
+Result<Value> origin_oid(Backend& session, const OriginArguments& arguments) {
+    const auto found = TRY(
+        SubscriptionStore(session.transaction()).find_origin(arguments[0].as<std::string_view>()));
+    return found ? Value::of({type_oid::kOid}, static_cast<std::int32_t>(found->id))
+                 : Value::null({type_oid::kOid});
+}
+
+Result<Value> origin_session_setup(Backend& session, const OriginArguments& arguments) {
+    const OriginRecord origin = TRY(origin_named(arguments[0], session));
+    ReplayState& state = replay_state(session);
+    if (state.origin.id != 0)
+        return Error(SqlState::kObjectNotInPrerequisiteState,
+                     "cannot setup replication origin when one is already setup");
+    state.claim = TRY(claim_origin(origin, session));
+    state.origin = {origin.id, origin.name};
+    return origin_void();
+}
+
+Result<Value> origin_session_reset(Backend& session, const OriginArguments&) {
+    TRY(require_session_origin(session));
+    replay_state(session) = {};
+    return origin_void();
+}
+
+Result<Value> origin_session_is_setup(Backend& session, const OriginArguments&) {
+    return Value::boolean(replay_state(session).origin.id != 0);
+}
+
+Result<Value> origin_session_progress(Backend& session, const OriginArguments&) {
+    TRY(require_session_origin(session));
+    return origin_lsn_value(TRY(SubscriptionStore(session.transaction())
+                                    .find<OriginRecord>(replay_state(session).origin.id)));
+}
+
+Result<Value> origin_xact_setup(Backend& session, const OriginArguments& arguments) {
+    TRY(require_session_origin(session));
+    ChangeOrigin& origin = replay_state(session).origin;
+    origin.lsn = static_cast<std::uint64_t>(arguments[0].as<std::int64_t>());
+    origin.commit_micros =
+        std::min(arguments[1].as<std::int64_t>(), INT64_MAX - kUnixMicrosAt2000) +
+        kUnixMicrosAt2000;
+    return origin_void();
+}
+
+Result<Value> origin_xact_reset(Backend& session, const OriginArguments&) {
+    ChangeOrigin& origin = replay_state(session).origin;
+    origin.lsn = 0;
+    origin.commit_micros = 0;
+    return origin_void();
+}
+
+Result<Value> origin_advance(Backend& session, const OriginArguments& arguments) {
+    OriginRecord origin = TRY(origin_named(arguments[0], session));
+    TRY(claim_origin(origin, session));
+    origin.remote_lsn = static_cast<std::uint64_t>(arguments[1].as<std::int64_t>());
+    TRY(SubscriptionStore(session.transaction()).put(origin));
+    return origin_void();
+}
+
+Result<Value> origin_progress(Backend& session, const OriginArguments& arguments) {
+    return origin_lsn_value(TRY(origin_named(arguments[0], session)));
+}
+
+Result<Value> reset_subscription_stats(Backend& session, const OriginArguments& arguments) {
+    const bool is_all = arguments[0].is_null();
+    if (!is_all && oid_at(arguments, 0) == kInvalidOid)
+        return Error(SqlState::kInvalidParameterValue, "invalid subscription OID 0");
+    const SubscriptionStore store(session.transaction());
+    for (const auto& each : TRY(store.list<SubscriptionRecord>())) {
+        if (!is_all && each.oid != oid_at(arguments, 0)) continue;
+        auto status = TRY(store.lock<SubscriptionStatus>(RowLockMode::kUpdate, each.oid));
+        if (!status) continue;
+        status->apply_errors = status->sync_errors = 0;
+        status->reset_time = system_clock().wall_micros();
+        TRY(store.put(*status));
+    }
+    return origin_void();
+}
+
+constexpr CatalogFunction kOriginCalls[] = {
+    {"pg_replication_origin_advance", origin_advance},
+    {"pg_replication_origin_create", origin_create},
+    {"pg_replication_origin_drop", origin_drop},
+    {"pg_replication_origin_oid", origin_oid},
+    {"pg_replication_origin_progress", origin_progress},
+    {"pg_replication_origin_session_is_setup", origin_session_is_setup},
+    {"pg_replication_origin_session_progress", origin_session_progress},
+    {"pg_replication_origin_session_reset", origin_session_reset},
+    {"pg_replication_origin_session_setup", origin_session_setup},
+    {"pg_replication_origin_xact_reset", origin_xact_reset},
+    {"pg_replication_origin_xact_setup", origin_xact_setup},
+    {"pg_stat_reset_subscription_stats", reset_subscription_stats},
+};
+
+}  // namespace
+
+std::span<const CatalogFunction> origin_calls() {
+    return kOriginCalls;
+}
+
+Status record_origin(Backend& session, bool prepares) {
+    const ChangeOrigin& origin = replay_state(session).origin;
+    Transaction& transaction = session.transaction();
+    if (origin.id == 0 || transaction.read_only()) return {};
+    if (!transaction.has_writes() && !transaction.transaction_id_if_assigned()) return {};
+    transaction.set_origin(origin);
+    if (origin.lsn == 0) return {};
+    if (prepares)
+        return not_supported("PREPARE TRANSACTION after pg_replication_origin_xact_setup()");
+    const SubscriptionStore store(transaction);
+    std::optional<OriginRecord> stored =
+        TRY(store.lock<OriginRecord>(RowLockMode::kUpdate, origin.id));
+    if (!stored || stored->name != origin.name || stored->remote_lsn >= origin.lsn) return {};
+    stored->remote_lsn = origin.lsn;
+    return store.put(*stored);
+}
+
+}  // namespace aerolith
